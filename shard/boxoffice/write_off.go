@@ -62,8 +62,7 @@ func (c *WriteOff) Fields(f *fields.Fields) {
 	f.Text(&c.By, shard.MaxByLen)
 }
 
-// apply has the result of the cancellation, or inventory.ErrBadRequest unless MayWriteOff. A cancellation that frees nothing, such as a
-// retry, writes nothing off.
+// apply fails with inventory.ErrBadRequest unless MayWriteOff. A cancellation that frees nothing, such as a retry, writes nothing off.
 func (c *WriteOff) apply(o *Office, now int64, out *shard.Result) {
 	event, booking, key := c.Subject()
 	if !c.onlyCancels() {
@@ -132,7 +131,7 @@ func (o *Office) MayWriteOff(event, booking uint32) bool {
 	})
 }
 
-// recordsOf returns the records of a booking that is wholly in this group, except those of deleted events.
+// recordsOf requires a booking that is wholly in this group. It skips deleted events.
 func (o *Office) recordsOf(event, booking uint32) (records []bookingRef) {
 	bundle := o.seats.BundleOf(event, booking)
 	if bundle.Number == 0 {
@@ -164,7 +163,7 @@ func (o *Office) soldPlaces(record bookingRef) (sold []soldPlaces) {
 	return sold
 }
 
-// bookedSeats returns a record's seats, or nil if it is cancelled, when it still lists its last ones.
+// bookedSeats returns nil for a cancelled record, which still lists its last seats.
 func (o *Office) bookedSeats(record bookingRef) []uint32 {
 	if !o.isBooked(record.event, record.booking) {
 		return nil
@@ -172,8 +171,8 @@ func (o *Office) bookedSeats(record bookingRef) []uint32 {
 	return o.seats.Event(record.event).BookingSeats(record.booking)
 }
 
-// appendFreed appends the delta that writes off what the cancellation has freed of sold. Places that have returned to their channel
-// leave it again, so that the channel loses them, and not the general sale.
+// appendFreed takes places that have returned to their channel out of it again, so that the channel loses them, and not the
+// general sale.
 func (o *Office) appendFreed(deltas []AreaDelta, sold soldPlaces) []AreaDelta {
 	freed := sold.places - inventory.PlacesIn(o.bookedSeats(sold.record), sold.area)
 	if freed == 0 {

@@ -1,5 +1,5 @@
-// Package dispute stores the chargebacks of a group's payments. A buyer's bank takes the disputed amount from the organizer
-// when the dispute opens, and returns it only if the organizer wins. Records are never removed.
+// Package dispute stores the chargebacks of a group's payments. The bank takes the disputed amount from the organizer when a
+// dispute opens, and returns it only if the organizer wins. Records are never removed.
 //
 // shard.RecordDispute decides what a dispute does to refunds.
 package dispute
@@ -16,7 +16,7 @@ import (
 
 // A buyer who wins a dispute already has the money, so the lost amount replaces refunds that the buyer is owed: it "covers" them.
 
-// MaxText is the maximum size in bytes of a dispute's id, of its reason, and of the names of its payment.
+// MaxText is the maximum size in bytes of each text of a Report.
 const MaxText = 255
 
 // ErasedReason replaces the reason of a dispute whose buyer is erased.
@@ -161,10 +161,10 @@ func New() Table {
 	return Table{records: table.Table[Record, *Record]{Due: math.MaxInt64}}
 }
 
-// All returns all disputes with their numbers, the oldest first. Callers must not change them.
+// All yields all disputes with their numbers, oldest first, for reading only.
 func (t *Table) All() iter.Seq2[uint32, *Record] { return t.records.All() }
 
-// Of returns the disputes of a payment with their numbers, the oldest first. Callers must not change them.
+// Of yields a payment's disputes with their numbers, oldest first, for reading only.
 func (t *Table) Of(p Payment) iter.Seq2[uint32, *Record] {
 	return func(yield func(uint32, *Record) bool) {
 		for _, n := range t.byPayment[p] {
@@ -175,7 +175,7 @@ func (t *Table) Of(p Payment) iter.Seq2[uint32, *Record] {
 	}
 }
 
-// Find returns the number and a copy of a payment's dispute. The number is 0 if there is no dispute with this ID.
+// Find returns the number and a copy of a payment's dispute, or the number 0.
 func (t *Table) Find(p Payment, id string) (uint32, Record) {
 	for n, r := range t.Of(p) {
 		if r.ID == id {

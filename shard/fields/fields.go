@@ -25,10 +25,10 @@ type Value interface{ Fields(f *Fields) }
 type Fields struct {
 	buf     []byte // written so far, or still to read
 	read    bool
-	whole   bool  // the input comes from Decode and was not trimmed, so it is truncated if it ends before a field does
-	variant uint8 // which of a type's encodings is in use; only Encode and Decode set it
+	whole   bool  // the input comes from Decode, untrimmed, so it must not end early
+	variant uint8 // set only by Encode and Decode
 	err     error
-	text    string // the last string read; the next is often the same, such as a ticket type, and then shares its memory
+	text    string // the last string read, whose memory an equal next one shares
 }
 
 // Append appends the fields of v to buf. It only reads v.
@@ -61,7 +61,6 @@ func (f *Fields) Read(data []byte, v Value) error {
 	return f.err
 }
 
-// readAll reads v from trimmed data, which it must use up.
 func (f *Fields) readAll(data []byte, v Value) {
 	whole := f.whole
 	f.buf = data
@@ -95,7 +94,7 @@ func (f *Fields) number(v, limit uint64) uint64 {
 		}
 	case size == 0:
 		if !f.whole {
-			return 0 // the zero was trimmed
+			return 0
 		}
 	case uint64(f.buf[0]) <= oneByteLimit:
 		v = uint64(f.buf[0])
@@ -227,7 +226,7 @@ func List[T any](f *Fields, list *[]T, limit int, each func(f *Fields, v *T)) {
 	}
 }
 
-// Optional writes or reads a value that may be nil, calling list for its fields. A boolean in front says whether it is present.
+// Optional writes or reads a value that may be nil, preceded by a boolean. It calls list for the value's fields.
 func Optional[T any](f *Fields, v **T, list func(v *T, f *Fields)) {
 	present := *v != nil
 	f.Bool(&present)

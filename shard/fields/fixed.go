@@ -45,7 +45,7 @@ func (f *Fields) Decode(data []byte, v Value, variant uint8) (rest []byte, err e
 // Variant returns which of a type's encodings is written or read. For a command it is the number of the op.
 func (f *Fields) Variant() uint8 { return f.variant }
 
-// Reading reports whether the fields are being read. A type needs it to allocate, or to unpack what it has read.
+// Reading reports whether the fields are being read.
 func (f *Fields) Reading() bool { return f.read }
 
 // Limit makes writing fail with ErrLimit unless ok. Reading ignores it, and leaves the validation to the state machine.
@@ -55,8 +55,8 @@ func (f *Fields) Limit(ok bool) {
 	}
 }
 
-// Require makes both writing and reading fail unless ok. Call it after the fields that ok depends on. The condition is the same on
-// both sides, so a replica never fails on a command that its proposer could encode.
+// Require makes both writing and reading fail unless ok, so a replica never fails on a command that its proposer could encode.
+// Call it after the fields that ok depends on.
 func (f *Fields) Require(ok bool, problem string) {
 	if !ok {
 		f.reject(problem)
@@ -70,7 +70,6 @@ func (f *Fields) reject(problem string) {
 	}
 }
 
-// next reads n bytes. It returns nil if there are fewer.
 func (f *Fields) next(n int) []byte {
 	if n > len(f.buf) {
 		f.buf = nil
@@ -236,7 +235,7 @@ func (f *Fields) Seats(list *[]uint32, limit int) {
 
 // Nested writes or reads v as Append encodes it, preceded by its length in four bytes. Only writing checks that against limit.
 func (f *Fields) Nested(v Value, limit int) {
-	n := f.length(Len32, 0) // when writing, a placeholder for the length
+	n := f.length(Len32, 0) // a placeholder when writing
 	if !f.read {
 		at := len(f.buf)
 		f.appendTrimmed(v)

@@ -24,7 +24,7 @@ type Stored interface {
 	Load() ([]byte, error)
 	// Block returns the data as it is stored, compressed. The caller must not write to it.
 	Block() ([]byte, error)
-	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.
+	// Parsed returns what parse makes of the data. The value may be cached, and shared between callers.
 	Parsed(parse func(data []byte) (any, error)) (any, error)
 	// Pin parses the data, and caches the value for all calls of Parsed until release is called. These calls report any error.
 	Pin(parse func(data []byte) (any, error)) (release func())
@@ -51,8 +51,8 @@ func Must(err error, owner string) {
 	}
 }
 
-// Linked is implemented by parsed values. IsLinked is true if the value belongs to an event with multi-event bookings. Reading such
-// a booking needs all its events, so a cache must have room for them.
+// Linked is implemented by parsed values. IsLinked is true for an event with multi-event bookings. Reading one needs all its
+// events, so a cache must have room for them.
 type Linked interface{ IsLinked() bool }
 
 // A Loader parses archived data, and keeps the result in memory until release is called. It is created under the state machine's

@@ -5,7 +5,7 @@ import "encoding/binary"
 // In a snapshot, a block is split into frames of blockFrameBytes. A shorter frame, which may be empty, marks the block's end.
 
 const (
-	// kindBlock is the kind of a block's frames in all sections of a snapshot.
+	// kindBlock is the same in all sections of a snapshot.
 	kindBlock Kind = 250
 
 	blockFrameBytes = 256 << 10

@@ -12,7 +12,6 @@ import "hash/crc32"
 // Kind is the type of a frame's content.
 type Kind byte
 
-// overhead is the size of a frame without its payload: the kind, the length and the CRC.
 const overhead = 1 + 4 + 4
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

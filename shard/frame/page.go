@@ -6,8 +6,8 @@ import (
 	"math"
 )
 
-// PageEviction moves one page of an event that stays in memory to the archive. It is made under the state machine's lock, Store runs
-// without the lock, and Evict runs under the lock again.
+// PageEviction moves one page of an event to the archive. It is made under the state machine's lock, Store runs without the lock,
+// and Evict with it.
 type PageEviction struct {
 	Write   func(*Writer)     // writes the page as one frame; it must not read what commands change
 	Replace func(Stored) bool // puts the block in the page's place, and returns false if the page has changed meanwhile

@@ -18,11 +18,11 @@ type Reader struct {
 
 	r     io.Reader
 	limit uint32
-	bad   error // the error that Err wraps
-	off   int64 // offset of the current frame
-	next  int64 // offset of the next frame
+	bad   error
+	off   int64
+	next  int64
 	kind  Kind
-	last  uint64 // the last frame given to InOrder: its kind in the high 32 bits, and its number in the low
+	last  uint64 // the last frame given to InOrder, as kind<<32 | number
 	buf   []byte // unread rest of the payload
 	all   []byte // the whole payload and its CRC
 	block []byte
@@ -74,8 +74,7 @@ func (f *Reader) Read() Kind {
 	return f.kind
 }
 
-// fill reads n bytes into f.all. It allocates memory only as data arrives, so a false length cannot cost
-// much.
+// fill allocates only as data arrives, so a false length cannot cost much.
 func (f *Reader) fill(n int) bool {
 	f.all = f.all[:0]
 	for len(f.all) < n {
@@ -175,8 +174,8 @@ func (f *Reader) U32s(limit int) []uint32 {
 	return v
 }
 
-// InOrder fails unless the current frame sorts after all frames since Restart, by its kind and then by no, its number within the
-// kind. So each state has only one valid snapshot, and no frame can overwrite another's data.
+// InOrder fails unless the current frame sorts after all frames since Restart, by its kind and then by no. So each state has only
+// one valid snapshot, and no frame can overwrite another's data.
 func (f *Reader) InOrder(no uint32) {
 	at := uint64(f.kind)<<32 | uint64(no)
 	if at <= f.last {
@@ -185,7 +184,7 @@ func (f *Reader) InOrder(no uint32) {
 	f.last = at
 }
 
-// Restart begins a new section for the check of InOrder: the next frame need only sort after the frame of kind k with the number 0.
+// Restart begins a new section for InOrder, after frame 0 of kind k.
 func (f *Reader) Restart(k Kind) { f.last = uint64(k) << 32 }
 
 // More reports whether the frame has bytes left.

@@ -12,7 +12,7 @@ type Writer struct {
 	Err     error
 	w       io.Writer
 	n       int64
-	buf     []byte // the current frame, including its kind and length
+	buf     []byte
 }
 
 // NewWriter returns a writer to w.

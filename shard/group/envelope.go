@@ -77,7 +77,7 @@ func (e *Envelope) Work() int {
 }
 
 // IsClaim reports whether the command is a request for seats: a shard.Hold or a shard.Claim. The methods below may be called only
-// for claims. They treat both forms alike, as a list of items with one event each.
+// for claims.
 func (e *Envelope) IsClaim() bool {
 	switch e.Cmd.(type) {
 	case *shard.Hold, *shard.Claim:
@@ -102,8 +102,7 @@ func (e *Envelope) ClaimedEvent(i int) uint32 {
 	return e.Cmd.(*shard.Claim).Items[i].Event
 }
 
-// NeededSeats returns the seats without which a claim's item i is rejected. There are none if the claim can do with other
-// seats, or without the item.
+// NeededSeats returns the seats without which a claim's item i is rejected. There are none if other seats or items will do.
 func (e *Envelope) NeededSeats(i int) (seats []uint32) {
 	switch claim := e.Cmd.(type) {
 	case *shard.Hold:

@@ -9,7 +9,7 @@ type area struct {
 	booked   uint32
 	kept     uint32 // derived: free places that are blocked or kept for a channel; see lots.go
 	added    int32  // derived: capacity less the plan's; see Resize
-	version  uint64 // the event's version at the area's last change; 0 means it never changed
+	version  uint64 // the event's version at the last change, or 0
 }
 
 func (a *area) free() uint32 { return a.capacity - a.held - a.booked - a.kept }
@@ -103,7 +103,7 @@ func (e *Event) HasSeatsLeft() bool {
 type AreaInfo struct {
 	Capacity, Held, Booked uint32
 	Blocked                uint32 // off general sale, and neither held nor booked: also the free places of channels
-	Version                uint64 // the event's version at the area's last change; 0 means it never changed
+	Version                uint64 // the event's version at the last change, or 0
 }
 
 // Free returns the number of places that anybody can have.

@@ -2,8 +2,8 @@ package inventory
 
 import "slices"
 
-// RefusePlaces returns why places cannot be taken off general sale or, with unblock, put back on it. It returns nil if they can.
-// It adds the areas with too few free places to out.Conflicts. The caller has ended expired holds. Read-only.
+// RefusePlaces returns why places cannot be taken off general sale or, with unblock, put back on it, or nil. It adds the areas
+// with too few free places to out.Conflicts. The caller has ended expired holds. Read-only.
 func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
 	if !slices.IsSorted(codes) {
 		return ErrBadRequest
@@ -59,7 +59,7 @@ func (e *Event) endLots(match func(*Lot) bool) {
 // noteLotChange raises the event's version by one, so that live seat maps are updated.
 func (e *Event) noteLotChange(areaNo uint32) {
 	e.areas[areaNo].kept = e.lots.Kept(areaNo)
-	e.movePlaces(AreaCode(areaNo, 0), Available, Available) // moves nothing, but records a change
+	e.movePlaces(AreaCode(areaNo, 0), Available, Available)
 }
 
 // TakePlaces deducts the places that a hold was just granted from the named channel's free places, as far as those suffice.

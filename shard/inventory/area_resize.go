@@ -27,7 +27,7 @@ func (a AreaInfo) MayGrowBy(places int64) bool {
 func (e *Event) Resize(areaNo uint32, delta int64) {
 	a := &e.areas[areaNo]
 	e.setCapacity(areaNo, uint32(int64(a.capacity)+delta), e.plan)
-	e.movePlaces(AreaCode(areaNo, 0), Available, Available) // moves nothing, but records a change
+	e.movePlaces(AreaCode(areaNo, 0), Available, Available)
 	if delta > 0 {
 		e.NoteFreed()
 	}

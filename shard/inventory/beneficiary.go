@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// A beneficiary is the holder who will get the places of a hold that belongs to the system, once a change of their booking is paid.
-// The places count towards the beneficiary's limits until the hold ends, but the beneficiary can neither see nor use the hold.
+// A beneficiary will get the places of a hold that belongs to the system, once a change of their booking is paid. Until the hold
+// ends, it counts towards their limits, but they can neither see nor use it.
 type beneficiary struct {
 	hold   uint32 // in state HoldHeld
 	holder []byte

@@ -95,8 +95,8 @@ func (e *Event) endBlocks(now int64) {
 	e.nextEnd = min(next, e.lots.NextEnd())
 }
 
-// endBlock puts a seat on general sale. If a channel's seat is held or booked, it moves to an "ended" channel, which has the same
-// name but no key. The seat thus keeps the channel's price, and goes on general sale when it is freed.
+// endBlock puts a seat on general sale. A channel's held or booked seat moves to an ended channel instead, and so keeps its price
+// until it is freed.
 func (e *Event) endBlock(seat uint32) {
 	e.setReason(seat, "")
 	if e.Status(seat) == Blocked {

@@ -77,7 +77,7 @@ func (e *Event) Vacate(n uint32, seats []uint32) {
 // KeepSeats replaces the list of seats in the record of booking n by another ascending list. It does not change the status of any
 // seat.
 func (e *Event) KeepSeats(n uint32, seats []uint32) {
-	// A snapshot may still read the old list, so the new list is appended to the page's seats.
+	// A snapshot may still read the old list.
 	page, _ := e.ownBooking(n)
 	if len(page.seats)+len(seats) > cap(page.seats) {
 		page.compact(len(seats))
@@ -108,7 +108,7 @@ type Booking struct {
 	Bundle      uint32 // number of its bundle; 0 means none
 	seatsAt     uint32 // index of its first seat in the page's seats
 	textAt      uint32 // index in the page's text of the holder's id; the payment's id follows
-	count       uint16 // length of its list of seats
+	count       uint16
 	holderLen   uint16
 	paymentLen  uint8
 	State       BookingState
@@ -124,7 +124,7 @@ type Booking struct {
 	ChangedAt   int64
 }
 
-// Entry returns the record's position in the feed, given that it is booking n of an event. The result is zero while there is no feed.
+// Entry returns the position in the feed of booking n of an event, or zero while there is no feed.
 func (r *Booking) Entry(event, n uint32) FeedEntry {
 	if r.Seq == 0 {
 		return FeedEntry{}

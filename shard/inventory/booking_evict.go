@@ -14,7 +14,7 @@ const evictedPageVersion = 7
 
 func (*bookingPage) IsPage() {}
 
-// loadBookings returns an evicted page for reading. Its generation is 0, so a write copies it.
+// loadBookings returns an evicted page. Its generation is 0, so a write copies it.
 func (e *Event) loadBookings(pageNo uint32) *bookingPage {
 	return frame.ParsedPage(e.evictedPages[pageNo], func(f *frame.Reader) frame.Page {
 		f.Version = evictedPageVersion

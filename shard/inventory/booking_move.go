@@ -2,9 +2,8 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// Rebook gives a booking other seats, under a new hold, so that the seats' fencing tokens only grow. It returns the new hold's
-// number. The caller has checked that the seats which the booking does not have yet are available, and has ended expired holds on
-// them.
+// Rebook gives a booking other seats under a new hold, so that the seats' fencing tokens only grow, and returns that hold. The
+// caller has checked that the added seats are available, and has ended expired holds on them.
 func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	// The booking's share of a channel's places moves to the new hold first, so that it stays with the booking.
 	oldSeats := e.BookingSeats(booking)
@@ -45,9 +44,8 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	return hold
 }
 
-// BestForChange searches for the best seats for a hold or booking that is being changed, among the seats that reach allows. It
-// counts the seats in freed as free, and the seats in taken as not free. It returns ErrNoPlan, ErrBadRequest if the criteria do
-// not fit the plan, or ErrSeatsUnavailable. Read-only.
+// BestForChange searches the seats that reach allows, plus freed and minus taken, for a hold or booking that is being changed. It
+// returns ErrNoPlan, ErrBadRequest if the criteria do not fit the plan, or ErrSeatsUnavailable. Read-only.
 func (e *Event) BestForChange(best *seating.Best, reach Reach, freed, taken []uint32) ([]uint32, error) {
 	if e.plan == nil {
 		return nil, ErrNoPlan

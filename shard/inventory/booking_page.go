@@ -10,9 +10,9 @@ import (
 type bookingPage struct {
 	gen     uint64
 	used    uint32
-	text    []byte    // each booking's holder and payment ID; appended to, or replaced
-	seats   []uint32  // each booking's seats; appended to, or replaced
-	records []Booking // grows as table.PageSize says
+	text    []byte   // holders and payment IDs; appended to, or replaced
+	seats   []uint32 // appended to, or replaced
+	records []Booking
 }
 
 const bookingsInPage = table.RecordsInPage

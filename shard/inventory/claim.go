@@ -7,9 +7,8 @@ import (
 )
 
 // ChooseItem returns the seats that an item gets, or the reason why it gets none. It takes no seat: Event.Grant does. If together
-// is not nil, it lists seats that the caller has already found, and no search is run. Otherwise Best asks for the best available
-// seats, and IfGone says whether named seats that are gone refuse the item (GoneRefuse) or may be replaced. The result is valid
-// until scratch is next used for this event.
+// is not nil, it lists seats that the caller has already found, and no search is run. The result is valid until scratch is next
+// used for this event.
 //
 // The caller has ended expired holds if [Event.MustSweepFirstFor] asks for that.
 func (e *Event) ChooseItem(now int64, item *Item, terms *Terms, together []uint32, scratch *Scratch, out *Outcome) (seats []uint32, err error) {
@@ -100,8 +99,8 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 	return nil
 }
 
-// MustSweepFirstFor reports whether the result for an item depends on the whole event. A search does, and so does a rule against
-// orphans, the single free seats that a claim would leave behind. The caller must then end all expired holds of the event first.
+// MustSweepFirstFor reports whether the caller must first end all expired holds of the event, because the result for an item
+// depends on the whole event, as with a search or a rule against orphans.
 func (e *Event) MustSweepFirstFor(item *Item) bool {
 	return item.searches() || item.Orphans != seating.OrphansAllow || e.MustSweepFirst(item.Seats)
 }

@@ -11,12 +11,11 @@ type Terms struct {
 	TTL int64
 	// Holder identifies the owner of the hold, in 1 to MaxHolderLen bytes.
 	Holder []byte
-	// Admitted means that the holder has an admission, as from a waiting room. An event with Rules.Gated requires one.
+	// Admitted means that the holder has an admission, which Rules.Gated requires.
 	Admitted bool
 	// Lease means that the hold can be booked or released only with its fencing token.
 	Lease bool
-	// Buyer means that the claim comes from the public, and not from the organizer's staff or backend. A buyer may hold only a
-	// limited number of seats at a time.
+	// Buyer means that the claim comes from the public, and so is subject to a buyer's limit on held seats.
 	Buyer bool
 	// Guest means that the buyer has a guest's lower limit on those seats. The cluster version decides that, and not Mark alone.
 	Guest bool
@@ -24,8 +23,7 @@ type Terms struct {
 	Orphans seating.Orphans
 	// Channel is the number of the channel whose key the claim presents, or 0.
 	Channel uint8
-	// MaxSeats is the most seats and places that this holder may have, if that is less than Rules.PerHolder. With 0, the holder
-	// has no individual limit.
+	// MaxSeats, unless it is 0, lowers Rules.PerHolder for this holder.
 	MaxSeats uint32
 	// Mark identifies the network of a guest. It is set only together with Buyer.
 	Mark network.Mark
@@ -34,17 +32,16 @@ type Terms struct {
 	ByLine bool
 	// Override lets staff take places that a waiting room has promised to others.
 	Override bool
-	// Replaces means that the holder gets this hold in place of an earlier one. A waiting room may have promised places to the
-	// holder, and Grant normally deducts a new hold from that promise. With Replaces it does not.
+	// Replaces means that the hold replaces an earlier one, so Grant does not deduct it from the places promised to the holder.
 	Replaces bool
 	// Night is HoldFirstNight or HoldLaterNight for a night of a plain span, and otherwise 0.
 	Night HoldFlags
 
-	// The package sets the remaining fields itself while it checks the claim.
-	orphansChecked bool // a search chose the seats, and has already applied the policy on orphans
-	channelOnly    bool // the claim may have only the seats of its channel
-	early          bool // the claim need not wait for the event's sale to begin
-	renewal        bool // the claim changes a subscriber's renewal, so a presale does not limit it to its channel
+	// The package sets these fields while it checks the claim.
+	orphansChecked bool // a search has already applied the policy on orphans
+	channelOnly    bool
+	early          bool // the claim need not wait for the sale to begin
+	renewal        bool // the claim changes a renewal, so a presale does not limit it to its channel
 }
 
 // Reach returns which seats the claim may have. The result is valid once [Event.CheckItem] has accepted the claim.

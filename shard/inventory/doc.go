@@ -12,11 +12,10 @@
 // Seats are stored in pages of 256 (status in two bits, number of the last hold, version), holds in pages of 64 by hold number,
 // and bookings and stored results in pages of 64. Pages are copied on write: each snapshot begins a new generation, and each page
 // has the generation in which it was last written. [Event.Own] returns the event for writing in a generation, and the event
-// copies a page of an older generation before it writes to it. So a snapshot copies one slice of pointers, and a claim copies
-// only the pages that it changes.
+// copies a page of an older generation before it writes to it. So a snapshot copies one slice of pointers, and a claim only the
+// pages that it changes.
 //
-// Searches for seats keep their rankings in the group's [Scratch], outside the event. The rankings follow the event's ring buffer
-// of recent changes, so a command that changes seats knows nothing of them.
+// Searches for seats keep their rankings in the group's [Scratch], outside the event.
 //
 // # Invariants
 //

@@ -11,11 +11,11 @@ import (
 // A restored event gives the numbers of holds that were granted after the backup to new holds, whose holders must not be mistaken
 // for the old ones. So each restore begins an era, with a higher token base and another salt for IDs.
 
-// Era is the period from one restore to the next. It says how to derive tokens and IDs from the hold and booking numbers that were
-// assigned in it. The first era starts when the event is created, and has zero Hold, Booking and Salt.
+// Era is the period from one restore to the next. It says how tokens and IDs derive from the hold and booking numbers assigned in
+// it. The first era has zero Hold, Booking and Salt.
 type Era struct {
-	Hold    uint64   // the number of the era's first hold, or 2^32 if all numbers are used
-	Booking uint64   // the number of the era's first booking, or 2^32 if all numbers are used
+	Hold    uint64   // the era's first hold, or 2^32 if all numbers are used
+	Booking uint64   // the era's first booking, or 2^32 if all numbers are used
 	Base    uint64   // hold n of this era has the fencing token Base + n
 	Salt    [16]byte // makes the era's hold and booking IDs differ from the lost ones
 	// At is the time of the restore in unix ms, and is later than that of the previous era. It is 0 in the first era, and before
@@ -49,7 +49,7 @@ func (e *Event) Token(hold uint32) uint64 {
 
 func (e *Event) pastToken(hold uint32) uint64 {
 	for i := len(e.pastEras) - 1; ; i-- {
-		if uint64(hold) >= e.pastEras[i].Hold { // true for the first era at the latest: its Hold is 0
+		if uint64(hold) >= e.pastEras[i].Hold {
 			return e.pastEras[i].Base + uint64(hold)
 		}
 	}
@@ -77,16 +77,15 @@ func (e *Event) DateEra(at int64) { e.era.At = max(e.era.At, at) }
 // be no further era.
 func (e *Event) NextEraBase(at int64) (uint64, error) {
 	base, err := NextTokenBase(e.era.Base, at)
-	erasAfter := len(e.pastEras) + 2 // with the current era and the next
+	erasAfter := len(e.pastEras) + 2
 	if err == nil && erasAfter > MaxEras {
 		err = fmt.Errorf("%w: it has had %d", ErrNoEras, MaxEras)
 	}
 	return base, err
 }
 
-// NextTokenBase returns the token base that follows the given base, for a restore at the time at, in unix milliseconds. The result
-// is above all tokens of the given base. It also grows with the time, so that two restores of the same backup get different tokens
-// if they are at least 20 minutes apart. The error wraps ErrNoEras.
+// NextTokenBase returns a base above all tokens of the given one, for a restore at the time at, in unix ms. Two restores of one
+// backup get different tokens if they are at least 20 minutes apart. The error wraps ErrNoEras.
 func NextTokenBase(base uint64, at int64) (uint64, error) {
 	slot := max(at-eraSlot0, 0) / eraSlot
 	if slot > MaxToken/eraTokens {

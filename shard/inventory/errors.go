@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// These are the reasons for refusing a command about an event. Other packages use the same values, so that errors.Is works at
-// every layer. A refused command changes nothing, except that it may end holds that have expired, and blocks whose time has come.
+// These are the reasons for refusing a command about an event. Other packages use the same values. A refused command changes
+// nothing, except that it may end holds that have expired, and blocks whose time has come.
 var (
 	ErrUnknownSeat         = errors.New("usher: no such seat")
 	ErrSeatsUnavailable    = errors.New("usher: seats are not available")
@@ -20,7 +20,7 @@ var (
 	ErrStaleFencingToken   = errors.New("usher: stale fencing token")
 	ErrUnknownBooking      = errors.New("usher: no such booking")
 	ErrNotOnSale           = errors.New("usher: the event is not on sale yet")
-	ErrSaleOver            = error(saleOver{}) // errors.Is says that it is also an ErrNotOnSale
+	ErrSaleOver            = error(saleOver{}) // also an ErrNotOnSale
 	ErrIdempotencyMismatch = errors.New("usher: the idempotency key was used for another request")
 	ErrIdempotencyFull     = errors.New("usher: the event's idempotency table is full")
 	ErrRemembered          = errors.New("usher: the request was rejected before") // see Event.RememberRejection

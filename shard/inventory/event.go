@@ -26,7 +26,7 @@ type Event struct {
 	era      Era
 	pastEras []Era // earlier eras, oldest first; the slice is replaced, and never modified
 	created  int64
-	onsale   int64  // when the sale begins; 0 means immediately
+	onsale   int64  // 0 means immediately
 	offsale  int64  // when the sale ends, or never
 	maxKeys  uint32 // the capacity of the idempotency table
 	meta     []byte // settings that are opaque to this package; replaced, and never modified
@@ -39,14 +39,14 @@ type Event struct {
 	// Every change keeps these summaries current.
 	version     uint64
 	counts      Counts
-	lastHold    uint32 // the number of the newest hold; numbers start at 1
-	lastBooking uint32 // the number of the newest booking; numbers start at 1
+	lastHold    uint32
+	lastBooking uint32
 	due         int64  // nothing expires or can be forgotten before this time
 	renewalsDue int64  // no season renewal expires before this time; 0 means never
 	sum         uint64 // the sum of the hashes of all records; see Digest
 
 	// clone copies these slices, the map and the lots, but not the pages.
-	areas        []area // standing areas, numbered as in the plan
+	areas        []area // numbered as in the plan
 	channels     []channel
 	seatPages    []*seatPage
 	holdBlocks   []*holdBlock

@@ -14,9 +14,9 @@ import (
 // Retention after the last of its holds has ended.
 type holdPage struct {
 	gen       uint64
-	due       int64  // the page needs no sweep before this time, in unix ms
-	lastEnded int64  // when the last hold ended, in unix ms
-	active    uint32 // the number of holds in state HoldHeld
+	due       int64 // the page needs no sweep before this time, in unix ms
+	lastEnded int64 // when the last hold ended, in unix ms
+	active    uint32
 	used      uint32
 
 	seats []uint32 // only ever appended to

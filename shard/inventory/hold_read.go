@@ -43,8 +43,7 @@ func (h Hold) HeldAt() int64 { return h.page.heldAt[h.slot] }
 // milliseconds. It is math.MaxInt64 if the home group of the hold's bundle decides when it ends.
 func (h Hold) Expires() int64 { return h.page.expires[h.slot] }
 
-// Booking returns the number of the booking that a booked hold became. A booked hold cannot expire, so the number is stored
-// instead of its expiry.
+// Booking returns the number of the booking that a booked hold became.
 func (h Hold) Booking() uint32 { return uint32(h.page.expires[h.slot]) }
 
 // Lease reports whether booking or releasing the hold requires its fencing token.
@@ -65,7 +64,7 @@ func (h Hold) Renewal() bool { return h.page.flags[h.slot]&HoldRenewal != 0 }
 // Night returns HoldFirstNight or HoldLaterNight for a night of a plain span, and otherwise 0.
 func (h Hold) Night() HoldFlags { return h.page.flags[h.slot] & (HoldFirstNight | HoldLaterNight) }
 
-// Mark returns the mark that identifies the network of the guest who got the hold, or 0 if no guest did.
+// Mark returns the mark of the guest who got the hold, or 0.
 func (h Hold) Mark() network.Mark { return h.page.mark(h.slot) }
 
 // Bundle returns the number of the hold's bundle, or 0 if it is in none.
@@ -120,7 +119,7 @@ type HoldInfo struct {
 	Seats   []uint32
 }
 
-// HoldInfo returns a copy of hold n. It returns false if there never was such a hold, or if the hold has been forgotten.
+// HoldInfo returns a copy of hold n, or false if it is unknown or forgotten.
 func (e *Event) HoldInfo(n uint32) (HoldInfo, bool) {
 	page, slot := e.hold(n)
 	if page == nil {
@@ -156,8 +155,7 @@ func (e *Event) HoldState(n uint32) (state HoldState, bundle uint32, ok bool) {
 	return page.state[slot], page.bundle(slot), true
 }
 
-// AnswerHold writes the result of a command about hold n to out: the hold's number, its fencing token, the given expiry and the
-// event's version.
+// AnswerHold writes hold n, its fencing token, the given expiry and the event's version to out.
 func (e *Event) AnswerHold(n uint32, expires int64, out *Outcome) {
 	out.Number = n
 	out.Token = e.Token(n)
@@ -168,7 +166,7 @@ func (e *Event) AnswerHold(n uint32, expires int64, out *Outcome) {
 // LastHold returns the number of the newest hold, or 0 if there has been none.
 func (e *Event) LastHold() uint32 { return e.lastHold }
 
-// HoldsUsedUp reports whether the event has run out of hold numbers or fencing tokens, and so cannot grant another hold.
+// HoldsUsedUp reports whether the event has run out of hold numbers or fencing tokens.
 func (e *Event) HoldsUsedUp() bool { return e.holdsUsedUp() }
 
 func (e *Event) holdsUsedUp() bool {

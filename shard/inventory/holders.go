@@ -26,7 +26,7 @@ type holderCounts struct {
 }
 
 type holderCount struct {
-	at     int // where the holder's ID begins in holderCounts.text
+	at     int
 	length uint32
 	seats  uint32
 }
@@ -187,7 +187,7 @@ func (e *Event) countFor(holder []byte, sign int, seats []uint32) {
 // HolderSeats returns how many seats and places a holder has, held plus booked. It returns 0 if the event has no limit per holder.
 func (e *Event) HolderSeats(holder string) uint32 { return e.holders.of([]byte(holder)) }
 
-// PlacesOf returns the same count as HolderSeats, for a holder's ID in bytes, as commands carry it.
+// PlacesOf is HolderSeats for an ID in bytes.
 func (e *Event) PlacesOf(holder []byte) uint32 { return e.holders.of(holder) }
 
 // HashHolders extends the view by hash by up to limit holders, at about 0.6 µs each, and returns how many it added. Once the view

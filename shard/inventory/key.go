@@ -122,9 +122,8 @@ func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
 	return nil
 }
 
-// LinkKey stores a link from the hash from to key. A retry of the same request under the hash from then gets the result that is
-// stored under key, and other requests with that hash ignore the link. Nothing is stored if the hash is in use, or if the table is
-// half full, so that links leave room for results.
+// LinkKey stores a link, so that a retry of the same request under the hash from gets the result stored under key. Other requests
+// ignore the link. Nothing is stored if the hash is in use, or if the table is half full, so that links leave room for results.
 func (e *Event) LinkKey(now int64, from [16]byte, key *Key) {
 	seq, ok := e.keys.newest(&from)
 	inUse := ok && e.keys.at(seq).at+Retention > now

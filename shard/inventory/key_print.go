@@ -58,8 +58,7 @@ func (k *Key) Mark() network.Mark {
 
 // AddPrint gives k a second fingerprint, so that a retry is recognized if either one matches. Each fingerprint keeps 64 bits.
 //
-// Some first fingerprints cover seat numbers. If the chart changes before a retry, the same seat IDs may have other numbers, or
-// none, and the first fingerprint no longer matches.
+// Some first fingerprints cover seat numbers, which may differ if the chart changes before a retry.
 func (k *Key) AddPrint(second [32]byte) {
 	buyer := k.Buyer()
 	copy(k.Print[secondPrintAt:markerAt], second[:])

@@ -74,9 +74,8 @@ func (e *Event) NetworkHasKeys(mark network.Mark) bool {
 	return e.refuseGuestKey(mark) != network.ErrKeys
 }
 
-// RefusePaymentKey returns why there is no room to remember the result of a command that sells a hold, or nil. A buyer is refused
-// only if their own share is used up, however full the table is. So nobody can block another buyer's payment by filling the table.
-// To allow for this, the table may exceed its size by one result for each hold; see maxKeyRecords.
+// RefusePaymentKey is RefuseKey for a command that sells a hold. A buyer is refused only if their own share is used up, so that
+// nobody can block a payment by filling the table. The table may therefore exceed its size by one result for each hold.
 func (e *Event) RefusePaymentKey(key *Key) error {
 	if key.Buyer() == 0 {
 		return e.RefuseKey(key)
@@ -96,9 +95,9 @@ func (e *Event) NearsShare(key *Key) bool {
 	return key.Buyer() != 0 && e.keys.shares[key.Buyer()] >= share-share/4
 }
 
-// Charge uses up one record of the share of the key's buyer for Retention, if there is room. It is for commands that leave
-// something behind even if they have no result to remember, such as a payment that fails. So the share also bounds what one buyer
-// can store elsewhere. It does nothing if the key is not a buyer's.
+// Charge uses up one record of the share of the key's buyer, if any, for Retention, if there is room. It is for commands without
+// a result that still leave something behind, such as a failed payment, so that the share bounds what a buyer can store
+// elsewhere.
 func (e *Event) Charge(now int64, key *Key) {
 	if key.Buyer() == 0 || e.RefuseKey(key) != nil {
 		return

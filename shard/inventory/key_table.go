@@ -17,9 +17,9 @@ type keyTable struct {
 	// The remaining fields are derived from the records.
 	index *hashIndex // stores the low 32 bits of the number of each key's newest record; nil before the first record
 
-	shares     tally  // the records of each buyer, without links
-	ofBuyers   uint32 // the records of all buyers, with links
-	ofNetworks tally  // the records of the guests of each network
+	shares     tally  // by buyer, without links
+	ofBuyers   uint32 // with links
+	ofNetworks tally
 	ofGuests   uint32
 }
 

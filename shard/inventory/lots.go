@@ -12,7 +12,7 @@ import (
 
 // Lots are the lots of one event. The zero value has none. A lot without places is removed.
 type Lots struct {
-	list      []Lot              // in the order of their numbers, and so oldest first
+	list      []Lot              // ascending by number, and so oldest first
 	shares    map[uint32][]share // by hold number; the slices are replaced, and never modified
 	sharesSum uint64             // the sum of the hashes of each hold's shares, for the event's digest
 }
@@ -27,7 +27,7 @@ type Lot struct {
 	// may depend on it.
 	Ended bool
 
-	no uint32 // the lot's number, by which shares refer to it
+	no uint32
 }
 
 // Label is what the places of a lot have in common.

@@ -31,9 +31,8 @@ func (l *Lots) Take(hold, area, places uint32, channel string) {
 	}
 }
 
-// Keep is called when a hold shrinks to the given number of places in an area. If the hold has taken more than that from lots, Keep
-// returns the excess to them. So a hold gives up its places from the general sale first. For example, a hold with 2 places from a lot
-// and 3 from the general sale shrinks to 2: nothing returns to the lot.
+// Keep is called when a hold shrinks to the given number of places in an area. If the hold has taken more than that from lots,
+// Keep returns the excess to them. So a hold gives up its places from the general sale first.
 func (l *Lots) Keep(hold, area, places uint32) {
 	if len(l.shares[hold]) == 0 {
 		return

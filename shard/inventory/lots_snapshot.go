@@ -118,7 +118,7 @@ func sumOfShares(hold uint32, shares []share) (h uint64) {
 // Check verifies the invariants of the lots, given the event's number of areas. placesOf, if not nil, returns how many places of
 // an area a hold or its booking has.
 func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
-	taken := make(map[uint32]uint32) // places, by the number of their lot
+	taken := make(map[uint32]uint32)
 	sum := uint64(0)
 	for _, hold := range slices.Sorted(maps.Keys(l.shares)) {
 		if err := l.checkShares(hold, placesOf); err != nil {
@@ -170,7 +170,7 @@ func (lot *Lot) valid(areas int) bool {
 	case lot.Channel == "" && lot.Taken > 0:
 		return false // no hold can take blocked places
 	case lot.Ended:
-		return lot.Free == 0 && lot.Until == 0 // its free places have gone on general sale
+		return lot.Free == 0 && lot.Until == 0
 	}
 	return true
 }

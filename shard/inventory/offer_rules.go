@@ -18,11 +18,9 @@ type OfferRules struct {
 	Min, Max    uint32 // the fewest and most seats and places in one hold; 0 means no limit
 	Hidden      bool   // the event is not published
 	Paired      bool   // a companion seat is sold only with an accessible seat
-	// Categories lists the current names of the seat categories first, by number, and then the names that categories had before
-	// they were renamed.
+	// Categories lists the categories' current names, by number, and then their former names.
 	Categories []NamedCategory
-	// Types lists the names of the ticket types, ascending, without the base type. The base type is the standard ticket, which has no
-	// name.
+	// Types lists the names of the ticket types, ascending, without the base type, which has no name.
 	Types []string
 	// Lists holds the price list of the general sale, and then the lists of the channels that differ from it.
 	Lists []OfferList
@@ -47,8 +45,8 @@ type NamedCategory struct {
 type OfferList struct {
 	Channel uint64 // the NameHash of the channel's name
 	Hidden  uint32 // bit i is set if OfferRules.Types[i] is reserved for other buyers
-	// Prices is a table of the highest price of a ticket with its fees, in minor units. It has a row for each category, with the
-	// price of the base type and then those of OfferRules.Types. It is empty if there was no room for it.
+	// Prices has a row for each category, with the highest price of the base type and then of each of OfferRules.Types, with
+	// fees, in minor units. It is empty if there was no room for it.
 	Prices []int64
 }
 
@@ -95,8 +93,7 @@ func (r *OfferRules) Category(name uint64) uint32 {
 	return 0
 }
 
-// List returns the price list for the buyers of a channel. It returns the list of the general sale for the channel "", and for a
-// channel without a list of its own.
+// List returns the price list for the buyers of a channel, or else that of the general sale.
 func (r *OfferRules) List(channel string) (l OfferList) {
 	if len(r.Lists) == 0 {
 		return l
@@ -118,7 +115,7 @@ func (r *OfferRules) Affordable(list *OfferList, types []string, price int64) (c
 	rows := len(list.Prices) / width
 	categories = 1<<rows - 1
 	for _, name := range types {
-		column := 1 + slices.Index(r.Types, name) // 0 for the base type, which is not in Types
+		column := 1 + slices.Index(r.Types, name) // 0 for the base type
 		for at := column; at < len(list.Prices); at += width {
 			if list.Prices[at] > price {
 				categories &^= 1 << (at / width)
@@ -128,9 +125,8 @@ func (r *OfferRules) Affordable(list *OfferList, types []string, price int64) (c
 	return categories
 }
 
-// After returns a copy of r that also lists the old category names of the earlier rules. A waiting buyer's request names its category,
-// and must still find it after a rename. If a category was merged into another, merged maps its old number to the new one. Both r and
-// earlier may be nil.
+// After returns a copy of r that also lists the category names of the earlier rules, so that a waiting buyer's request survives a
+// rename. merged maps the old numbers of merged categories to the new ones. Both r and earlier may be nil.
 func (r *OfferRules) After(earlier *OfferRules, merged map[uint32]uint32) *OfferRules {
 	if r == nil || earlier == nil {
 		return r
@@ -157,7 +153,7 @@ func (r *OfferRules) Fields(f *fields.Fields) {
 		f.U32(&c.Number)
 	})
 	fields.List(f, &r.Types, MaxOfferTypes, func(f *fields.Fields, name *string) { f.Text(name, MaxTypeName) })
-	prices := 0 // all lists together may have MaxOfferPrices
+	prices := 0 // all lists share MaxOfferPrices
 	fields.List(f, &r.Lists, 1+MaxChannels, func(f *fields.Fields, l *OfferList) {
 		f.U64(&l.Channel)
 		f.U32(&l.Hidden)

@@ -1,13 +1,12 @@
 package inventory
 
-// Prefetch brings the memory that a batch of claims will need into the CPU's cache, where in a large event it rarely is. Add
-// collects the addresses for each claim, and Read then reads them in one short loop, so that the CPU waits for many at once. It
-// affects only speed. The zero value is ready.
+// Prefetch brings the memory that a batch of claims will need into the CPU's cache. Add collects the addresses, and Read reads
+// them in one short loop, so that the CPU waits for many at once. It affects only speed. The zero value is ready.
 type Prefetch struct {
-	// Sum is the sum of what Read has read. It has no meaning, but keeps the compiler from optimizing the reads away.
+	// Sum only keeps the compiler from optimizing the reads away.
 	Sum uint64
 
-	words []*uint32 // slots of indexes, and the owners of seats
+	words []*uint32
 	pages []*seatPage
 }
 
@@ -53,7 +52,7 @@ func (f *Prefetch) addSeats(e *Event, seats []uint32) {
 		if seat >= e.seats {
 			break
 		}
-		// The page is never nil. But without this test, the compiler's own nil check would read the page, and wait for it.
+		// The page is never nil, but without this test the compiler's nil check would read it, and wait.
 		if page := e.seatPages[seat>>seatShift]; page != nil {
 			f.pages = append(f.pages, page)
 			f.words = append(f.words, &page.last[seat%seatsInPage].owner)

@@ -116,8 +116,7 @@ func (e *Event) countProducts() (counts productCounts) {
 	return counts
 }
 
-// countsAlike reports whether other limits count the event's held and booked places for the same products as its own. A new item or
-// a changed number then needs no scan of the bookings.
+// countsAlike reports whether other limits count the event's taken places for the same products, which saves a scan of the bookings.
 func (e *Event) countsAlike(other *ProductLimits) bool {
 	for i := range e.areas {
 		before := e.limits.Products.of(uint32(i))

@@ -7,10 +7,8 @@ type Outcome struct {
 	Err error
 	// Event is the event's number in its group.
 	Event uint32
-	// Number is the number of the hold or booking.
-	//
-	// If Err is ErrLimitExceeded, Number is instead the limit that was exceeded, such as 4 seats. The exception is the event's general
-	// limit, Rules.PerHolder: Number is then not set. With ErrProductLimit, Number is an AreaCode with the limit as its quantity.
+	// Number is the number of the hold or booking. With ErrLimitExceeded it is the exceeded limit, or unset if that is
+	// Rules.PerHolder. With ErrProductLimit it is an AreaCode with the limit as its quantity.
 	Number uint32
 	// Token is the hold's fencing token.
 	Token uint64

@@ -75,8 +75,8 @@ type Rules struct {
 	Gated     bool            // only holders with an admission get a hold
 }
 
-// CountHolders is a value of Rules.PerHolder that sets no limit, but makes the event count each holder's seats, which it does not do
-// with 0. The counts are needed to enforce a limit for an individual holder, Terms.MaxSeats.
+// CountHolders is a value of Rules.PerHolder that sets no limit but, unlike 0, makes the event count each holder's seats, as
+// Terms.MaxSeats requires.
 const CountHolders = math.MaxUint32
 
 // Valid reports whether all values are in range.
@@ -87,9 +87,9 @@ func (r Rules) needWholeEvent() bool { return r.PerHolder > 0 || r.Orphans != se
 // Rules returns the event's rules.
 func (e *Event) Rules() Rules { return e.rules }
 
-// MustSweepFirst reports whether the caller must end all expired holds of the event before it checks a claim of these seats. Under a
-// limit per holder or a policy on orphans, an expired hold of other seats could change the result. The same is true for standing
-// places: they have no numbers, so there is no way to look up which expired holds occupy them.
+// MustSweepFirst reports whether the caller must end all expired holds of the event before it checks a claim of these seats.
+// Other seats' holds matter under a limit per holder or a policy on orphans, and the holds of standing places cannot be looked
+// up.
 //
 // The caller must also sweep before any claim with Terms.Buyer, which this method does not see.
 func (e *Event) MustSweepFirst(seats []uint32) bool {
