@@ -15,8 +15,7 @@ import (
 
 // The order of a series decides which events a span has, and is defined only here. Events are ordered by the instant at which
 // they start, so legs may be in different time zones. An event whose show time has moved by less than maxDelay keeps the position
-// of the time in its id: a late bus still calls at its stops in the same order. The order follows from ids and settings, so
-// nothing is stored.
+// of the time in its id: a late bus still calls at its stops in the same order. Nothing is stored.
 
 // maxDelay is how far a show time must move, on the venue's clock, to give its event another position.
 const maxDelay = 24 * time.Hour
@@ -72,7 +71,7 @@ func timeInID(id string) (date, showTime string) {
 	return date, showTime
 }
 
-// FirstDate returns the date that the event was created with, as YYYY-MM-DD.
+// FirstDate returns the date that the event was created with.
 func (ref *Event) FirstDate() string {
 	date, _ := timeInID(ref.ID)
 	return date
@@ -87,11 +86,10 @@ func (r rank) atStart() rank {
 	return r
 }
 
-// InOrder compares two events as their series orders them.
 func InOrder(a, b *Event) int { return a.rank.compare(b.rank) }
 
-// isBetween reports whether an event takes place during a span with these ends. A span that lacks such an event would leave its seats
-// on sale while they are occupied.
+// isBetween reports whether an event takes place during a span. A span that lacks such an event would leave its seats on sale
+// while they are occupied.
 func (r rank) isBetween(first, last rank) bool {
 	byPosition := first.compare(r) < 0 && r.compare(last) < 0
 	byStart := r.rescheduled && first.start < r.start && r.start < last.start
@@ -105,7 +103,7 @@ type ranked struct {
 	parallel int
 }
 
-// seriesOrder holds the events of a series in their order, also those that are still being created. Only loaded is mutable.
+// seriesOrder includes the events that are still being created. Only loaded is mutable.
 type seriesOrder struct {
 	from   string // YYYY-MM-DD: it has the events from this date on, and their neighbours
 	events []ranked
@@ -136,7 +134,7 @@ func (o *seriesOrder) neighbours(r rank) (previous, next *Listing) {
 	return o.nearest(index-1, -1, r.id), o.nearest(index, +1, r.id)
 }
 
-// byStart returns the order that the events would have if none kept its position when it is late or early.
+// byStart returns the order by actual start, in which no late or early event keeps its position.
 func (o *seriesOrder) byStart() *seriesOrder {
 	if !slices.ContainsFunc(o.events, func(e ranked) bool { return e.rank.start != e.rank.position }) {
 		return o
@@ -202,7 +200,7 @@ func (c *Catalog) orderFrom(s Series, date string) (*seriesOrder, error) {
 const marginDays = 4
 
 func (c *Catalog) sortSeries(x *index, s Series, from string) (*seriesOrder, error) {
-	// List the events from a little before the date, and the one before those, however early it is.
+	// Include the last event before the margin, however early it is.
 	day, _ := time.Parse(time.DateOnly, from)
 	cut := day.AddDate(0, 0, -marginDays).Format(time.DateOnly)
 	belongs := func(l *Listing) bool { return l.SeriesNo == s.No && !l.Halted }
@@ -249,7 +247,7 @@ func (o *seriesOrder) linkParallel() {
 		at    int64
 	}
 	lastStarting := make(map[moment]int, len(o.events))
-	previous := 0 // as in ranked.parallel
+	previous := 0
 	for i := range o.events {
 		e := &o.events[i]
 		if e.Cancelled {

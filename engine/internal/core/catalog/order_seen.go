@@ -49,8 +49,8 @@ func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings
 	return r, err
 }
 
-// BeforeOrder notes how far a series' group is. The caller then catches up with the directory, and reads the order. The result is nil
-// until all nodes can check it.
+// BeforeOrder notes how far a series' group is, before the caller catches up with the directory and reads the order. The result
+// is nil until all nodes can check it.
 func (c *Catalog) BeforeOrder(series Series) (seen *boxoffice.OrderSeen, _ error) {
 	if !c.Replicas.Supports(boxoffice.SeriesOrderVersion) {
 		return nil, nil
@@ -60,7 +60,7 @@ func (c *Catalog) BeforeOrder(series Series) (seen *boxoffice.OrderSeen, _ error
 	return seen, err
 }
 
-// RelyOn completes a result of BeforeOrder, which may be nil, with the events of the span that was then listed.
+// RelyOn adds the events of a span to a result of BeforeOrder, which may be nil.
 func RelyOn(seen *boxoffice.OrderSeen, span []*Event) {
 	if seen == nil {
 		return
@@ -88,7 +88,7 @@ func setDates(seen *boxoffice.OrderSeen) {
 	seen.LastDate = dateOf(seen.To, maxZoneOffset)
 }
 
-// timeThatMatters returns the time from the event's old place to its new neighbours. It has no end on a side without a neighbour.
+// timeThatMatters spans the event's old position and its new neighbours. It is unbounded on a side without a neighbour.
 func (c *orderChange) timeThatMatters(order, byStart *seriesOrder) (from, to int64) {
 	times := []int64{c.was.rank.position, c.was.rank.start}
 	add := func(order *seriesOrder, at rank) {

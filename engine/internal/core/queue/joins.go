@@ -17,22 +17,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file batches the joins of a waiting room, so that concurrent callers share log entries. A caller queues a joiner and sleeps.
-// A sender, a goroutine that lives as long as joiners wait, takes the joiners from the queue, commits them as one command, and
-// wakes their callers.
-//
-// In the log, a buyer who joins is an entrant. An invitee is an entrant together with an invitation code, which only some rooms
-// need.
-
-// maxSenders is how many of a room's join commands may be in progress at the same time. Joins that
-// arrive meanwhile wait for the next command. The more people arrive, the more of them share a log
-// entry.
+// maxSenders bounds a room's join commands in flight. Joins that arrive meanwhile wait for the next command, so the more people
+// arrive, the more share a log entry.
 const maxSenders = 2
 
 var errJoinResult = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
 
-// Join gives an invitee a position, or returns the position that it already has. The invitee's code matters only in an invitation-only room.
-// Joins of many callers share a command.
+// Join gives an invitee a position, or returns the one that it has. The code matters only in an invitation-only room.
 func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
 	j.invitee = invitee
@@ -41,7 +32,6 @@ func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joi
 	j.state = joinWaits
 	j.key = r.q.Replicas.APIKey(ctx)
 
-	// Queue the joiner, and make sure that a sender runs.
 	added, start := r.joins.add(r.q.MaxWaiting, j)
 	if added == 0 {
 		joiners.Put(j)
@@ -51,7 +41,7 @@ func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joi
 		r.q.joins.start(r)
 	}
 
-	// Wait for the result. A joiner whose caller gives up is not reused, since a sender may still have it.
+	// A joiner whose caller gives up is not reused, since a sender may still have it.
 	select {
 	case <-j.done:
 		got, err := j.got, j.err
@@ -62,11 +52,10 @@ func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joi
 	}
 }
 
-// joiner is one join that waits for its result.
 type joiner struct {
 	invitee waitroom.Invitee
-	key     apikey.ID       // the caller's API key
-	got     waitroom.Joined // the result, once state is joinDone
+	key     apikey.ID
+	got     waitroom.Joined
 	err     error
 	state   joinState     // guarded by joinQueue.mu
 	done    chan struct{} // receives one value when the result is set
@@ -75,24 +64,23 @@ type joiner struct {
 type joinState uint8
 
 const (
-	joinWaits     joinState = iota // it is in the queue
-	joinTaken                      // it may be in the log
-	joinAbandoned                  // its caller gave up before it was taken
-	joinDone                       // it has its result
+	joinWaits     joinState = iota
+	joinTaken               // it may be in the log
+	joinAbandoned           // its caller gave up before it was taken
+	joinDone
 )
 
-// joiners recycles the joiners of Room.Join.
 var joiners = reuse.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}
 
-// joinQueue holds the joins of one room that are not in progress yet, in order of arrival.
+// joinQueue holds a room's joins in order of arrival, until a sender commits them.
 type joinQueue struct {
 	mu      sync.Mutex
 	waiting []*joiner
-	senders int // goroutines: 0…maxSenders
+	senders int
 }
 
-// add appends joiners until the queue has limit elements, and returns how many it has appended. If start is true, the caller must
-// start another sender, which add has already counted.
+// add appends joiners up to limit, and returns how many. If start is true, the caller must start another sender, which add has
+// already counted.
 func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -105,8 +93,7 @@ func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
 	return n, true
 }
 
-// take returns the joiners for the next command. A command carries one API key, so they all have the key of the first joiner in the
-// queue. If take returns nil, the sender must end.
+// take returns joiners with the same API key, because a command carries only one. If take returns nil, the sender must end.
 func (q *joinQueue) take() []*joiner {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -116,7 +103,6 @@ func (q *joinQueue) take() []*joiner {
 		return nil
 	}
 
-	// Move the joiners with the first joiner's key from the queue to the batch, until the batch is full.
 	batch := make([]*joiner, 0, min(len(q.waiting), waitroom.MaxJoin))
 	key := q.waiting[0].key
 	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool {
@@ -129,7 +115,6 @@ func (q *joinQueue) take() []*joiner {
 	return batch
 }
 
-// deliver gives each joiner of a batch its result, or err, and wakes its caller.
 func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error) {
 	q.mu.Lock()
 	for i, j := range batch {
@@ -145,7 +130,7 @@ func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error
 	}
 }
 
-// giveUp handles a caller that stops waiting. The error tells whether the join may still happen.
+// giveUp returns an error that tells whether the join may still happen.
 func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -160,26 +145,22 @@ func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 	}
 }
 
-// Joins is a batch of joins, each with its own caller and result. They share commands with all other joins of the room.
+// Joins is a batch of joins, each with its own caller and result.
 type Joins struct {
 	room *Room
 	all  []joiner
 }
 
-// NewJoins returns an empty batch with room for n joins.
 func (r *Room) NewJoins(n int) *Joins { return &Joins{r, make([]joiner, 0, n)} }
 
-// Add adds the join of the caller in ctx.
 func (b *Joins) Add(ctx context.Context, invitee waitroom.Invitee) {
 	b.all = append(b.all, joiner{invitee: invitee, key: b.room.q.Replicas.APIKey(ctx)})
 }
 
-// Invitee returns what was added as join i.
 func (b *Joins) Invitee(i int) *waitroom.Invitee { return &b.all[i].invitee }
 
-// Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
+// Send waits for all joins, and then calls each in the order of Add.
 func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
-	// Queue the joiners that fit. They all signal on one channel.
 	r := b.room
 	done := make(chan struct{}, len(b.all))
 	list := make([]*joiner, len(b.all))
@@ -192,7 +173,6 @@ func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, 
 		r.q.joins.start(r)
 	}
 
-	// Wait until all have their results, or ctx ends.
 	unfinished := added
 	for unfinished > 0 && ctx.Err() == nil {
 		select {
@@ -202,7 +182,6 @@ func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, 
 		}
 	}
 
-	// Report each join: it did not fit into the queue, or ctx has ended the wait, or it has its result.
 	for i, j := range list {
 		switch {
 		case i >= added:
@@ -224,8 +203,7 @@ type joinSenders struct {
 	wg     sync.WaitGroup
 }
 
-// start starts a goroutine that sends a room's joins until none wait. If the engine is being
-// closed, start returns an error to the callers instead.
+// start starts a sender, or fails the waiting joins if the engine is being closed.
 func (s *joinSenders) start(r *Room) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -238,8 +216,7 @@ func (s *joinSenders) start(r *Room) {
 	}
 }
 
-// close prevents new goroutines and waits for the running ones. The context of the Queues must have
-// ended.
+// close waits for the senders. The context of the Queues must have ended.
 func (s *joinSenders) close() {
 	s.mu.Lock()
 	s.closed = true
@@ -247,7 +224,6 @@ func (s *joinSenders) close() {
 	s.wg.Wait()
 }
 
-// sendWaiting is a sender. It commits batch after batch until no joiner waits.
 func (r *Room) sendWaiting() {
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
 		joined, err := r.sendBatch(batch)
@@ -255,7 +231,6 @@ func (r *Room) sendWaiting() {
 	}
 }
 
-// sendBatch commits the joins of a batch, and returns their results in the same order.
 func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	ctx := replicas.WithAPIKey(r.q.ctx, batch[0].key)
 	if r.Invited {
@@ -272,13 +247,10 @@ func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	return r.JoinAll(ctx, entrants)
 }
 
-// JoinAll commits the joins of up to waitroom.MaxJoin entrants, and returns their results in the same order. It uses one command,
-// unless optional fields make the entrants too large for that. After an error the log may still use the slice, so the caller must
-// not change it.
+// JoinAll commits up to waitroom.MaxJoin entrants, and returns their results in the same order. After an error the log may still
+// use the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
-	// Note which optional fields any entrant uses: a request for seats, an event beyond the room's first
-	// waitroom.NarrowNights, or the mark that identifies a guest's network. These fields make each entrant larger, so that fewer
-	// fit into the command.
+	// Optional fields make each entrant larger, so that fewer fit into the command.
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
 		c.Requests = c.Requests || entrants[i].Request.Quantity() > 0
@@ -289,19 +261,17 @@ func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]wait
 		return r.proposeJoin(ctx, c, len(entrants))
 	}
 
-	// The entrants do not fit, so send as many as do, and then the rest.
 	first, err := r.JoinAll(ctx, entrants[:c.MaxEntrants()])
 	if err != nil {
 		return nil, err
 	}
 	rest, err := r.JoinAll(ctx, entrants[c.MaxEntrants():])
 	if err != nil {
-		return nil, replicas.AfterSteps(1, err) // the first command has taken effect
+		return nil, replicas.AfterSteps(1, err)
 	}
 	return append(first, rest...), nil
 }
 
-// proposeJoin sends a command with n entrants.
 func (r *Room) proposeJoin(ctx context.Context, cmd command.Command, n int) ([]waitroom.Joined, error) {
 	req := propose.NewRequest()
 	req.Cmd = cmd

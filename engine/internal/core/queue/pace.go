@@ -10,55 +10,41 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file runs the automatic pace of waiting rooms: how many buyers each line admits in a minute. Once a second, the leader of a
-// group gives its measurements to a controller of package pace for each line, and writes the decisions that have changed to the
-// log.
-//
-// A line is one queue of a waiting room: the general one, or that of a channel, which is a set of reserved seats. In package
-// waitroom each line is a room with a number of its own. The measurements are the latency of claims, the waits for payment
-// providers, and the health reports in which the shop counts its slow requests.
-
 // paceWait bounds the time for one room, so that it does not delay the others.
 const paceWait = 2 * time.Second
 
 // PaymentWaits returns, by event, the waits for payment providers in a group since the last call.
 type PaymentWaits func(group int) map[uint32]pace.Counts
 
-// StartPacing starts the job that adjusts the pace of the rooms with waitroom.Config.Auto, in a group that this process
-// leads.
+// StartPacing starts the job that adjusts the automatic paces in a group that this process leads.
 func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments PaymentWaits) {
 	q.health.take(g.No()) // drops the reports of an earlier term
 	p := &pacer{q: q, g: g, payments: payments, lastRun: g.Now()}
 	term.Every(pace.Interval, func() { p.run(term.Context()) })
 }
 
-// pacer adjusts the automatic paces of a group during one term of its leader.
 type pacer struct {
 	q        *Queues
-	g        *raftfsm.Group // the replica that leads
+	g        *raftfsm.Group
 	payments PaymentWaits
 	lines    map[uint32]*pacedLine // by room number
 	lastRun  int64                 // log time, unix ms
 }
 
-// pacedLine is a general line or that of a channel. The lines of a room get the same measurements, since they load the same shop.
+// pacedLine gets the same measurements as the other lines of its room, since they load the same shop.
 type pacedLine struct {
 	controller *pace.Controller
-	// These fields detect that an operator has changed the pace. read is the decision that was stored in the room at the last run, and
-	// decided is the one that the controller made then. If the pacer's write succeeded, the room now has decided, and otherwise it still
-	// has read. Any third value comes from an operator.
+	// read is the room's decision at the last run, and decided is the one that the controller made then. The room now has one of
+	// the two, depending on whether the write succeeded. Any third value comes from an operator.
 	read, decided pace.Decision
 }
 
-// lineState is what the pacer reads of a line.
 type lineState struct {
 	waitroom.RoomInfo
 	newlyAdmitted uint32 // admissions since the pacer's last run
 }
 
-// run takes one step for every line.
 func (p *pacer) run(ctx context.Context) {
-	// Collect what has happened since the last run.
 	now := p.g.Now()
 	states := p.readLines(now)
 	reports := p.q.health.take(p.g.No())
@@ -66,7 +52,7 @@ func (p *pacer) run(ctx context.Context) {
 	latency := p.g.ClaimLatency()
 	p.lastRun = now
 
-	// Step each line's controller. Lines that are gone are dropped with the old map.
+	// Lines that are gone are dropped with the old map.
 	lines := make(map[uint32]*pacedLine, len(states))
 	for i := range states {
 		state := &states[i]
@@ -92,7 +78,6 @@ func (p *pacer) run(ctx context.Context) {
 	p.lines = lines
 }
 
-// readLines returns the lines in memory that have an automatic pace.
 func (p *pacer) readLines(now int64) (states []lineState) {
 	_ = p.g.ViewRooms(func(rs *waitroom.Rooms) { // if the replica has halted, the next leader continues
 		for no := range uint32(rs.Len()) {
@@ -107,7 +92,6 @@ func (p *pacer) readLines(now int64) (states []lineState) {
 	return states
 }
 
-// lineOf returns a line with its controller, which is new at the beginning of a term and after an operator's change.
 func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
 	stored := pace.Decision{Pace: s.Pace, Pacing: s.Pacing}
 	line := p.lines[s.No]
@@ -119,7 +103,6 @@ func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
 	return line
 }
 
-// write commits a line's decision, if it changes anything.
 func (p *pacer) write(ctx context.Context, s *lineState, line *pacedLine) {
 	if line.decided == line.read {
 		return

@@ -13,13 +13,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file builds a waiting room's progress document. All waiting buyers fetch the same document, and compute their own positions
-// from it with package progress. The file uses these terms:
-//
-//   - A night is one of the room's events, and its stock is what it has left to sell.
-//   - A lane is one of the room's queues. Lane 0 is the general one, and each tier of priority buyers has another.
-//   - A lane's front for a night is the first position that still waits for that night.
-//   - A waitroom.Outline is the room's summary of who waits in which lane.
+// All waiting buyers fetch the same progress document, and compute their positions from it. A "lane" is the general queue, 0, or
+// that of a tier of priority buyers. A lane's "front" for a night is the first position that still waits for that night.
 
 const (
 	// positionsPerSecond is the target rate at which buyers fetch their positions after the draw: see Document.SpreadSeconds.
@@ -28,10 +23,9 @@ const (
 	minNear            = 100 // the lowest Document.Near, in positions
 )
 
-// PhaseNames are the names of a room's phases in the API.
 var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Opened: "line"}
 
-// Report is a progress document, which its readers share.
+// Report is shared by its readers.
 type Report struct {
 	Document *progress.Document
 	Basis    string // a hash that changes when cached positions must be read again: see serving.LineUpdate
@@ -39,16 +33,14 @@ type Report struct {
 	outline waitroom.Outline // kept so that the next report can build on it
 }
 
-// latestReport is the last report of a room. The first caller that needs a newer one makes it while the others wait.
 type latestReport struct {
 	mu   sync.Mutex
 	made time.Time
 	Report
 }
 
-// Progress returns a report that is less than maxAge old. It calls describe for each of the room's events, with a time in unix ms.
-// describe returns the event's id and its stock at that time. An empty id keeps the event out of the document, as for an
-// unpublished event.
+// Progress returns a report that is less than maxAge old. describe returns an event's id and what it has left at a time in unix
+// ms. An empty id keeps the event out of the document.
 func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int64) (string, *progress.Stock, error)) (Report, error) {
 	latest := &r.report
 	latest.mu.Lock()
@@ -57,8 +49,7 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 		return latest.Report, nil
 	}
 
-	// List the room's events, and then describe them outside the group's lock. Before the opening, buyers see the stock as it will
-	// be at the opening.
+	// The events are described outside the group's lock. Before the opening, buyers see the stock as it will be at the opening.
 	var events []uint32
 	var at int64
 	err := r.View(func(room *waitroom.Room, now int64) {
@@ -80,7 +71,6 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 		stocks[id] = stock
 	}
 
-	// Build the document from the room's state, and add the stocks.
 	err = r.View(func(room *waitroom.Room, now int64) {
 		latest.Report = latest.next(room, now, ids)
 		latest.made = time.Now()
@@ -92,7 +82,6 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 	return latest.Report, err
 }
 
-// next returns the report that follows r, which may be zero. It lists the events that have an id in ids.
 func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Report {
 	info := room.Info(now)
 	outline := room.Outline(now, r.outline)
@@ -101,11 +90,10 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	doc.DrawID = DrawID(room, info.Epoch)
 	doc.Requested = requestedAhead(room, &info)
 
-	// List the nights. basis collects the input of Report.Basis: the ids of the listed nights, and the state of the unlisted
-	// nights, which the document does not show. It begins with the room's secret, so that the hash reveals nothing about
-	// unpublished nights.
+	// basis covers the ids of the listed nights and the state of the unlisted ones. It begins with the room's secret, so that its
+	// hash reveals nothing about unpublished nights.
 	basis := append([]byte("usher progress"), info.Secret[:]...)
-	var listed []int // the indexes of the listed nights among the room's events
+	var listed []int
 	for i, event := range info.Events {
 		night := progress.Night{EventID: ids[event], NothingLeft: !hasNight(outline.WithSeats, i), SaleOver: !hasNight(outline.Selling, i)}
 		if night.EventID == "" {
@@ -117,8 +105,6 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		doc.Nights = append(doc.Nights, night)
 	}
 
-	// List the lanes. A tier gets Share admissions for each Every general admissions. Base and Served say how far its turns have
-	// come.
 	for i, from := range outline.Lanes {
 		lane := newLane(from, listed)
 		if i > 0 {
@@ -140,9 +126,8 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	return Report{doc, hex.EncodeToString(sum[:8]), outline}
 }
 
-// flagHiddenAdmissions sets CheckUpTo in the document's lanes. A buyer normally learns of an admission by seeing that a wanted
-// night's front has passed their position. A buyer who was admitted for an unlisted night cannot see that, so CheckUpTo tells the
-// buyers up to that position to ask the server. listed holds the indexes of the nights that the document lists.
+// flagHiddenAdmissions sets CheckUpTo. A buyer normally learns of an admission when a wanted night's front passes their position.
+// A buyer who was admitted for an unlisted night cannot see that, and must ask the server.
 func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []waitroom.LaneOutline, listed []int) {
 	room.EachUnusedAdmission(func(lane uint8, position uint64, wanted waitroom.Nights) {
 		showsAdmission := func(night int) bool {
@@ -155,14 +140,12 @@ func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []wai
 	})
 }
 
-// hasNight reports whether a bit set of nights contains the night with an index.
 func hasNight(set uint64, night int) bool { return set>>night&1 == 1 }
 
-// newDocument returns a document without nights and lanes. An admitted buyer has only FirstUse to begin shopping. The polling intervals
-// are chosen so that the buyer learns of the admission within the first half of that time.
+// newDocument chooses the polling intervals so that a buyer learns of an admission within the first half of FirstUse.
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	estimate := inputOf(info)
-	firstUse := int(info.Config.FirstUse / 1000) // the seconds that a buyer has to begin using an admission
+	firstUse := int(info.Config.FirstUse / 1000)
 	doc := &progress.Document{
 		Epoch: hex.EncodeToString(info.Epoch[:]), Version: info.Version, ServerTime: time.UnixMilli(now).UTC(),
 		Phase: PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
@@ -181,9 +164,8 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	return doc
 }
 
-// requestedAhead returns Document.Requested, a flat list of pairs. Each pair is a position in the line, and the number of seats
-// that the buyers up to that position have requested. Each position is a quarter higher than the one before, so ten million buyers
-// need 70 pairs.
+// requestedAhead returns pairs of a position and the seats requested up to it. Each position is a quarter higher than the one
+// before, so ten million buyers need 70 pairs.
 func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) {
 	if info.Requests == 0 || info.Phase == waitroom.Drawing {
 		return nil
@@ -195,8 +177,7 @@ func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) 
 	return pairs
 }
 
-// newLane converts a lane's outline. listed holds the indexes of the nights that the document lists. A run is a
-// stretch of the lane, and is written as two numbers: its length, and how many tickets wait in it.
+// newLane writes each run as its length, and how many tickets wait in it.
 func newLane(from waitroom.LaneOutline, listed []int) progress.Lane {
 	l := progress.Lane{Waiting: int(from.Waiting), Runs: make([]int, 0, 2*len(from.Runs)), Fronts: make([]int, len(listed))}
 	for _, run := range from.Runs {

@@ -14,16 +14,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file finds waiting rooms, by event, by queue ticket or by number, and caches them. Each room belongs to a group, a set of
-// events with one Raft log, and has a number there.
-//
-// A queue ticket's id names the group, the room and the ticket's number, and is authenticated with a key of the room. In a parsed
-// id, the field Event holds the room's number. A room that was evicted from memory is called archived.
-
-// defaultWaiting is the default of Config.MaxWaiting.
 const defaultWaiting = 65_536
 
-// Config holds the dependencies and the settings of Queues.
 type Config struct {
 	Replicas   *replicas.Set
 	Ready      func() error // returns nil once the engine is ready
@@ -31,13 +23,12 @@ type Config struct {
 	MaxWaiting int // how many joins of a room may wait to be sent; 0 means 65,536
 }
 
-// Queues holds the waiting rooms that this process knows.
 type Queues struct {
 	Config
-	ctx    context.Context // ends when the engine is closed
-	rooms  sync.Map        // roomKey → *Room
-	joins  joinSenders     // the goroutines that commit joins
-	health healthInbox     // the shops' health reports, until the pace is next adjusted
+	ctx    context.Context
+	rooms  sync.Map // roomKey → *Room
+	joins  joinSenders
+	health healthInbox
 }
 
 type roomKey struct {
@@ -45,19 +36,17 @@ type roomKey struct {
 	no    uint32
 }
 
-// New returns a Queues. ctx must end when the engine is closed.
+// New needs a ctx that ends when the engine is closed.
 func New(ctx context.Context, cfg Config) *Queues {
 	cfg.MaxWaiting = cmp.Or(cfg.MaxWaiting, defaultWaiting)
 	return &Queues{Config: cfg, ctx: ctx, health: healthInbox{groups: make(map[int]map[uint32]reported)}}
 }
 
-// AwaitEnd prevents new goroutines, and waits until those that send joins have ended.
+// AwaitEnd stops new senders of joins, and waits for the running ones.
 func (q *Queues) AwaitEnd() { q.joins.close() }
 
-// Forget clears the known rooms. They are read again when needed.
 func (q *Queues) Forget() { q.rooms.Clear() }
 
-// ForgetArchived clears the known rooms that were evicted.
 func (q *Queues) ForgetArchived() {
 	for key := range q.rooms.Range {
 		at := key.(roomKey)
@@ -69,8 +58,8 @@ func (q *Queues) ForgetArchived() {
 	}
 }
 
-// RoomOfEvent returns an event's room. Several events may share a room, and night is this event's index among them. It returns
-// replicas.ErrNotHere if the event has no room yet.
+// RoomOfEvent returns an event's room, and its index among the room's events. The error is replicas.ErrNotHere if the event has
+// no room yet.
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
 	var info waitroom.RoomInfo
 	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {
@@ -91,7 +80,6 @@ func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room
 	return q.cacheRoom(group, &info), slices.Index(info.Events, event), nil
 }
 
-// cacheRoom returns the cached Room for a room's state, and makes it if there is none.
 func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) *Room {
 	if known := q.cachedRoom(group, info.No); known != nil {
 		return known
@@ -102,15 +90,13 @@ func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) *Room {
 	return actual.(*Room)
 }
 
-// cachedRoom returns a room that was read before, or nil.
 func (q *Queues) cachedRoom(group int, no uint32) *Room {
 	room, _ := q.rooms.Load(roomKey{group, no})
 	r, _ := room.(*Room)
 	return r
 }
 
-// RoomOfTicket returns the room and the number of a queue ticket. It returns ErrUnknownTicket if the id
-// is malformed or forged.
+// RoomOfTicket returns ErrUnknownTicket for a malformed or forged id.
 func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32, error) {
 	id, ok := publicid.Parse(publicid.QueueTicket, ticket)
 	if !ok {
@@ -123,7 +109,7 @@ func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32
 	return room, id.Number, err
 }
 
-// Cached returns the room and the number of a valid queue ticket, if its room is in the cache. Otherwise it returns nil.
+// Cached is RoomOfTicket without waiting. It returns nil unless the ticket is valid and its room is cached.
 func (q *Queues) Cached(ticket string) (*Room, uint32) {
 	if id, ok := publicid.Parse(publicid.QueueTicket, ticket); ok {
 		if room := q.cachedRoom(id.Group, id.Event); room != nil && room.ownsTicket(&id) {
@@ -133,8 +119,7 @@ func (q *Queues) Cached(ticket string) (*Room, uint32) {
 	return nil, 0
 }
 
-// RoomByNumber returns the room with a number in a group. Such numbers come from the ids of queue tickets, so the error for an
-// unknown room is waitroom.ErrUnknownTicket.
+// RoomByNumber returns waitroom.ErrUnknownTicket for an unknown room, because the numbers come from queue tickets.
 func (q *Queues) RoomByNumber(ctx context.Context, group int, no uint32) (*Room, error) {
 	if room := q.cachedRoom(group, no); room != nil {
 		return room, nil

@@ -13,38 +13,32 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file defines Room, through which the engine reads a waiting room. A queue ticket stands for one buyer's position. The room
-// knows tickets by number, and buyers know them by an id that is made from the number with a key of the room.
-
-// Room is the handle of one line of a waiting room: the general line, or that of a channel, which is a set of reserved seats. It
-// holds what never changes while the process runs. Everything else is read from the state of the room's group.
+// Room is the handle of one line of a waiting room. It holds what never changes while the process runs. Everything else is read
+// from the group's state.
 type Room struct {
-	ID      string   // event/…, series/… or channel/…
-	Group   int      // the group whose Raft log holds the room
-	No      uint32   // the room's number in its group
-	Tiers   []string // the classes of priority buyers: Tiers[i] waits in lane i+1, and everybody else in lane 0
-	Invited bool     // only buyers with an invitation code may join
+	ID      string // event/…, series/… or channel/…
+	Group   int
+	No      uint32
+	Tiers   []string // Tiers[i] waits in lane i+1, and everybody else in lane 0
+	Invited bool
 
-	// These fields relate the line to the other lines of its waiting room.
-	Channel string // the channel's name; empty for the general line
+	Channel string // empty for the general line
 	General uint32 // the number of the general line
 	LineID  string // a secret id of a channel's line, which hides its name and prices from buyers who do not wait in it
 
 	q *Queues
 
-	// These fields make and check tokens and ids.
-	tokenFields string              // the JSON text that all of the room's admission tokens have between the key and the ticket
-	secret      [32]byte            // all the room's keys are derived from it
-	keys        ticketKeys          // for the ids of queue tickets
-	entrants    waitroom.EntrantKey // for the hashes of holders
+	tokenFields string   // the JSON text that all of the room's admission tokens have between the key and the ticket
+	secret      [32]byte // all the room's keys are derived from it
+	keys        ticketKeys
+	entrants    waitroom.EntrantKey
 
-	// These fields are this process's own working state, and each has its own lock.
-	joins   joinQueue    // the joins that wait to be committed
-	report  latestReport // the cached progress document
-	samples samples      // the history of the room's counts
+	// Each of these has its own lock.
+	joins   joinQueue
+	report  latestReport
+	samples samples
 }
 
-// newRoom makes the handle of the room that info describes.
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) *Room {
 	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
 	id, _ := json.Marshal(r.ID) // it cannot fail for a string
@@ -71,12 +65,11 @@ func (r *Room) derive(purpose string) [32]byte {
 	return sha256.Sum256(append(r.secret[:len(r.secret):len(r.secret)], "usher "+purpose...))
 }
 
-// View calls fn with the room as this process's most current replica has it, and with the group's log time in Unix milliseconds.
+// View calls fn with the room in this process's most current replica, and the log time in unix ms.
 func (r *Room) View(fn func(room *waitroom.Room, now int64)) error {
 	return r.ViewIn(r.q.Replicas.Reader(r.Group), fn)
 }
 
-// ViewIn calls fn with the room as the replica g has it, which may be behind.
 func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64)) error {
 	return viewRoom(g, r.No, func(room *waitroom.Room) {
 		r.keys.follow(room)
@@ -84,11 +77,9 @@ func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64))
 	})
 }
 
-// viewRoom calls fn with room no of a replica, while that is locked. It returns replicas.ErrNotHere if the replica does not have
-// the room.
+// viewRoom calls fn under the replica's lock. It returns replicas.ErrNotHere if the replica lacks the room.
 func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	var room *waitroom.Room
-	// PinRoom loads a room that was evicted, and keeps it in memory during the read.
 	defer g.PinRoom(no)()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		room = rs.Room(no)
@@ -102,7 +93,7 @@ func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	return err
 }
 
-// Info returns the state of the room, at the consistency level of ctx, and the group's log time in unix ms.
+// Info reads at the consistency level of ctx. now is the log time in unix ms.
 func (r *Room) Info(ctx context.Context) (info waitroom.RoomInfo, now int64, err error) {
 	if err := r.q.Replicas.AwaitFreshness(ctx, r.Group); err != nil {
 		return info, 0, err
@@ -116,20 +107,17 @@ func (r *Room) Info(ctx context.Context) (info waitroom.RoomInfo, now int64, err
 	return info, now, err
 }
 
-// IsPaused reports whether an operator has stopped a room's admissions.
 func IsPaused(info *waitroom.RoomInfo) bool {
 	return info.State == waitroom.Paused || info.State == waitroom.Closed
 }
 
-// TicketView is the state of a queue ticket and its room at one moment.
 type TicketView struct {
 	Ticket waitroom.TicketInfo
 	Room   waitroom.RoomInfo
 	Now    int64 // the group's log time, unix ms
 }
 
-// ReadTicket returns the state of a queue ticket. A replica that does not have the ticket first catches
-// up with the leader.
+// ReadTicket catches up with the leader if the replica lacks the ticket.
 func (r *Room) ReadTicket(ctx context.Context, n uint32) (view TicketView, err error) {
 	err = r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error {
 		found := false
@@ -145,10 +133,9 @@ func (r *Room) ReadTicket(ctx context.Context, n uint32) (view TicketView, err e
 	return view, err
 }
 
-// Shared reports whether the room belongs to a series.
 func (r *Room) Shared() bool { return strings.HasPrefix(r.ID, "series/") }
 
-// Tier returns the name of the tier that waits in a lane. It returns "" for the general lane and for an unknown one.
+// Tier returns "" for the general lane and for an unknown one.
 func (r *Room) Tier(lane uint8) string {
 	if lane == 0 || int(lane) > len(r.Tiers) {
 		return ""
@@ -156,5 +143,4 @@ func (r *Room) Tier(lane uint8) string {
 	return r.Tiers[lane-1]
 }
 
-// EntrantID returns the hash by which the room knows a holder.
 func (r *Room) EntrantID(holder string) [16]byte { return waitroom.HashHolder(&r.entrants, holder) }

@@ -10,11 +10,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file keeps a history of each waiting room's counts, for the graph of a sale. Every node samples its own replicas, and keeps
-// a bounded number of samples in memory.
-
 const (
-	// SampleEvery is the interval at which to call Queues.Sample.
 	SampleEvery = 5 * time.Second
 	// A room keeps up to maxSamples samples, of 32 bytes each. The last newestSamples of them are never dropped.
 	maxSamples, newestSamples = 400, 140
@@ -26,18 +22,18 @@ type Sample struct {
 	onsale.Line
 }
 
-// samples is the history of a room's counts. The log's state has no history, so it is lost when the process ends.
+// samples is the history of a room's counts, for the graph of a sale. Each node keeps its own in memory, so it is lost when the
+// process ends.
 type samples struct {
 	mu   sync.Mutex
 	list []Sample
 }
 
-// Sample notes the counts of all rooms that are in memory, and that anybody has joined.
 func (q *Queues) Sample() {
 	if q.Ready() != nil {
 		return
 	}
-	for group := 1; q.Replicas.Has(group); group++ { // group 0 is the cluster's directory, and has no rooms
+	for group := 1; q.Replicas.Has(group); group++ {
 		g := q.Replicas.Reader(group)
 		var used []waitroom.RoomInfo
 		var now int64
@@ -65,7 +61,6 @@ func (r *Room) Samples(info *waitroom.RoomInfo, now int64) []Sample {
 	return withSample(slices.Clone(r.samples.list), sampleOf(info, now))
 }
 
-// sampleOf returns a room's counts at the time now, in unix ms.
 func sampleOf(info *waitroom.RoomInfo, now int64) Sample {
 	counts := onsale.Line{
 		Waiting:        int(info.InLobby + info.Waiting + info.Deferred),
@@ -75,7 +70,6 @@ func sampleOf(info *waitroom.RoomInfo, now int64) Sample {
 	return Sample{At: now / 1000, Line: counts}
 }
 
-// withSample appends a sample, unless nothing has changed.
 func withSample(list []Sample, s Sample) []Sample {
 	var last Sample
 	if len(list) > 0 {
@@ -87,8 +81,8 @@ func withSample(list []Sample, s Sample) []Sample {
 	return append(list, Sample{max(s.At, last.At), s.Line})
 }
 
-// add appends a sample. A full history drops the sample whose loss changes the area under the curves least, so that a rush is still
-// visible after weeks of quiet.
+// add drops from a full history the sample whose loss changes the area under the curves least, so that a rush is still visible
+// after weeks of quiet.
 func (s *samples) add(next Sample) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -97,8 +91,6 @@ func (s *samples) add(next Sample) {
 		return
 	}
 
-	// If a sample is dropped, the graph shows the previous sample's counts for its duration. The area that changes is that duration
-	// times the difference between the two samples.
 	drop := 0
 	least := int64(math.MaxInt64)
 	diff := func(a, b int) int64 { return int64(max(a-b, b-a)) }

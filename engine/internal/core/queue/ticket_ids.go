@@ -26,21 +26,18 @@ type ticketKeys struct {
 // numberingLasts is how long ownsTicket trusts a Numbering. That stays right for half a lap, 67 million joins.
 const numberingLasts = 5 * time.Second
 
-// TicketID returns the id of the queue ticket with number n.
 func (r *Room) TicketID(n uint32) string {
 	return r.ciphersOf(n).ID(publicid.QueueTicket, r.Group, r.No, n)
 }
 
-// PutTicketID writes the id of the queue ticket with number n into text, for callers that write
-// many ids into one buffer.
 func (r *Room) PutTicketID(text *[publicid.Len]byte, n uint32) {
 	r.ciphersOf(n).Put(text, publicid.QueueTicket, r.Group, r.No, n)
 }
 
-// TicketNumber reverses TicketID. ok is false for a forged queue ticket, or one of another room.
+// TicketNumber returns false for a forged queue ticket, or one of another room.
 func (r *Room) TicketNumber(ticket string) (n uint32, ok bool) {
 	id, ok := publicid.Parse(publicid.QueueTicket, ticket)
-	if !ok || id.Group != r.Group || id.Event != r.No { // in the id of a queue ticket, Event holds the number of the room
+	if !ok || id.Group != r.Group || id.Event != r.No {
 		return 0, false
 	}
 	return id.Number, r.madeTicket(&id)
@@ -67,7 +64,7 @@ func (k *ticketKeys) follow(room *waitroom.Room) {
 	}
 }
 
-// ciphersOf returns the ciphers for the id of ticket n. It takes no lock of the room.
+// ciphersOf takes no lock of the room.
 func (r *Room) ciphersOf(n uint32) *publicid.Ciphers {
 	lap := r.keys.numbering.Load().Lap(n)
 	if lap == 0 {

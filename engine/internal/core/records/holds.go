@@ -15,18 +15,14 @@ import (
 	"github.com/usherhq/usher/shard/lookup"
 )
 
-// This file lists a holder's holds page by page. A walk goes through the groups and their events in order, in steps that each lock
-// a group only briefly. Its position, w.at, is a group, an event and the number of the last hold that was scanned.
-
-// HoldQuery holds the fields of engine.HoldQuery, after validation.
 type HoldQuery struct {
 	HolderID, EventID, After string
 	Limit                    int
 	Scope                    *access.Identity
 }
 
-// Holds returns one page of a holder's active holds. A hold over several events is listed if the query names any of them. If the
-// query names no event, the hold is listed only once.
+// Holds returns one page of a holder's active holds. A hold over several events is listed if the query names any of them, and
+// only once if it names none.
 func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (out Page[T], err error) {
 	w, err := newWalk(ctx, c, q.Scope, q.EventID)
 	if err != nil {
@@ -41,7 +37,6 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 		}
 	}
 
-	// Each step scans to the next event in which the holder has holds, and offers these to the page.
 	p := page[T]{read: read, room: paging.Room{Limit: q.Limit}, items: []T{}}
 	err = w.run(ctx, func(g *raftfsm.Group) (bool, error) {
 		at := w.at
@@ -52,13 +47,11 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 			at.number = hold
 			whole, ok, err := w.listedHold(ctx, at)
 			if ok {
-				// offer adds the hold to the page, or sets p.more if the page is already full.
 				err = p.offer(at, whole)
 			}
 			if errors.Is(err, shard.ErrUnknownEvent) {
 				continue // the event has just been deleted, with its holds
 			}
-			// A hold that cannot be read because a replica has halted is left out, and w.partial records that.
 			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
 				return false, err
 			}
@@ -74,8 +67,7 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 	return out, err
 }
 
-// listedHold returns the hold to show for one that the scan has found. A multi-event hold has a part in each event, and is shown as
-// its first part. In a scan of all events, ok is false for the other parts, so that the hold appears only once.
+// listedHold returns the first part of a hold that the scan has found. In a scan of all events, ok is false for the other parts.
 func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err error) {
 	whole, ok, err := wholeHold(w.catalog.Replicas, at)
 	isListedElsewhere := w.onlyEvent == nil && whole != at
@@ -86,17 +78,16 @@ func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err
 	return Ref{event, whole.number}, err == nil, err
 }
 
-// scanHolds scans up to ScanAtOnce holds, and stops at the first event in which the holder has any. It returns that event,
-// and leaves its holds in w.buf.
+// scanHolds stops at the first event in which the holder has holds, and leaves them in w.buf.
 func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32) {
 	w.buf = w.buf[:0]
 	w.narrow(func() lookup.Search { return s.SearchHolds(holder) })
 	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0; budget-- {
 		if w.leaveGroup(s) {
-			break // the group has no more events, and the position is now in the next group
+			break
 		}
 		if w.skipEvent(s) {
-			continue // the event is out of the caller's scope, and the position is now past it
+			continue
 		}
 		event = w.at.event
 		scan := shard.HoldScan{Event: event, After: w.at.number, Holder: holder, Now: now, Look: budget}

@@ -42,12 +42,11 @@ func OfBooking(v txn.View, n uint32) Layout {
 	return Layout{own: own, bundle: v.Bundle(n)}
 }
 
-// OfBundle returns the layout of a bundle, given the home's record and its first event.
+// OfBundle needs b to be the home's record.
 func OfBundle(first *catalog.Event, b *shard.BundleInfo) Layout {
 	return Layout{own: Part{Event: first}, bundle: *b}
 }
 
-// HasOnePart reports whether Parts would return only the record that was read.
 func (l *Layout) HasOnePart() bool { return len(l.bundle.Parts) == 0 }
 
 // DropEnded leaves out the nights that were cancelled or exchanged. If all have ended, the first remains.
@@ -74,12 +73,11 @@ type Home struct {
 	bundle uint32 // the bundle's number in Group; 0 for a booking of one event
 }
 
-// HomeOf returns the home of the booking that record n belongs to. s is the state of the record's group.
+// HomeOf needs the state of the record's group.
 func HomeOf(s *shard.State, group int, event, n uint32) Home {
 	return homeOf(group, new(s.BundleOf(event, n)))
 }
 
-// homeOf returns the home of a bundle, given its record in a group.
 func homeOf(group int, b *shard.BundleInfo) Home {
 	if b.Home != 0 {
 		return Home{int(b.Home), b.At}
@@ -93,7 +91,6 @@ func (h Home) Read(set *replicas.Set) (b shard.BundleInfo, err error) {
 	return b, err
 }
 
-// CrossesGroups reports whether the booking that record n belongs to has parts in other groups.
 func CrossesGroups(v txn.View, n uint32) bool {
 	b := v.Bundle(n)
 	return b.Number != 0 && !b.InOneGroup()

@@ -17,15 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file leads from a bundle to its parts, and from a part to the whole. A part is one event's hold or booking record. The
-// events of a bundle may be in different groups, each with its own log. The group of the first event is the bundle's home, and the
-// first part stands for the whole.
-//
-// Each of these groups stores a record of the bundle. The home's record lists all parts, and another group's record lists only the
-// parts in that group. In such a record, a shard.Part.Group or a BundleInfo.Home of 0 means the group that stores the record.
-// BundleInfo.At is the bundle's number in its home, and a shard.Txn names a bundle by its home and that number.
+// The first part of a bundle stands for the whole. Each of a bundle's groups stores a record of it: the home's lists all parts,
+// and another group's only its own. In these records, a shard.Part.Group or a BundleInfo.Home of 0 means the group that stores
+// the record, and BundleInfo.At is the bundle's number in its home.
 
-// Part is one event's part of a hold or a booking.
 type Part struct {
 	Event          *catalog.Event // has no settings and no chart if it was deleted; Booking is then 0
 	Hold           uint32
@@ -34,8 +29,8 @@ type Part struct {
 	Token, Version uint64   // the hold's fencing token, and the event's version
 }
 
-// Parts returns the parts of a hold or a booking, in order. If there is only one, it is appended to buf, and nothing is read. A caller
-// that needs the parts' bookings uses BookedParts, which waits for them.
+// Parts returns the parts of a hold or a booking, in order. A single part is appended to buf without a read. A caller that needs
+// the parts' bookings uses BookedParts, which waits for them.
 func Parts(ctx context.Context, l *Layout, buf []Part) ([]Part, error) {
 	if l.HasOnePart() {
 		return append(buf, l.own), nil
@@ -43,8 +38,7 @@ func Parts(ctx context.Context, l *Layout, buf []Part) ([]Part, error) {
 	return readParts(ctx, l.own.Event, &l.bundle)
 }
 
-// HoldParts returns a hold and its Parts. It finds the hold in what this replica has now. The error is ErrUnknownHold if callers must
-// not see the hold: see OfHold.
+// HoldParts reads this replica without waiting. The error is ErrUnknownHold if callers must not see the hold: see OfHold.
 func HoldParts(ctx context.Context, hold Ref, buf []Part) (info inventory.HoldInfo, parts []Part, err error) {
 	var l Layout
 	shown := false
@@ -59,12 +53,11 @@ func HoldParts(ctx context.Context, hold Ref, buf []Part) (info inventory.HoldIn
 	return info, parts, err
 }
 
-// readParts reads the parts of the bundle b, whose first event is home. b must be the home's record.
+// readParts needs b to be the home's record.
 func readParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	ctx = replicas.OneRead(ctx)
 	parts := make([]Part, len(b.Parts))
 	for i, p := range b.Parts {
-		// Find the part's event, which may have been deleted.
 		event, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
 		if errors.Is(err, shard.ErrUnknownEvent) && b.State == shard.BundleCancelled {
 			parts[i], err = deletedPart(ctx, home, p)
@@ -79,8 +72,7 @@ func readParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([
 			return nil, err
 		}
 
-		// Read the part. If its records are missing, it is returned without seats. But if they may be missing only because this replica
-		// lags, the call fails with a retryable error.
+		// A part whose records are missing is returned without seats, unless this replica may only be lagging.
 		err = txn.Read(ctx, event, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
 			parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p)
@@ -99,13 +91,12 @@ func readParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([
 	return parts, nil
 }
 
-// mayStillArrive reports whether a part's records may be missing only because this replica lags.
 func mayStillArrive(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p shard.Part) bool {
 	switch {
 	case b.State == shard.BundleEnded:
 		return false // the records of an ended hold may be gone
 	case home.Replicas.Alone():
-		return false // all replicas are in this process
+		return false
 	case replicas.LevelOf(ctx) != replicas.Local:
 		return false // at the other consistency levels, txn.Read has caught up with the leader
 	}
@@ -118,8 +109,7 @@ func deletedPart(ctx context.Context, home *catalog.Event, p shard.Part) (Part, 
 	return Part{Event: &catalog.Event{Replicas: home.Replicas, Catalog: home.Catalog, ID: id, Group: int(p.Group), No: p.Event}}, err
 }
 
-// partSeats returns the seats of a part's hold or, once the hold's record is gone, of its booking. booking
-// is the booking's number, 0 if there is none.
+// partSeats returns the seats of a part's hold or, once the hold's record is gone, of its booking. booking is 0 if there is none.
 func partSeats(s *shard.State, bundle shard.Txn, p shard.Part) (seats []uint32, booking uint32) {
 	ev := s.Event(p.Event)
 	if info, ok := ev.HoldInfo(p.Hold); ok {
@@ -139,14 +129,13 @@ func partSeats(s *shard.State, bundle shard.Txn, p shard.Part) (seats []uint32, 
 	return info.Seats, info.Number
 }
 
-// Ref names a hold or a booking.
 type Ref struct {
 	Event  *catalog.Event
 	Number uint32
 }
 
-// WholeBooking returns the booking that contains one event's booking: the first part of its bundle, or else b itself. The
-// error is ErrUnknownBooking if the group of the first event does not know the bundle, or not yet.
+// WholeBooking returns the first part of a booking's bundle, or else b itself. The error is ErrUnknownBooking if the home does
+// not know the bundle, or not yet.
 func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	event := b.Event
 	set := b.Event.Replicas
@@ -162,7 +151,6 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 		return b, err
 	}
 
-	// If another group is the home, read the list of parts there.
 	home := homeOf(event.Group, &bundle)
 	if home.Group != event.Group {
 		if err := set.RetryAfterCatchUp(ctx, home.Group, func() (err error) {
@@ -186,8 +174,7 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	return Ref{first, bundle.Parts[0].Booking}, err
 }
 
-// WholeHold returns the hold that contains one event's hold: the first part of its bundle, or else h itself. The error is
-// ErrUnknownHold if the group of the first event does not know the bundle.
+// WholeHold is WholeBooking for a hold. The error is ErrUnknownHold if the home does not know the bundle.
 func WholeHold(ctx context.Context, h Ref) (Ref, error) {
 	whole, ok, err := wholeHold(h.Event.Replicas, position{h.Event.Group, h.Event.No, h.Number})
 	if !ok || err != nil {
@@ -197,8 +184,6 @@ func WholeHold(ctx context.Context, h Ref) (Ref, error) {
 	return Ref{first, whole.number}, err
 }
 
-// wholeHold returns the position of the hold that contains one event's hold: the first part of its bundle, or else at
-// itself. ok is false if the group of the first event does not know the bundle.
 func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err error) {
 	var bundle shard.BundleInfo
 	if err := txn.Event(set, at.group, at.event, func(s *shard.State) {
@@ -217,7 +202,6 @@ func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err err
 	return position{home.Group, bundle.Parts[0].Event, bundle.Parts[0].Hold}, true, nil
 }
 
-// Reissues returns how often tickets of a whole booking were reissued, summed over its events.
 func Reissues(ctx context.Context, whole Ref) (count uint32, err error) {
 	err = EachPart(ctx, whole, func(v txn.View, booking uint32) error {
 		count += v.Office.Reissues(v.No, booking)
@@ -228,7 +212,6 @@ func Reissues(ctx context.Context, whole Ref) (count uint32, err error) {
 
 // EachPart calls fn with each event of a whole booking, and the booking's number there. The caller must have awaited freshness.
 func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32) error) error {
-	// The only part of a booking of one event is visited under the first lock.
 	var bundle shard.BundleInfo
 	if err := txn.Local(ctx, whole.Event, func(v txn.View) error {
 		bundle = v.Bundle(whole.Number)

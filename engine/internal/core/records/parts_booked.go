@@ -11,12 +11,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file makes a read of a booking over several events wait until their groups agree. Such a booking is a bundle, with one part
-// in each event. It is booked or cancelled in its home, the group of its first event, and in its other groups a moment later. A
-// node's replicas of these groups also lag by different times.
-//
-// Each of these groups stores its own record of the bundle, whose state goes from open and held to booked, and perhaps on to
-// cancelled. In the functions below, home is the first event, b is the home's record, and p is one of the parts that b lists.
+// A bundle is booked or cancelled in its home, and in its other groups a moment later. A node's replicas of these groups also lag
+// by different times, so reads wait until they agree. In the functions below, home is the first event, and b is the home's
+// record.
 
 // errPartBehind is an ErrNoQuorum, so that callers retry.
 var errPartBehind = fmt.Errorf("%w: the group of one of the reservation's events is behind the others", outcome.ErrNoQuorum)
@@ -29,7 +26,7 @@ var errPartBehind = fmt.Errorf("%w: the group of one of the reservation's events
 // that.
 func BookedParts(ctx context.Context, l *Layout) ([]Part, error) {
 	for _, p := range l.bundle.Parts {
-		if p.Group == 0 { // the part is in the home itself
+		if p.Group == 0 {
 			continue
 		}
 		if err := awaitGroup(ctx, l.own.Event, &l.bundle, p); err != nil {
@@ -39,7 +36,7 @@ func BookedParts(ctx context.Context, l *Layout) ([]Part, error) {
 	return Parts(ctx, l, nil)
 }
 
-// awaitGroup waits until this node's replica of a part's group has the state that a bundle has in its home.
+// awaitGroup waits until this node's replica of a part's group has the home's state of a bundle.
 func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p shard.Part) error {
 	set := home.Replicas
 	group := int(p.Group)
@@ -103,7 +100,7 @@ func isForgotten(home *catalog.Event, b *shard.BundleInfo, p shard.Part) (forgot
 	return forgotten
 }
 
-// stateIn returns the state of a bundle in this node's replica of one of its other groups; 0 if the replica does not have it.
+// stateIn returns 0 if the replica of the group does not have the bundle.
 func stateIn(home *catalog.Event, b *shard.BundleInfo, group int) (state shard.BundleState, err error) {
 	err = txn.Group(home.Replicas, group, func(s *shard.State) {
 		joined, _ := s.JoinedBundle(shard.Txn{Home: uint16(home.Group), Bundle: b.Number})
@@ -115,8 +112,7 @@ func stateIn(home *catalog.Event, b *shard.BundleInfo, group int) (state shard.B
 	return state, err
 }
 
-// isBehind compares two groups' states of a bundle that was sold. It reports whether state is the outdated one: it is not booked
-// yet, or it is booked while other is already cancelled.
+// isBehind compares two groups' states of a bundle that was sold.
 func isBehind(state, other shard.BundleState) bool {
 	notBookedYet := state == shard.BundleOpen || state == shard.BundleHeld
 	notCancelledYet := state == shard.BundleBooked && other == shard.BundleCancelled

@@ -7,16 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file restricts what a renewal's link can show. A renewal is a hold that keeps a subscriber's seats for the next season. The
-// subscriber gets a link with a token, which opens only that renewal's hold and booking.
-
-// HidesHold reports whether the caller has the token of a renewal's link, and hold n does not belong to that renewal. Comparing
-// holders is not enough, since sales at the counter may share a holder.
+// HidesHold reports whether the caller has a renewal's link, which opens only that renewal, and hold n is not part of it.
+// Comparing holders is not enough, since sales at the counter may share a holder.
 func HidesHold(caller *access.Identity, v txn.View, n uint32) bool {
 	return caller.IsRenewalLink() && !opens(caller, v, v.Office.RenewalOfHold(v.No, n))
 }
 
-// HidesBooking reports whether the caller has the token of a renewal's link, and booking n does not belong to that renewal.
 func HidesBooking(caller *access.Identity, v txn.View, n uint32) bool {
 	return caller.IsRenewalLink() && !opens(caller, v, v.Office.RenewalOfBooking(v.No, n))
 }

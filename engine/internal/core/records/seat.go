@@ -9,12 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file serves a query for the booking that has a certain seat. The state leads from a seat only to the hold that has taken it,
-// so the booking is found through that hold. Holds and bookings are numbered from 1 in each event.
-
-// scanSeat appends the booking that has the query's seat to w.found, unless the booking is before the cursor or fails the query's
-// other filters. A seat has at most one booking, so this is the walk's only step.
-// The walk's position, w.at, is a Raft group, an event, and the number of the last booking that an earlier page has covered.
+// scanSeat is the walk's only step, because a seat has at most one booking.
 func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	at := w.at
 	w.at = position{group: at.group + 1} // beyond the walk's only group, which ends the walk
@@ -40,7 +35,7 @@ func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	})
 }
 
-// bookingWith returns the number of the booking that has a seat, or 0 if there is none.
+// bookingWith returns 0 if the seat is not booked. The state leads from a seat only to its hold.
 func bookingWith(e *inventory.Event, seat uint32) uint32 {
 	if e.Status(seat) != inventory.Booked {
 		return 0
@@ -50,9 +45,8 @@ func bookingWith(e *inventory.Event, seat uint32) uint32 {
 		return h.Booking()
 	}
 
-	// The hold's record is dropped a day after the sale, so search for the booking that refers to it. Bookings are nearly in the
-	// order of their holds, except those that were moved, so the search starts where the hold would be in that order, and
-	// widens in both directions.
+	// The hold's record is dropped a day after the sale. Bookings are nearly in the order of their holds, except those that were
+	// moved, so the search starts where the hold would be, and widens.
 	count := int(e.Bookings())
 	guess := 1 + sort.Search(count, func(i int) bool { return e.Booking(uint32(i+1)).Hold >= hold })
 	for distance := range count + 1 {

@@ -18,10 +18,6 @@ import (
 	"github.com/usherhq/usher/shard/lookup"
 )
 
-// This file walks the holds or bookings of many events, to fill one page of a list. The walk goes through the groups, which are
-// sets of events with one Raft log, then through each group's events, and then through each event's records by number. It proceeds
-// in short steps, so that no group is locked for long. The group's indexes let it skip the events and records that cannot match.
-
 // ScanAtOnce is how many records are scanned under one lock of a group's state, which takes about 100 µs.
 const ScanAtOnce = 4096
 
@@ -31,7 +27,7 @@ type position struct {
 	event, number uint32
 }
 
-// cursor encodes a position. list identifies the query, and the cursor is valid only for that query.
+// cursor is valid only for the query that list identifies.
 func (p position) cursor(list []string) string {
 	b := []byte{byte(p.group)}
 	b = binary.BigEndian.AppendUint32(b, p.event)
@@ -39,30 +35,28 @@ func (p position) cursor(list []string) string {
 	return publicid.SealPosition(b, list...)
 }
 
-// parseCursor decodes a position. valid says whether the cursor is for the query that list identifies.
 func parseCursor(text string, list []string) (p position, valid bool) {
 	b, valid := publicid.OpenPosition(text, list...)
-	if len(b) != 1+4+4 { // the group, the event and the number
+	if len(b) != 1+4+4 {
 		return p, false
 	}
 	return position{int(b[0]), binary.BigEndian.Uint32(b[1:]), binary.BigEndian.Uint32(b[5:])}, valid
 }
 
-// walk scans the records of all events, or of one.
+// walk scans the records of all events, or of one, in short steps, so that no group is locked for long.
 type walk struct {
 	catalog   *catalog.Catalog
 	scope     *access.Identity // events out of its scope are skipped unread
 	onlyEvent *catalog.Event   // nil: all events
 	at        position         // the last position that was scanned
-	last      int              // the last group to scan
-	events    lookup.Events    // the events of group eventsOf that may have a match
-	eventsOf  int              // 0 until narrow has asked a group
-	buf       []uint32         // the record numbers that the last scan has found
-	partial   bool             // a group was left out, because its replica has halted after a fault
+	last      int
+	events    lookup.Events // the events of group eventsOf that may have a match
+	eventsOf  int           // 0 until narrow has asked a group
+	buf       []uint32
+	partial   bool // a halted group was left out
 }
 
-// newWalk begins before the first record of an event, or of all events if eventID is empty. Group 0 is the
-// cluster's directory and has no events, so a walk over all events begins with group 1.
+// newWalk walks all events if eventID is empty.
 func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, eventID string) (w walk, err error) {
 	w = walk{catalog: c, scope: scope, at: position{group: 1}, last: c.Replicas.Groups() - 1}
 	if eventID != "" {
@@ -78,15 +72,14 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 	return w, err
 }
 
-// run calls step until it returns false, or the walk has passed its last group. step scans a few records of the group that it is
-// given, and must advance w.at past them. A walk over all events leaves out the groups that have halted.
+// run calls step until it returns false or the last group is done. step must advance w.at. A walk over all events leaves out
+// halted groups.
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
-	for freshGroup := 0; w.at.group <= w.last; { // freshGroup is the last group for which the walk has waited
-		// A server limits how many calls run at once, and Use lets it give other calls their turn here.
+	for freshGroup := 0; w.at.group <= w.last; {
+		// Use gives other calls their turn.
 		err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
 
-		// On entering a group, wait until it is as fresh as ctx demands. Then take one step.
 		if err == nil && freshGroup != w.at.group {
 			freshGroup = w.at.group
 			err = set.AwaitFreshness(ctx, freshGroup)
@@ -108,7 +101,7 @@ func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, er
 	return nil
 }
 
-// narrow limits the walk to the events of its current group in which a search may find something. It asks each group once.
+// narrow limits the walk to the group's events in which a search may find something.
 func (w *walk) narrow(search func() lookup.Search) {
 	if w.onlyEvent == nil && w.eventsOf != w.at.group {
 		w.events = search().Events()
@@ -116,8 +109,7 @@ func (w *walk) narrow(search func() lookup.Search) {
 	}
 }
 
-// leaveGroup skips the events that narrow has excluded. It moves on to the next group and returns true, if the current one has no more
-// events to scan.
+// leaveGroup skips the events that narrow has excluded, and moves on to the next group if none is left.
 func (w *walk) leaveGroup(s *shard.State) bool {
 	if next := w.events.From(w.at.event); next != w.at.event {
 		w.at = position{group: w.at.group, event: next}
@@ -131,7 +123,6 @@ func (w *walk) leaveGroup(s *shard.State) bool {
 	return done
 }
 
-// skipEvent moves on to the next event and returns true, if the current one is out of scope.
 func (w *walk) skipEvent(s *shard.State) bool {
 	skip := !w.scope.Reaches(s.Facts(w.at.event).ID)
 	if skip {
@@ -146,25 +137,22 @@ func (w *walk) leaveEvent() { w.at = position{group: w.at.group, event: w.at.eve
 // against the page.
 type Read[T any] func(Ref) (item T, ok bool, err error)
 
-// Page is one page of a list.
 type Page[T any] struct {
 	Items      []T
 	Next       string // the cursor of the next page, or ""
 	Incomplete bool   // records in halted groups, or with a part in one, were left out
 }
 
-// page collects the items of one page. Only an item that belongs in the list can show that there is another page, and the
-// cursor is the position of the page's own last item. So neither depends on records that the caller may not see.
+// page collects items. Only an item that belongs in the list can show that there is another page, and the cursor is the position
+// of the page's own last item. So neither depends on records that the caller may not see.
 type page[T any] struct {
 	read  Read[T]
 	room  paging.Room
 	items []T
-	last  position // of the last item
-	more  bool     // an item was found after the page was full
+	last  position
+	more  bool
 }
 
-// offer reads the record r that the scan has found at a position, and adds it to the page if it belongs in the list. If the page is
-// already full, offer sets more instead.
 func (p *page[T]) offer(at position, r Ref) error {
 	item, ok, err := p.read(r)
 	switch {

@@ -17,18 +17,16 @@ type Corrections map[string]*Correction
 // Correction is what only the other events of a booking may know.
 type Correction struct {
 	Record    Ref
-	Code      string // see the function Code
-	Cancelled bool   // see CancelledElsewhere
+	Code      string
+	Cancelled bool
 }
 
-// Note tells c that the list shows booking record n of v's event.
 func (c Corrections) Note(v txn.View, n uint32) {
 	if v.Inventory().Booking(n).Bundle != 0 {
 		c[v.BookingID(n)] = &Correction{Record: Ref{v.Event, n}}
 	}
 }
 
-// Read fills in the corrections.
 func (c Corrections) Read(ctx context.Context) (err error) {
 	for _, correction := range c {
 		correction.Cancelled, err = CancelledElsewhere(ctx, correction.Record)
@@ -46,10 +44,8 @@ func (c Corrections) Read(ctx context.Context) (err error) {
 // Wholes collects holds and bookings of one group, in order to visit their parts in other events. The zero value is empty.
 type Wholes struct{ bundles []uint32 }
 
-// AddHold adds the hold that h is a part of.
 func (w *Wholes) AddHold(h inventory.Hold) { w.add(h.Bundle()) }
 
-// AddBooking adds the booking that b is a part of.
 func (w *Wholes) AddBooking(b *inventory.Booking) { w.add(b.Bundle) }
 
 func (w *Wholes) add(bundle uint32) {
