@@ -16,14 +16,11 @@ import (
 )
 
 const (
-	feedLimit = 200 // changes per page; halved while a response is too long
-	feedWait  = 20 * time.Second
-	// feedMaxBackoff is the longest wait between retries while the server is unavailable.
+	feedLimit      = 200 // changes per page; halved while a response is too long
+	feedWait       = 20 * time.Second
 	feedMaxBackoff = 30 * time.Second
 )
 
-// FeedCmd is usher feed. It reads the change feed, GET /v1/feed, which lists bookings in the order of their last change. Each page
-// ends with a cursor from which to continue.
 type FeedCmd struct {
 	After  string `placeholder:"PLACE" help:"Continue from this cursor, which the previous run printed. Default: the beginning."`
 	Follow bool   `help:"Wait for new changes until interrupted, and reconnect if the server is unavailable."`
@@ -39,8 +36,8 @@ type feedPage struct {
 	More  bool              `json:"more"`
 }
 
-// Run prints the changes. At its end, also after an interrupt, it writes the cursor to continue from to the error output:
-// all changes before that cursor have been printed.
+// Run prints the changes. At its end, also after an interrupt, it notes the cursor to continue from: all changes before it have
+// been printed.
 func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -54,7 +51,6 @@ func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 		}
 	}()
 	for backoff := time.Second; ; {
-		// Fetch a page. Ask for fewer items if it is too long, and with --follow retry while the server is unavailable.
 		page, err := c.page(ctx, server, cursor, limit)
 		switch {
 		case errors.Is(err, client.ErrResponseTooLong) && limit > 1:
@@ -90,7 +86,6 @@ func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 }
 
-// page fetches the changes after cursor. With --follow, the server waits up to feedWait for a change.
 func (c *FeedCmd) page(ctx context.Context, server *client.API, cursor string, limit int) (*feedPage, error) {
 	q := client.Query{"limit": strconv.Itoa(limit), "after": cursor, "news": client.IfSet(c.News)}
 	if c.Follow {
@@ -104,7 +99,6 @@ func (c *FeedCmd) page(ctx context.Context, server *client.API, cursor string, l
 	return page, err
 }
 
-// print prints one change as a line: its time, its type and what it is about.
 func (c *FeedCmd) print(t *cli.Term, raw json.RawMessage) error {
 	if c.JSON {
 		return t.RawJSON(raw)
@@ -118,7 +112,6 @@ func (c *FeedCmd) print(t *cli.Term, raw json.RawMessage) error {
 		return err
 	}
 
-	// The id of the change's event is needed to print the time in the venue's time zone.
 	var subjectIDs struct {
 		EventID string `json:"event_id"`
 	}
@@ -130,7 +123,6 @@ func (c *FeedCmd) print(t *cli.Term, raw json.RawMessage) error {
 	return nil
 }
 
-// aboutChange describes the data of a change: a booking, an event, an admission, or an entry of a waiting list.
 func aboutChange(changeType string, data json.RawMessage) (string, error) {
 	switch subject, _, _ := strings.Cut(changeType, "."); subject {
 	case "event":
@@ -141,8 +133,7 @@ func aboutChange(changeType string, data json.RawMessage) (string, error) {
 		}
 		return fmt.Sprintf("%s  starts %s", e.EventID, cli.Time(e.Local(e.StartsAt))), err
 	case "queue":
-		// An admission from a waiting room. If the buyer asked for seats while waiting, it names their hold, or NoHold says why there
-		// is none.
+		// NoHold says why a buyer who asked for seats has no hold.
 		var a engine.QueueAdmission
 		err := client.Decode(data, &a)
 		return strings.TrimSpace(fmt.Sprintf("%s  %s  %s", a.EventID, a.HolderID, cmp.Or(a.HoldID, string(a.NoHold)))), err
@@ -156,7 +147,6 @@ func aboutChange(changeType string, data json.RawMessage) (string, error) {
 	return fmt.Sprintf("%s  %s  %s  %s", b.BookingID, b.EventID, b.HolderID, whatIsBooked(&b)), err
 }
 
-// whatIsBooked lists the seats and places that the booking still has.
 func whatIsBooked(b *engine.Booking) string {
 	if b.Status == engine.BookingCancelled {
 		return "cancelled"
@@ -171,7 +161,6 @@ func whatIsBooked(b *engine.Booking) string {
 	return strings.Join(words, " ")
 }
 
-// worthRetrying reports whether the same request may succeed later.
 func worthRetrying(err error) bool {
 	if errors.Is(err, client.ErrResponseTooLong) {
 		return false

@@ -14,11 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file implements usher holds, except for holds change. Seats can be held for one event, for a package (a season ticket for
-// several events), or for a span (consecutive events up to --through, as in a hotel stay). A channel is a set of seats that is
-// reserved for buyers who know its key.
-
-// HoldsCmd groups the commands for seats that are kept for somebody, and not yet paid.
 type HoldsCmd struct {
 	Create  holdsCreateCmd  `cmd:"" help:"Hold seats: for minutes, or for days until an invoice is paid."`
 	Quote   holdsQuoteCmd   `cmd:"" help:"Print what a hold would cost, without holding anything."`
@@ -28,7 +23,6 @@ type HoldsCmd struct {
 	Release holdsReleaseCmd `cmd:"" help:"Release a hold, which puts its seats back on sale."`
 }
 
-// selectionFlags say which seats or standing places of an event are wanted, and with which ticket types, voucher and channel.
 type selectionFlags struct {
 	Event    string   `arg:"" placeholder:"ID" help:"The event."`
 	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"The seats, each with its ticket type if it has one, e.g. A-1 A-2=child."`
@@ -42,14 +36,13 @@ type selectionFlags struct {
 	Through    string   `env:"-" placeholder:"ID" help:"Take the places on every event of the series from the first through this one, as for a stay or a journey."`
 }
 
-// counterFlags select the routes below /v1/counter, which are for sales by box office staff.
+// counterFlags select the routes below /v1/counter, for box office staff.
 type counterFlags struct {
 	Counter  bool     `env:"-" help:"For a customer at the counter, who pays the counter's fees and need not pass the waiting room."`
 	Channel  string   `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
 	WaiveFee []string `env:"-" sep:"none" placeholder:"NAME" help:"A fee that the customer does not pay. Repeatable. Implies --counter."`
 }
 
-// path returns /v1 or /v1/counter, as the flags say, followed by rest.
 func (c *counterFlags) path(rest string) string {
 	switch {
 	case c.Channel != "":
@@ -97,22 +90,19 @@ type holdRequest struct {
 	TTLSeconds  int                  `json:"ttl_seconds,omitempty"`
 }
 
-// Run holds the seats, and prints what they will cost.
-// c.Override, from guaranteeFlag, takes places even if a waiting room has promised them to admitted buyers.
 func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.request()
 	if err != nil {
 		return err
 	}
 	body.Override = c.Override
-	c.Counter = c.Counter || c.Override // --override implies --counter
+	c.Counter = c.Counter || c.Override
 	body.TTLSeconds = c.For.Seconds()
 	body.HolderID = c.Holder
 	body.WaiveFees = c.WaiveFee
 	return client.Show(ctx, t, c, client.Post(c.path("/reservations"), body), printPricedHold)
 }
 
-// pricedHold is a hold with the components of its amount.
 type pricedHold struct {
 	engine.Hold
 	Breakdown pricing.Price `json:"price"`
@@ -123,7 +113,6 @@ func printPricedHold(t *cli.Term, h *pricedHold) {
 	printBill(t, &h.Breakdown, h.Amount)
 }
 
-// request checks the flags, and returns the fields of the body that a hold and a quote share.
 func (c *selectionFlags) request() (r holdRequest, err error) {
 	switch {
 	case len(c.Seats) == 0 && c.Best == 0 && len(c.Area) == 0:
@@ -143,7 +132,6 @@ func (c *selectionFlags) request() (r holdRequest, err error) {
 	return r, err
 }
 
-// seatRequests reads seats of the form SEAT[=TYPE].
 func seatRequests(texts []string) (seats []seatRequest) {
 	for _, text := range texts {
 		seat, ticketType, _ := strings.Cut(text, "=")
@@ -158,7 +146,6 @@ type holdsQuoteCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the places and what they cost.
 func (c *holdsQuoteCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.request()
 	if err != nil {
@@ -181,8 +168,7 @@ func printHold(t *cli.Term, h *engine.Hold) {
 	t.Warn(h.Warnings)
 }
 
-// printBill prints how an amount is made up, unless the event has no prices. The rows above the total add up to it, and included
-// taxes are listed below it.
+// printBill prints nothing if the event has no prices. The rows above the total add up to it, and included taxes follow it.
 func printBill(t *cli.Term, p *pricing.Price, amount engine.Money) {
 	if amount.Currency == "" {
 		return
@@ -223,7 +209,6 @@ type holdsListCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page, by event, the oldest hold first.
 func (c *holdsListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/reservations", client.Query{"holder_id": c.Holder, "event_id": c.Event}), printHolds)
 }
@@ -243,8 +228,7 @@ type holdsExtendCmd struct {
 	client.WriteFlags
 }
 
-// Run sets the hold's end. The server demands the hold's fencing token, a number with which a client proves that its view of the
-// hold is not stale. An operator does not have the token, so Run reads it from the hold first.
+// Run reads the hold first, because an operator does not have its fencing token.
 func (c *holdsExtendCmd) Run(ctx context.Context, t *cli.Term) error {
 	var h engine.Hold
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
@@ -259,7 +243,7 @@ type holdsReleaseCmd struct {
 	client.ServerChange
 }
 
-// Run releases the hold. It is idempotent.
+// Run is idempotent.
 func (c *holdsReleaseCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Remove(ctx, t, c, client.HoldPath(c.Hold), c.Hold+" is released")
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// holdsChangeCmd is usher holds change. It changes the seats, standing places, ticket types, voucher or fees of an unpaid hold.
 type holdsChangeCmd struct {
 	Hold     string   `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
 	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"All seats that the hold is to have. The hold keeps its ticket types, unless you name one: then seats without a type, and SEAT=, have the base price. Default: it keeps its seats."`
@@ -32,8 +31,7 @@ type holdsChangeCmd struct {
 	client.WriteFlags
 }
 
-// Run replaces the hold, and prints the new one. It reads the hold first, for the fencing token, which the server demands as
-// proof that the caller's view is not stale.
+// Run reads the hold first, for its fencing token.
 func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.request()
 	if err != nil {
@@ -44,14 +42,13 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// c.Counter, from counterFlags, makes c.path choose the routes below /v1/counter, which are for box office staff. --all-fees needs
-	// those routes, and so does --override, which takes places that a waiting room has promised to admitted buyers.
+	// --all-fees and --override need the counter's routes.
 	c.Counter = c.Counter || c.AllFees || c.Override
 	body["fencing_token"] = hold.FencingToken
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
 
-// request returns the body of the request. A field that is left out stays unchanged, while an empty list removes everything.
+// request leaves out what stays unchanged. An empty list removes everything.
 func (c *holdsChangeCmd) request() (object, error) {
 	areas, err := c.areas()
 	if err != nil {
@@ -70,7 +67,7 @@ func (c *holdsChangeCmd) request() (object, error) {
 		return nil, errors.New("name seats or give --no-seats, not both")
 	}
 
-	// Lists are appended to an empty slice, so that an empty list is encoded as [] and not as null.
+	// Appending to an empty slice encodes an empty list as [] and not as null.
 	body := object{}
 	if slices.ContainsFunc(c.Seats, func(seat string) bool { return strings.Contains(seat, "=") }) {
 		body["seats"] = seatRequests(c.Seats)

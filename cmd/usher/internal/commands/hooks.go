@@ -9,8 +9,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// HooksCmd is usher hooks. It manages the messages that a shop's webhook has refused, and that were therefore dead-lettered: kept
-// aside until an operator retries or drops them. The commands call the operations listener of any node.
 type HooksCmd struct {
 	Failed hooksFailedCmd `cmd:"" help:"List the messages that were dead-lettered because a receiver refused them."`
 	Retry  hooksRetryCmd  `cmd:"" help:"Retry dead-lettered messages."`
@@ -19,7 +17,6 @@ type HooksCmd struct {
 
 type hooksFailedCmd struct{ client.AdminList }
 
-// Run prints a page.
 func (c *hooksFailedCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/hooks/failed", nil), printFailedMessages)
 }
@@ -32,7 +29,6 @@ func printFailedMessages(t *cli.Term, page *engine.FailedMessagePage) {
 	table.Print(t)
 }
 
-// chosenHookMessages selects dead-lettered messages.
 type chosenHookMessages struct {
 	Message []string `arg:"" optional:"" help:"Ids of the messages, as usher hooks failed lists them (msg_…)."`
 	All     bool     `help:"All dead-lettered messages."`
@@ -40,10 +36,10 @@ type chosenHookMessages struct {
 	client.AdminWrite
 }
 
-// run posts the selection to path and prints how many messages it changed. done completes the sentence "2 messages …".
+// run posts the selection to path. done completes the sentence "2 messages …".
 func (c *chosenHookMessages) run(ctx context.Context, t *cli.Term, path, done string) error {
 	hasIDs := len(c.Message) > 0
-	if c.All == hasIDs { // both or neither
+	if c.All == hasIDs {
 		return errors.New("give the ids of messages, as usher hooks failed lists them, or --all")
 	}
 	body := struct {
@@ -56,24 +52,22 @@ func (c *chosenHookMessages) run(ctx context.Context, t *cli.Term, path, done st
 
 type hooksRetryCmd struct{ chosenHookMessages }
 
-// Help is shown below the flags.
 func (c *hooksRetryCmd) Help() string {
 	return `Each message is sent with its old id and with the current state of the booking. If it is refused again, usher hooks failed lists it again.`
 }
 
-// Run sends the messages again. It is idempotent.
+// Run is idempotent.
 func (c *hooksRetryCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "/hooks/retry", "queued for retry")
 }
 
 type hooksDropCmd struct{ chosenHookMessages }
 
-// Help is shown below the flags.
 func (c *hooksDropCmd) Help() string {
 	return `The receiver will not learn of these changes. If such a booking changes again, a new message is sent.`
 }
 
-// Run drops the messages. It is idempotent.
+// Run is idempotent.
 func (c *hooksDropCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "/hooks/drop", "dropped")
 }

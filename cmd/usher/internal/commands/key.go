@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
-// KeyCmd is usher key, which manages API keys. Its commands call the operations listener of any node, or the API.
 type KeyCmd struct {
 	Create keyCreateCmd `cmd:"" help:"Create an API key. Its secrets are shown only once."`
 	List   keyListCmd   `cmd:"" help:"List all keys, including expired and revoked ones."`
@@ -35,7 +34,6 @@ type keyCreateCmd struct {
 	client.AdminWrite
 }
 
-// Help is shown below the flags.
 func (c *keyCreateCmd) Help() string {
 	return `Create a server's first key on the server's own machine: the operations listener needs no key from local callers. From then on, callers need a key, unless usher serve has --trust-callers.
 
@@ -44,7 +42,6 @@ A key with the role gateway reads only public data, and may report the addresses
 To rotate a key without downtime, create another one with the same name, deploy it wherever the old one is used, and then run usher key revoke.`
 }
 
-// Run creates the key, and prints or saves its secret.
 func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -120,7 +117,7 @@ func (c *keyCreateCmd) report(t *cli.Term, k *access.Created) error {
 	return nil
 }
 
-// isFirst reports whether the new key is the server's only one. It ignores errors, because the key has been created anyway.
+// isFirst ignores errors, because the key has been created anyway.
 func (c *keyCreateCmd) isFirst(ctx context.Context, server *client.API) bool {
 	var keys keyList
 	_, err := server.Do(ctx, client.Get("/v1/keys"), &keys)
@@ -133,7 +130,6 @@ type keyListCmd struct {
 	client.AdminRead
 }
 
-// Run prints the keys in the order in which they were made.
 func (c *keyListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get("/v1/keys"), printKeys)
 }
@@ -154,7 +150,7 @@ type keyRevokeCmd struct {
 	client.AdminChange
 }
 
-// Run revokes the key. It is idempotent.
+// Run is idempotent.
 func (c *keyRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Key)
 	return client.Remove(ctx, t, c, "/v1/keys/"+url.PathEscape(id), "Key "+id+" is revoked.")
@@ -165,7 +161,6 @@ type guestRotateCmd struct {
 	client.WriteFlags
 }
 
-// Run replaces the secret with which the cluster signs the tokens of guests, who are buyers without an account.
 func (c *guestRotateCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := map[string]int64{"overlap_seconds": int64(c.Overlap / time.Second)}
 	return client.Show(ctx, t, c, client.Post("/v1/guests/secret/rotate", body), func(t *cli.Term, s *guest.Secret) {

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// MailCmd groups the commands for mail to buyers.
 type MailCmd struct {
 	List   mailListCmd   `cmd:"" help:"List the messages about a booking."`
 	Resend mailResendCmd `cmd:"" help:"Send a booking's tickets again."`
@@ -23,7 +22,6 @@ type mailListCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the booking's mail log.
 func (c *mailListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)+"/mail"), printMailLog)
 }
@@ -33,7 +31,6 @@ type mailResendCmd struct {
 	client.WriteFlags
 }
 
-// Run queues the message.
 func (c *mailResendCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/mail", nil), printMailLog)
 }
@@ -55,7 +52,6 @@ func mailStatus(status mail.Status, replyCode int) string {
 
 type mailFailedCmd struct{ client.ListFlags }
 
-// Run prints a page.
 func (c *mailFailedCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/mail/failed", nil), func(t *cli.Term, page *mail.FailedPage) {
 		table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No undelivered messages.", Header: "LAST TRY\tSTATUS\tEVENT\tBOOKING"}
@@ -68,7 +64,7 @@ func (c *mailFailedCmd) Run(ctx context.Context, t *cli.Term) error {
 
 type mailRetryCmd struct{ client.WriteFlags }
 
-// Run queues the messages. It is idempotent.
+// Run is idempotent.
 func (c *mailRetryCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post("/v1/mail/retry", nil), printChangedMessages("queued for retry"))
 }

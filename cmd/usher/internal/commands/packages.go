@@ -12,8 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// PackagesCmd is usher packages. A package is a season ticket: several nights of a series of events, sold with the same seat at one
-// price.
 type PackagesCmd struct {
 	Set      packagesSetCmd      `cmd:"" help:"Create or replace a package: several nights of a series for one price."`
 	List     packagesListCmd     `cmd:"" help:"List the packages of a series, with what they cost now."`
@@ -41,11 +39,10 @@ type packagesSetCmd struct {
 	client.ServerChange
 }
 
-// Run stores the package.
 func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	currency := client.InCurrencyOf(ctx, c, client.EventPath(c.Event))
 
-	// Group the prices by ticket type. The type "" is the base price.
+	// The type "" is the base price.
 	byType := map[string][]string{"": c.Price}
 	for _, text := range c.TypePrice {
 		ticketType, price, _ := strings.Cut(text, ":")
@@ -59,7 +56,6 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// Parse each type's prices into the body. A price that was typed without a currency gets the currency of the event.
 	body := addGiven(object{"event_ids": nights}, object{"display_name": c.DisplayName})
 	for ticketType, texts := range byType {
 		texts = currency.Prices(texts)
@@ -77,9 +73,7 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Put(c.path(), body), printPackage)
 }
 
-// nights returns the ids of the package's events. Without --night, an existing package keeps its events, so that a price changed in
-// mid-season still covers the whole season. A new package gets all events of the series that are not cancelled and whose sale is
-// not over.
+// nights lets an existing package keep its events without --night, so that a price changed in mid-season still covers the whole season.
 func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 	if len(c.Night) > 0 {
 		return c.Night, nil
@@ -105,8 +99,7 @@ func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 	return ids, err
 }
 
-// printPackage prints a package's status and its offers. An offer is the price for one category and ticket type, and its FirstPrice
-// includes the fees of an online order. EventIDs lists all events of the package, and Nights only those still to come.
+// printPackage shows each offer's FirstPrice, which includes the fees of an online order.
 func printPackage(t *cli.Term, p *engine.Package) {
 	t.Line("package %s is %s: %d of %s to come", p.Name, p.Status, len(p.Nights), cli.Counted(len(p.EventIDs), "night"))
 	t.Field("name", p.DisplayName)
@@ -117,7 +110,6 @@ func printPackage(t *cli.Term, p *engine.Package) {
 	table.Print(t)
 }
 
-// offerNote says why the public cannot buy an offer now. It returns "" if the offer is on sale.
 func offerNote(o *engine.PackageOffer) string {
 	switch {
 	case o.TicketTypeStatus != "":
@@ -128,7 +120,6 @@ func offerNote(o *engine.PackageOffer) string {
 	return ""
 }
 
-// printPackageOf prints the package of a hold or a quote, if it has one.
 func printPackageOf(t *cli.Term, name string, nights int) {
 	if name != "" {
 		t.Line("  package %s, %s", name, cli.Counted(nights, "night"))
@@ -140,7 +131,6 @@ type packagesListCmd struct {
 	client.ReadFlags
 }
 
-// Run prints each package with its prices.
 func (c *packagesListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/packages"), func(t *cli.Term, list *engine.PackageList) {
 		if len(list.Items) == 0 {
@@ -157,7 +147,7 @@ type packagesDeleteCmd struct {
 	client.ServerChange
 }
 
-// Run deletes the package. It is idempotent.
+// Run is idempotent.
 func (c *packagesDeleteCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Remove(ctx, t, c, c.path(), "package "+c.Name+" is deleted")
 }

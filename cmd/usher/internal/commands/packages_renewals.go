@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/renewal"
 )
 
-// This file implements usher packages renew and renewals. A package is a season ticket, and a renewal holds a subscriber's seats of
-// last season in the new season, until the subscriber pays or a deadline passes.
-
 type packagesRenewCmd struct {
 	packageArgs
 	From        string `env:"-" required:"" placeholder:"ID" help:"Any event of last season."`
@@ -26,17 +23,15 @@ type packagesRenewCmd struct {
 	client.WriteFlags
 }
 
-// renewalsEvery is how often --wait polls.
 const renewalsEvery = 500 * time.Millisecond
 
 // Run starts the renewals, which continue in the background.
-// c.path, from packageArgs, is the URL path of the new season's package.
 func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
 	var progress renewal.Report
 	body := onlyGiven(object{"from_event_id": c.From, "from_package": c.FromPackage, "deadline": c.Deadline, "channel": c.Channel, "dry_run": c.DryRun})
 	raw, err := client.Send(ctx, c, client.Post(c.path()+"/renewals", body), &progress)
 
-	// With --wait, poll until the server has finished. Only the status and the counts are needed, so ask for the shortest page.
+	// Only the status and the counts are needed, so ask for the shortest page.
 	for err == nil && c.Wait && progress.Status == renewal.Running {
 		if !cli.Sleep(ctx, renewalsEvery) {
 			return ctx.Err()
@@ -56,8 +51,7 @@ func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// printRenewalCounts prints how many subscribers have each status. Incomplete counts those with missed places, which are places of
-// last season that could not be held again.
+// printRenewalCounts calls a place of last season missed if it could not be held again.
 func printRenewalCounts(t *cli.Term, eventID string, r *renewal.Report) {
 	counts := r.Counts
 	t.Line("renewals of %s: %s, deadline %s", r.Package, r.Status, t.Time(eventID, r.Deadline))
@@ -72,7 +66,6 @@ type packagesRenewalsCmd struct {
 	client.ListFlags
 }
 
-// Run prints the counts, and a line for each subscriber.
 func (c *packagesRenewalsCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := c.path() + "/renewals"
 	if c.CSV {
@@ -94,7 +87,6 @@ func (c *packagesRenewalsCmd) print(t *cli.Term, r *renewal.Report) {
 			areas = append(areas, engine.AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
 		}
 
-		// A missed place is a seat or standing place of last season that could not be held again.
 		var missed []string
 		for _, m := range subscriber.Missed {
 			missed = append(missed, cmp.Or(m.SeatID, m.AreaID)+" ("+cli.Joined(string(m.Reason), m.EventID)+")")

@@ -8,12 +8,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher payments open, end and ended. A checkout is the sequence of payment steps that turns a hold into a
-// booking. Its payment is "open" while Usher still waits for the provider to authorize, capture, void or refund it. An operator
-// "ends" a payment that was settled by hand, and Usher then stops asking the provider.
+// A payment is open while Usher waits for the provider to authorize, capture, void or refund it. An operator ends a payment that
+// was settled by hand, and Usher then stops asking the provider.
 
-// PaymentsCmd groups the commands for payments that a provider does not finish. They call the operations listener of any
-// node.
 type PaymentsCmd struct {
 	Open  paymentsOpenCmd  `cmd:"" help:"List unfinished payments, oldest first, and failed refunds."`
 	End   paymentsEndCmd   `cmd:"" help:"Record that a refund was settled manually, and close the payment."`
@@ -24,7 +21,6 @@ type PaymentsCmd struct {
 
 type paymentsOpenCmd struct{ client.AdminList }
 
-// Run prints a page.
 func (c *paymentsOpenCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/payments/open", nil), printOpenPayments)
 }
@@ -43,8 +39,6 @@ func printOpenPayments(t *cli.Term, page *engine.OpenPaymentPage) {
 	table.Print(t)
 }
 
-// whatIsOpen describes what the provider still has to do. Wants is the provider's next step: authorize, capture, refund or void.
-// OnItsWay means that the refund was issued but has not arrived yet.
 func whatIsOpen(p *engine.OpenPayment) string {
 	switch p.Wants {
 	case "authorize":
@@ -65,7 +59,6 @@ func whatIsOpen(p *engine.OpenPayment) string {
 
 type paymentsEndedCmd struct{ client.AdminList }
 
-// Run prints a page.
 func (c *paymentsEndedCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/payments/ended", nil), printEndedPayments)
 }
@@ -85,19 +78,17 @@ type paymentsEndCmd struct {
 	client.AdminRead
 }
 
-// Help is shown below the flags.
 func (c *paymentsEndCmd) Help() string {
 	return `Usher stops asking the provider about this payment. The command does not refund anything: refund the buyer first, then run it.
 A payment that still pays for seats cannot be ended: release the hold or cancel the booking first.`
 }
 
-// returnedText explains the states that a payment may be in after it was ended.
 var returnedText = map[string]string{
 	"captured":  ": nothing more is to be refunded",
 	"refunding": ": another refund of this payment is still open, see usher payments open",
 }
 
-// Run ends the payment. It is idempotent.
+// Run is idempotent.
 func (c *paymentsEndCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := map[string]string{"checkout_id": c.Checkout, "by": c.By, "reason": c.Reason}
 	return client.Show(ctx, t, c, client.Post("/payments/end", body), func(t *cli.Term, p *engine.Payment) {

@@ -12,19 +12,15 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// paymentsReconcileCmd is usher payments reconcile. The server compares its bookings with the records of the payment providers, and
-// the command lists the mismatches, such as a payment without a booking after a restore.
 type paymentsReconcileCmd struct {
 	Since cli.Moment `required:"" placeholder:"TIME" help:"Compare the payments that were made or refunded since this time, e.g. 2027-05-01T18:30:00Z. usher restore prints it."`
 	client.AdminRead
 }
 
-// Help is shown below the flags.
 func (c *paymentsReconcileCmd) Help() string {
 	return `The command changes nothing. It exits with 1 if it finds a mismatch, or if no provider can list its payments.`
 }
 
-// Run reads all pages, and prints the mismatches.
 func (c *paymentsReconcileCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Since.After(time.Now()) {
 		return fmt.Errorf("--since %s is in the future", cli.Time(c.Since.Time))
@@ -51,8 +47,7 @@ func (c *paymentsReconcileCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// collect reads all pages of mismatches, and merges them into one, with each payment once. listed is false if no provider supports
-// listing its payments.
+// collect merges all pages, with each payment once. listed is false if no provider can list its payments.
 func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.MismatchPage, listed bool, err error) {
 	server, err := c.API()
 	if err != nil {
@@ -68,9 +63,7 @@ func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.Mismatc
 			return nil, false, err
 		}
 
-		// Some providers cannot list their payments, and Unsupported names their payment methods. If no provider can, the response is
-		// a last page that has entries in Unsupported and no compared payments. Any other page shows that some provider can list its
-		// payments.
+		// If no provider can list its payments, the response is a last page with entries in Unsupported and no compared payments.
 		onlyUnsupported := len(page.Unsupported) > 0 && page.Compared == 0 && page.Next == ""
 		listed = listed || !onlyUnsupported
 		all.Compared += page.Compared

@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds the flags with which several commands name places: seats, units of a standing area, tickets, or nights of a
-// booking.
-
-// areaFlag names places in standing areas.
 type areaFlag struct {
 	Area []string `sep:"none" env:"-" placeholder:"AREA=N" help:"Places in a standing area, e.g. pit=2. Repeatable."`
 }
@@ -26,12 +22,10 @@ func (f *areaFlag) areas() (areas []engine.AreaRequest, err error) {
 	return areas, err
 }
 
-// ticketFlag names tickets by their ids.
 type ticketFlag struct {
 	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show --ids prints it. Repeatable."`
 }
 
-// nightFlag names nights of a booking.
 type nightFlag struct {
 	Night []string `env:"-" placeholder:"ID" help:"Only this event of a booking for several nights. Repeatable."`
 }
@@ -40,7 +34,6 @@ type overrideFlag struct {
 	Override bool `env:"-" help:"Make the change even if it breaks a limit, a waiting room's guarantee, a ticket rule, a table that is sold whole or the event's setting for resale, or is for a night that is over."`
 }
 
-// someSeats names seats and places of a booking.
 type someSeats struct {
 	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats, --area, --ticket and --night: the whole booking."`
@@ -50,13 +43,11 @@ type someSeats struct {
 	overrideFlag
 }
 
-// body returns the body of a request about the chosen places. It leaves out the flags that were not given.
 func (s *someSeats) body() (object, error) {
 	areas, err := s.areas()
 	return onlyGiven(object{"seat_ids": s.Seats, "areas": areas, "ticket_ids": s.Ticket, "event_ids": s.Night, "override": s.Override}), err
 }
 
-// placesText lists seats, and places in areas.
 func placesText(seats []string, areas []engine.AreaRequest) string {
 	words := slices.Clone(seats)
 	for _, a := range areas {

@@ -14,15 +14,12 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// ReportCmd is usher report. A report has a total, and with --by a row for each category, section or other group. The server
-// computes it, and the commands print it or download it as a spreadsheet.
 type ReportCmd struct {
 	Event      reportEventCmd      `cmd:"" help:"Show an event's tickets and money."`
 	Venue      reportVenueCmd      `cmd:"" help:"Show the tickets and money of a venue's events."`
 	Attendance reportAttendanceCmd `cmd:"" help:"Show how many of an event's tickets are checked in."`
 }
 
-// reportOutput has the flags that all reports share.
 type reportOutput struct {
 	Format   string `enum:",csv,xlsx" default:"" placeholder:"csv|xlsx" help:"Write a file for a spreadsheet, with all columns."`
 	BOM      bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
@@ -30,7 +27,6 @@ type reportOutput struct {
 	client.ReadFlags
 }
 
-// showReport prints a report as a table or as JSON, or downloads it as a spreadsheet, as the flags say.
 func showReport[T any](ctx context.Context, t *cli.Term, o *reportOutput, path string, q client.Query, print func(*cli.Term, *T)) error {
 	q["bom"], q["readable"] = client.IfSet(o.BOM), client.IfSet(o.Readable)
 	switch {
@@ -48,7 +44,6 @@ type reportEventCmd struct {
 	reportOutput
 }
 
-// Run prints the report.
 func (c *reportEventCmd) Run(ctx context.Context, t *cli.Term) error {
 	return showReport(ctx, t, &c.reportOutput, client.EventPath(c.Event)+"/report", client.Query{"by": c.By}, printReport)
 }
@@ -61,7 +56,6 @@ type reportVenueCmd struct {
 	reportOutput
 }
 
-// Run prints the report.
 func (c *reportVenueCmd) Run(ctx context.Context, t *cli.Term) error {
 	return showReport(ctx, t, &c.reportOutput, "/v1/venues/"+url.PathEscape(c.Venue)+"/report", client.Query{"from": c.From, "to": c.To, "by": c.By}, printReport)
 }
@@ -72,22 +66,18 @@ type reportAttendanceCmd struct {
 	reportOutput
 }
 
-// Run prints the counts.
 func (c *reportAttendanceCmd) Run(ctx context.Context, t *cli.Term) error {
 	return showReport(ctx, t, &c.reportOutput, client.EventPath(c.Event)+"/attendance", client.Query{"by": c.By}, printAttendance)
 }
 
-// firstColumn returns the heading of the column that names the rows: the value of --by, or OF if the report has only a total.
 func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by, "of"))) }
 
-// printReport prints a sales report: for each currency its rows and a total, and below them the tax by rate.
 func printReport(t *cli.Term, r *report.Report) {
 	table := cli.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET\tTO_PAY_OUT"}
 	all := append([]report.Sales{r.Sales}, r.OtherCurrencies...)
 	rates := newRateTable("OF")
 
-	// Add the columns for tax and for transfers only if the report has any. Money is transferred when tickets are exchanged for
-	// another event.
+	// Money is transferred when tickets are exchanged for another event.
 	taxed := slices.ContainsFunc(all, func(s report.Sales) bool { return s.Total.Tax != nil })
 	if taxed {
 		table.Header += "\tTAX_IN_NET"
@@ -99,7 +89,6 @@ func printReport(t *cli.Term, r *report.Report) {
 		table.Header = strings.Replace(table.Header, "\tNET", "\tTRANSFERRED\tNET", 1)
 	}
 
-	// Add each currency's rows, followed by its total.
 	for _, sales := range all {
 		for _, item := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
 			item.Refunded.Amount -= item.Owed.Amount // a refund that staff have yet to pay out has its own column
@@ -121,19 +110,17 @@ func printReport(t *cli.Term, r *report.Report) {
 	rates.print(t)
 }
 
-// rateTable lists tax by rate, below the table that has the amounts.
 type rateTable struct {
 	cli.Table
 	hasRows bool
 }
 
-// newRateTable returns an empty table. first holds the tab-separated headings of the leading columns, which say which amount a rate
-// belongs to.
+// newRateTable takes the tab-separated headings of the leading columns.
 func newRateTable(first string) *rateTable {
 	return &rateTable{Header: first + "\tRATE\tBASE\tTAX"}
 }
 
-// add adds a row for each rate of b, which may be nil. first holds the cells of the leading columns.
+// add adds a row for each rate of b, which may be nil, behind the cells first.
 func (r *rateTable) add(b *tax.Breakdown, currency string, first ...any) {
 	for _, it := range cmp.Or(b, &tax.Breakdown{}).Rates {
 		r.Add(slices.Concat(first, []any{report.TaxKey(it.Key), inCurrency(it.Base, currency), inCurrency(it.Amount, currency)})...)

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// ResaleCmd is usher resale. A buyer who cannot come gives seats back, which go on sale again, and is refunded once they are sold.
 type ResaleCmd struct {
 	GiveBack resaleGiveBackCmd `cmd:"" help:"Offer seats of a booking for resale. They are refunded when they are sold."`
 	Show     resaleShowCmd     `cmd:"" help:"Show which of a booking's resale seats are sold."`
@@ -21,8 +20,7 @@ type resaleGiveBackCmd struct {
 	client.WriteFlags
 }
 
-// Run puts the seats on sale, all or none. The embedded someSeats holds c.Booking and the flags that choose seats, tickets or nights.
-// Its method body turns that choice into the body of the request.
+// Run puts the seats on sale, all or none.
 func (c *resaleGiveBackCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.body()
 	if err != nil {
@@ -36,7 +34,6 @@ type resaleShowCmd struct {
 	client.ReadFlags
 }
 
-// Run prints a line for each seat and place.
 func (c *resaleShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)+"/resale"), resalePrinter(ctx, c.ServerFlag))
 }
@@ -51,13 +48,12 @@ type resaleTakeBackCmd struct {
 	client.WriteFlags
 }
 
-// Run takes the seats off sale.
 func (c *resaleTakeBackCmd) Run(ctx context.Context, t *cli.Term) error {
 	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket, "event_id": c.Night, "override": client.IfSet(c.Override)}
 	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
 }
 
-// resalePrinter returns a function that prints what a booking has given back. It reads the booking for its event's time zone.
+// resalePrinter reads the booking for its event's time zone.
 func resalePrinter(ctx context.Context, server client.ServerFlag) func(*cli.Term, *engine.Resale) {
 	return func(t *cli.Term, r *engine.Resale) {
 		t.Warn(r.Warnings)

@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// ConsoleCmd prints a one-time link that opens the console.
 type ConsoleCmd struct {
 	Name          string        `default:"admin" help:"Who will open the link. The audit log names them (admin)."`
 	Role          string        `default:"admin" help:"Their role: door, viewer, box-office, shop or admin (admin)."`
@@ -24,7 +23,6 @@ type ConsoleCmd struct {
 	client.AdminWrite
 }
 
-// Help is shown below the flags.
 func (c *ConsoleCmd) Help() string {
 	return `On the server's own machine this needs no key. From elsewhere, give the API's address as --admin, and an admin's key.
 
@@ -59,7 +57,6 @@ func (c *ConsoleCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// SessionCmd groups the commands for the sessions of people. They call the operations listener of any node, or the API.
 type SessionCmd struct {
 	List   sessionListCmd   `cmd:"" help:"List who is signed in to the console, and the links that are still unused."`
 	Revoke sessionRevokeCmd `cmd:"" help:"End a session, or an unused link."`
@@ -69,7 +66,6 @@ type sessionListCmd struct {
 	client.AdminRead
 }
 
-// Run prints the newest session first.
 func (c *sessionListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get("/v1/sessions"), func(t *cli.Term, list *struct{ Items []access.Session }) {
 		table := cli.Table{
@@ -88,7 +84,7 @@ type sessionRevokeCmd struct {
 	client.AdminChange
 }
 
-// Run revokes the session. It is idempotent.
+// Run is idempotent.
 func (c *sessionRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Session)
 	return client.Remove(ctx, t, c, "/v1/sessions/"+url.PathEscape(id), "Session "+id+" has ended.")

@@ -13,8 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// StaffCmd is usher staff. It manages the people who can sign in to the console. Its commands call the operations listener of any
-// node, or the API.
 type StaffCmd struct {
 	Add    staffAddCmd    `cmd:"" help:"Add a person. If the server sends mail, they get a first sign-in link."`
 	List   staffListCmd   `cmd:"" help:"List the people who can ask for a sign-in link."`
@@ -36,7 +34,7 @@ func printStaffList(t *cli.Term, list *staffList) {
 
 func printStaff(t *cli.Term, p *access.Staff) { printStaffList(t, &staffList{[]access.Staff{*p}}) }
 
-// staffBody is the body of a request that adds or changes a person. A nil field is left out, and so stays unchanged.
+// staffBody leaves nil fields unchanged.
 type staffBody struct {
 	Email  *string  `json:"email,omitzero"`
 	Name   *string  `json:"name,omitzero"`
@@ -52,7 +50,7 @@ type staffAddCmd struct {
 	client.AdminWrite
 }
 
-// Run adds the person. A second run fails, since the address is taken.
+// Run fails the second time, since the address is taken.
 func (c *staffAddCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(staffPath, staffBody{&c.Email, &c.Name, &c.Role, splitVenues(c.Venue)}), printStaff)
 }
@@ -70,19 +68,16 @@ type staffListCmd struct {
 	client.AdminRead
 }
 
-// Run prints the people in order of creation.
 func (c *staffListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(staffPath), printStaffList)
 }
 
-// staffArg is the first argument of the commands for one person.
 type staffArg struct {
 	Person string `arg:"" help:"Their e-mail address, or their id as usher staff list shows it."`
 }
 
-// withPath calls change with the person's URL path, which contains their id. If the user gave an e-mail address instead, withPath
-// looks the id up first. A change that fails halfway may already have removed the address from the staff list. The error therefore
-// includes the id, with which the user can retry.
+// withPath calls change with the person's URL path, after looking up an e-mail address. Its error includes the id for a retry,
+// because a change that fails halfway may already have removed the address.
 func (a staffArg) withPath(ctx context.Context, server client.Target, change func(path string) error) error {
 	who := strings.TrimSpace(a.Person)
 	if who != "" && !strings.Contains(who, "@") {
@@ -114,7 +109,7 @@ type staffChangeCmd struct {
 	client.AdminWrite
 }
 
-// Run changes what the flags name. It is idempotent.
+// Run is idempotent.
 func (c *staffChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := staffBody{c.Email, c.Name, c.Role, splitVenues(c.Venue)}
 	if c.AllVenues {
@@ -131,12 +126,10 @@ type staffRemoveCmd struct {
 	client.AdminChange
 }
 
-// Help is shown below the flags.
 func (c *staffRemoveCmd) Help() string {
 	return "If the command fails halfway, run it again with the id in its error message."
 }
 
-// Run removes the person.
 func (c *staffRemoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.withPath(ctx, c.AdminFlag, func(path string) error {
 		return client.Remove(ctx, t, c, path, "Removed "+strings.TrimSpace(c.Person)+". Their sessions have ended.")

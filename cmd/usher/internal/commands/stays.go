@@ -11,10 +11,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file prints spans. A span is a hold or booking of the same places on consecutive events of a series, such as a room on each
-// night of a hotel stay. An event's id has the form VENUE:DATE[:TIME], so sorting ids sorts the events by date.
+// An event's id has the form VENUE:DATE[:TIME], so sorting a span's ids sorts its events by date.
 
-// spanText names consecutive events by the first and the last. last is empty for anything but a span.
 func spanText(first, last string) string {
 	if last == "" || last == first {
 		return first
@@ -22,13 +20,11 @@ func spanText(first, last string) string {
 	return first + " through " + last
 }
 
-// passSpanText names the events for which a pass, the one code for a whole span, is valid. It adds their number, which reveals
-// gaps.
+// passSpanText includes the number of events, which reveals gaps.
 func passSpanText(eventIDs []string) string {
 	return cli.Joined(spanText(slices.Min(eventIDs), slices.Max(eventIDs)), cli.Counted(len(eventIDs), "event"))
 }
 
-// printSpanOf prints the events of a hold or a quote, if it is a span.
 func printSpanOf(t *cli.Term, first, last string, events int) {
 	if last != "" {
 		t.Line("  %s, %s", spanText(first, last), cli.Counted(events, "event"))
@@ -37,29 +33,27 @@ func printSpanOf(t *cli.Term, first, last string, events int) {
 
 // stretch is a run of consecutive events on which a booking has the same places.
 type stretch struct {
-	first, last string // event ids
-	places      string // the seats and standing places, formatted for printing
+	first, last string
+	places      string
 }
 
-// stretchesOf divides the booking of a span into stretches, by date. There is only one stretch, unless single nights were changed.
+// stretchesOf returns one stretch, unless single nights were changed.
 func stretchesOf(b *engine.Booking) (all []stretch) {
-	// Collect each night's places, and whether the night has ended, for example by a cancellation.
 	places := map[string]string{b.EventID: placesText(b.SeatIDs, b.Areas)}
 	ended := make(map[string]bool)
 	exchanged := false
-	// Items lists the nights of the booking. Only a night that has ended has a status.
+	// Only a night that has ended has a status.
 	for _, night := range b.Items {
 		places[night.EventID] = placesText(night.SeatIDs, night.Areas)
 		ended[night.EventID] = night.Status != ""
 		exchanged = exchanged || night.Status == engine.ItemExchanged
 	}
 
-	// Walk through the nights by date. A night extends the current stretch if it directly follows a night with the same places.
 	previous := ""
 	for _, id := range slices.Sorted(maps.Keys(places)) {
 		followsSamePlaces := previous != "" && !ended[previous] && places[id] == places[previous]
 		switch {
-		case ended[id]: // an ended night belongs to no stretch
+		case ended[id]:
 		case !followsSamePlaces:
 			all = append(all, stretch{first: id, last: id, places: places[id]})
 		case exchanged && !isDayAfter(previous, id): // only an exchange, which replaces a night by another event, can leave a gap
@@ -72,8 +66,8 @@ func stretchesOf(b *engine.Booking) (all []stretch) {
 	return all
 }
 
-// isDayAfter reports whether the event id equals the id earlier, except that its date is one day later. A night can be exchanged
-// for any event of the series, so after an exchange this is the only evidence that two nights are consecutive.
+// isDayAfter reports whether id equals earlier with a date one day later. After an exchange, which may be for any event of the
+// series, this is the only evidence that two nights are consecutive.
 func isDayAfter(earlier, id string) bool {
 	_, date, _ := strings.Cut(earlier, ":")
 	date = date[:min(len(date), len(time.DateOnly))]
@@ -81,8 +75,6 @@ func isDayAfter(earlier, id string) bool {
 	return err == nil && id == strings.Replace(earlier, ":"+date, ":"+day.AddDate(0, 0, 1).Format(time.DateOnly), 1)
 }
 
-// eventsAndPlaces returns the cells for a booking's events and seats in a table of bookings. For a span, which has its last event in
-// Through, the cells list the stretches. For any other booking they hold its own event and places.
 func eventsAndPlaces(b *engine.Booking) (events, places string) {
 	var spans, stretchPlaces []string
 	if b.Through != "" {
@@ -96,7 +88,6 @@ func eventsAndPlaces(b *engine.Booking) (events, places string) {
 	return events, places
 }
 
-// printStay prints a line for each stretch of a span, with its places, their price, the attendees' names and the first check-in.
 func printStay(t *cli.Term, b *engine.Booking) {
 	for _, s := range stretchesOf(b) {
 		var price engine.Money

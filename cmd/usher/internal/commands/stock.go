@@ -33,7 +33,6 @@ type stockListCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page of GET /v1/stocks.
 func (c *stockListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/stocks", client.Query{"venue_id": c.VenueID}), func(t *cli.Term, page *engine.EventPage) {
 		table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No stocks found.", Header: "STOCK\tITEMS\tNAME"}
@@ -49,7 +48,6 @@ type stockShowCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the levels of all items.
 func (c *stockShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(c.path()), printLevels)
 }
@@ -68,7 +66,6 @@ type stockHistoryCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page of the adjustments, with a line for each item.
 func (c *stockHistoryCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page(c.path()+"/adjustments", nil), func(t *cli.Term, page *engine.AdjustmentPage) {
 		table := cli.Table{Next: page.Next, Empty: "No adjustments.", Header: "TIME\tITEM\tCHANGE\tBY\tREASON"}
@@ -87,7 +84,6 @@ type stockAdjustCmd struct {
 	adjustFlags
 }
 
-// Run makes one adjustment.
 func (c *stockAdjustCmd) Run(ctx context.Context, t *cli.Term) error {
 	counts, err := cli.Counts(c.Changes, "ITEM=N, e.g. socks=50 or socks=-2")
 	if err != nil {
@@ -96,7 +92,7 @@ func (c *stockAdjustCmd) Run(ctx context.Context, t *cli.Term) error {
 	return countOnce(&c.WriteFlags, func() error { return c.adjust(ctx, t, c.stockArg, engine.Adjustment{Counts: counts}) })
 }
 
-// adjustFlags are the flags of the commands that make an adjustment. --reason goes into the stock's history too.
+// adjustFlags send --reason into the stock's history too.
 type adjustFlags struct {
 	Through  string   `env:"-" placeholder:"ID" help:"Adjust each night of the event's series up to this one, by the same counts."`
 	Price    []string `env:"-" sep:"none" placeholder:"ITEM=AMOUNT" help:"Price of a new item, e.g. 'socks=5.00 EUR'. Repeatable."`
@@ -104,7 +100,6 @@ type adjustFlags struct {
 	client.WriteFlags
 }
 
-// adjust completes an adjustment with the flags, sends it, and prints the new levels of its items.
 func (f *adjustFlags) adjust(ctx context.Context, t *cli.Term, to stockArg, a engine.Adjustment) error {
 	prices := map[string]engine.Money{}
 	for _, text := range client.InCurrencyOf(ctx, f.ServerFlag, client.EventPath(to.Stock)).Prices(f.Price) {

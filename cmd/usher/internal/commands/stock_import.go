@@ -55,7 +55,6 @@ func (c *stockImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// read returns the file's adjustment for a stock with these items.
 func (c *stockImportCmd) read(ctx context.Context, t *cli.Term, items engine.Levels) (a engine.Adjustment, err error) {
 	options := countlist.Options{Charset: c.Charset, Sheet: c.Sheet, Stocktake: c.As == "stocktake", Items: slices.Collect(maps.Keys(items))}
 	options.Columns, err = cli.Mapping("column", c.Column)
@@ -92,7 +91,6 @@ func (c *stockImportCmd) read(ctx context.Context, t *cli.Term, items engine.Lev
 	return engine.Adjustment{Set: list.Counts, IfOnHand: list.Expected}, nil
 }
 
-// preview prints what an adjustment would make of the present levels.
 func (c *stockImportCmd) preview(t *cli.Term, a engine.Adjustment, levels engine.Levels) error {
 	if c.JSON {
 		return t.JSON(a)

@@ -11,16 +11,12 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file formats tax rates and amounts of tax for the commands that print events, bills and bookings.
-
 func taxLabel(k tax.Key) string { return fmt.Sprintf("%s %v %%", k.Name, k.Percent) }
 
-// printIncludedTax prints how much tax the amount on the previous line includes, by rate. It prints nothing if b is nil.
 func printIncludedTax(t *cli.Term, b *tax.Breakdown, currency string) {
 	printRates(t, "incl. tax", b, currency)
 }
 
-// printRates prints a field for each rate of a breakdown, which may be nil.
 func printRates(t *cli.Term, name string, b *tax.Breakdown, currency string) {
 	if b == nil {
 		return
@@ -30,7 +26,6 @@ func printRates(t *cli.Term, name string, b *tax.Breakdown, currency string) {
 	}
 }
 
-// taxWords describes the taxes of an event.
 func taxWords(rates tax.Rates) string {
 	var words []string
 	for _, name := range slices.Sorted(maps.Keys(rates)) {
@@ -46,8 +41,7 @@ func taxWords(rates tax.Rates) string {
 	return strings.Join(words, " and ")
 }
 
-// ownTaxWords describes the taxes of a fee or a ticket type. It returns "" if rates is nil, which means that the event's taxes
-// apply.
+// ownTaxWords returns "" if rates is nil, which means that the event's taxes apply.
 func ownTaxWords(rates *tax.Rates) string {
 	if rates == nil {
 		return ""

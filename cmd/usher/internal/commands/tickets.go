@@ -18,7 +18,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// TicketsCmd groups the commands for signed tickets.
 type TicketsCmd struct {
 	Show     ticketsShowCmd     `cmd:"" help:"Print the tickets of a booking, and optionally save their QR codes as images."`
 	List     ticketsListCmd     `cmd:"" help:"Export all valid tickets of an event as CSV, JSON, or a printable page."`
@@ -32,8 +31,6 @@ type ticketsShowCmd struct {
 	client.ServerFlag
 }
 
-// Run prints the place and the signed text of each pass and ticket of a booking. A pass is one code for the same seat on several
-// events. It belongs either to a package, which is a season ticket, or to a span, such as a hotel stay.
 func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -49,7 +46,6 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 
 	all, spans := withPasses(list.Items, list.Passes)
 
-	// Print each entry, with its events if they differ, and save its code as a picture if --out is set.
 	severalNights := slices.ContainsFunc(all, func(other engine.SignedTicket) bool { return other.EventID != all[0].EventID })
 	for _, ticket := range all {
 		place := placeOf(&ticket.Ticket)
@@ -73,8 +69,8 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// withPasses returns the passes in the form of tickets, followed by the tickets. The pass of a span replaces the span's tickets, while
-// the pass of a package is listed in addition to its tickets. spans maps the id of each span's pass to a description of its events.
+// withPasses returns the passes in the form of tickets, followed by the tickets that no span's pass replaces. spans describes the
+// events of each span's pass, by its id.
 func withPasses(tickets []engine.SignedTicket, passes []boxoffice.Pass) (all []engine.SignedTicket, spans map[string]string) {
 	spans = make(map[string]string)
 	for _, p := range passes {
@@ -89,7 +85,7 @@ func withPasses(tickets []engine.SignedTicket, passes []boxoffice.Pass) (all []e
 	return append(all, tickets...), spans
 }
 
-// saveTicketFile writes a response to a file. An incomplete file is removed.
+// saveTicketFile leaves no incomplete file.
 func saveTicketFile(ctx context.Context, server *client.API, from, mediaType, path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -119,7 +115,6 @@ type ticketsListCmd struct {
 	client.ServerFlag
 }
 
-// Run copies the list to the output.
 func (c *ticketsListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Download(ctx, t, c, client.Query{"sections": c.Sections, "bom": client.IfSet(c.BOM), "readable": client.IfSet(c.Readable)}.On(ticketsPath(c.Event)), c.Format)
 }
@@ -132,9 +127,8 @@ type ticketsDownloadCmd struct {
 	client.ServerFlag
 }
 
-// Run saves the files that usher checkin scan --offline reads: the public keys that verify tickets, the event, and the list of valid
-// tickets. A fourth file, lostFile, holds the ids of tickets whose sale was lost when a backup was restored. Those ids come with any
-// page of the door list, so the shortest page is enough. Downloading again renews the files.
+// Run saves the files of usher checkin scan --offline. The ids of lost tickets come with any page of the door list, so the
+// shortest page is enough.
 func (c *ticketsDownloadCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {

@@ -12,10 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// This file implements usher till. A till is the account of one seller at a counter. To close it, the seller counts the cash and
-// card totals, and the server records how they differ from the ledger. The float is the cash that was in the drawer at the start.
+// A till is the account of one seller at a counter. Closing it records how the counted cash and card totals differ from the
+// ledger. The float is the cash that was in the drawer at the start.
 
-// TillCmd groups the commands for tills.
 type TillCmd struct {
 	Report   tillReportCmd   `cmd:"" help:"Show what a till has taken and paid out, by default since its last closing."`
 	Close    tillCloseCmd    `cmd:"" help:"Record what was counted in a till. Its next span begins now."`
@@ -26,13 +25,11 @@ type tillFlag struct {
 	Seller string `placeholder:"NAME" help:"The till, e.g. 'till 2'. Default: the name of your key."`
 }
 
-// tillSheet has the flags for a spreadsheet, besides --csv.
 type tillSheet struct {
 	XLSX     bool `name:"xlsx" env:"-" help:"Like --csv, but write a file for Excel."`
 	Readable bool `env:"-" help:"Write the spreadsheet for people: with the console's headings, names, amounts such as 208.33, and the venue's times."`
 }
 
-// format returns the spreadsheet format that the flags ask for, or "" for none.
 func (s tillSheet) format(csv bool) string {
 	switch {
 	case s.XLSX:
@@ -53,7 +50,6 @@ type tillReportCmd struct {
 	client.ReadFlags
 }
 
-// momentText formats a time for a query. It returns "" if the flag was not given.
 func momentText(m cli.Moment) string {
 	if m.IsZero() {
 		return ""
@@ -61,7 +57,6 @@ func momentText(m cli.Moment) string {
 	return m.UTC().Format(time.RFC3339Nano)
 }
 
-// Run prints the sums by payment method.
 func (c *tillReportCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.Query{"seller": c.Seller, "from": momentText(c.From), "to": momentText(c.To), "entries": client.IfSet(c.Entries), "readable": client.IfSet(c.Readable)}.On("/v1/till/report")
 	if format := c.format(c.CSV); format != "" {
@@ -97,15 +92,13 @@ type tillCloseCmd struct {
 	client.WriteFlags
 }
 
-// Run closes the till for the period since its last closing.
 func (c *tillCloseCmd) Run(ctx context.Context, t *cli.Term) error {
 	counts, err := c.counts()
 	if err != nil {
 		return err
 	}
 
-	// Read the open period, which is the time since the last closing; the API calls it a span. If the card total was not counted, take
-	// it from the ledger.
+	// A card total that was not counted comes from the ledger of the open period.
 	var period till.Report
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.Query{"seller": c.Seller, "from": momentText(c.From)}.On("/v1/till/report")), &period); err != nil {
 		return err
@@ -122,16 +115,14 @@ func (c *tillCloseCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post("/v1/till/closings", body), func(t *cli.Term, closing *till.Closing) { printClosings(t, *closing) })
 }
 
-// findCount returns the index of the count for a payment method and a currency, or -1 if there is none.
 func findCount(counts []till.Count, method, currency string) int {
 	return slices.IndexFunc(counts, func(c till.Count) bool { return c.Method == method && c.Currency == currency })
 }
 
-// counts parses --cash, --card and --float. A float belongs to the cash count in the same currency.
 func (c *tillCloseCmd) counts() ([]till.Count, error) {
 	counts := []till.Count{}
 	for _, flag := range []struct {
-		method string // also the name of the flag
+		method string
 		texts  []string
 	}{{"cash", c.Cash}, {"card", c.Card}} {
 		for _, text := range flag.texts {
@@ -143,7 +134,6 @@ func (c *tillCloseCmd) counts() ([]till.Count, error) {
 		}
 	}
 
-	// Add each float to its cash count.
 	for _, text := range c.Float {
 		amount, problem := cli.ParseAmount(text)
 		if problem != "" {
@@ -165,7 +155,6 @@ type tillClosingsCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the closings, the newest first.
 func (c *tillClosingsCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.Query{"seller": c.Seller, "readable": client.IfSet(c.Readable)}.On("/v1/till/closings")
 	if format := c.format(c.CSV); format != "" {
@@ -174,7 +163,6 @@ func (c *tillClosingsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(path), func(t *cli.Term, list *struct{ Items []till.Closing }) { printClosings(t, list.Items...) })
 }
 
-// printClosings prints a row for each payment method and currency of each closing, and below them the tax by rate.
 func printClosings(t *cli.Term, all ...till.Closing) {
 	table := cli.Table{Empty: "No closings found.", Header: "UNTIL\tCLOSED BY\tMETHOD\tFLOAT\tEXPECTED\tCOUNTED\tDIFFERENCE\tREASON"}
 	rates := newRateTable("UNTIL\tMETHOD")

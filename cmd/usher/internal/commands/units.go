@@ -17,7 +17,6 @@ type bookingsAssignCmd struct {
 	client.WriteFlags
 }
 
-// Run assigns the units.
 func (c *bookingsAssignCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := onlyGiven(object{"units": c.Units, "exclude": c.Exclude, "unassign": c.Unassign})
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/assign", body), printBooking)
@@ -34,7 +33,6 @@ type eventUnitsCmd struct {
 	client.ReadFlags
 }
 
-// Run lists the units, and then the places that have none.
 func (c *eventUnitsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/units"), func(t *cli.Term, night *engine.NightUnits) {
 		table := cli.Table{Empty: "The event has no units.", Header: "UNIT\tAREA\tBOOKING"}

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/boxoffice"
 )
 
-// VenueCmd groups the commands for one venue.
 type VenueCmd struct {
 	List    venueListCmd  `cmd:"" help:"List your venues, and how many events each has."`
 	Show    venueShowCmd  `cmd:"" help:"Show a venue's public profile."`
@@ -20,19 +19,16 @@ type VenueCmd struct {
 	Origins originsCmd    `cmd:"" help:"Show or set the web origins whose pages may act at a venue."`
 }
 
-// venueArg is the first argument of the commands for one venue.
 type venueArg struct {
 	Venue string `arg:"" name:"venue_id" help:"The venue's id."`
 }
 
 func (a venueArg) path(rest string) string { return "/v1/venues/" + url.PathEscape(a.Venue) + rest }
 
-// venueListCmd prints GET /v1/venues.
 type venueListCmd struct {
 	client.ListFlags
 }
 
-// Run prints the venues by id.
 func (c *venueListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/venues", nil), func(t *cli.Term, page *boxoffice.VenuePage) {
 		table := cli.Table{Next: page.Next, Empty: "No venue has an event or a profile.", Header: "VENUE\tEVENTS\tNAME"}

@@ -8,8 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 )
 
-// originsCmd is usher venue origins. It manages the web origins, such as https://shop.example, whose pages may call the API for a
-// venue.
 type originsCmd struct {
 	List originsListCmd `cmd:"" help:"List the origins that a venue allows."`
 	Set  originsSetCmd  `cmd:"" help:"Replace the origins that a venue allows."`
@@ -20,7 +18,6 @@ type originsListCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the origins.
 func (c *originsListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(c.path("/origins")), printOrigins)
 }
@@ -31,7 +28,7 @@ type originsSetCmd struct {
 	client.WriteFlags
 }
 
-// Run replaces the origins. It is idempotent.
+// Run is idempotent.
 func (c *originsSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Put(c.path("/origins"), map[string][]string{"origins": append([]string{}, c.Origin...)}), printOrigins)
 }

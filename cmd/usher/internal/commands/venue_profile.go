@@ -11,15 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/venue"
 )
 
-// This file implements usher venue show and usher venue set. A venue's profile holds the name, address, logo and links that buyers
-// see.
-
 type venueShowCmd struct {
 	venueArg
 	client.ReadFlags
 }
 
-// Run prints the profile.
 func (c *venueShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(c.path("")), printVenueProfile)
 }
@@ -53,12 +49,11 @@ type venueSetCmd struct {
 	client.WriteFlags
 }
 
-// Help is shown below the flags.
 func (c *venueSetCmd) Help() string {
 	return `Only what you give is changed. An empty value, such as --logo "", removes it.`
 }
 
-// Run changes the logo, and then the other fields. It is idempotent.
+// Run is idempotent.
 func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Applying the flags to an empty profile tells whether any flag besides --logo is given.
 	var profile venue.Profile
@@ -70,7 +65,7 @@ func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// The API replaces the whole profile, so read the latest version from the leader, apply the flags, and write it back.
+	// The API replaces the whole profile, so start from the leader's latest version.
 	latest := client.Get(c.path("?consistency=leader"))
 	if !hasDetails {
 		return client.Show(ctx, t, c, latest, printVenueProfile)
@@ -106,7 +101,6 @@ func (c *venueSetCmd) applyTo(p *venue.Profile) (given bool) {
 	return given
 }
 
-// changeLogo uploads the file that --logo names, or removes the logo if the flag is empty.
 func (c *venueSetCmd) changeLogo(ctx context.Context, t *cli.Term) error {
 	if c.Logo == nil {
 		return nil

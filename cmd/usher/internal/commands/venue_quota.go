@@ -11,14 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/quota"
 )
 
-// This file implements usher venue usage and usher venue quota. Quotas limit how many events, seats and charts a venue may store.
-
 type venueUsageCmd struct {
 	venueArg
 	client.ReadFlags
 }
 
-// Run shows the usage.
 func (c *venueUsageCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(c.path("/usage")), printQuotaUsage)
 }
@@ -34,12 +31,10 @@ type venueQuotaCmd struct {
 	client.WriteFlags
 }
 
-// Help is shown below the flags.
 func (c *venueQuotaCmd) Help() string {
 	return `Each N is a number, or the word default. The quotas that you leave out stay as they are.`
 }
 
-// Run sets the quotas.
 func (c *venueQuotaCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := make(map[quota.Name]*int64)
 	for name, text := range map[quota.Name]string{
@@ -47,7 +42,7 @@ func (c *venueQuotaCmd) Run(ctx context.Context, t *cli.Term) error {
 		quota.Charts: c.Charts, quota.ChartBytes: c.ChartBytes, quota.Deletions: c.Deletions,
 	} {
 		switch n, err := strconv.ParseInt(text, 10, 64); {
-		case text == "": // the flag is not given
+		case text == "":
 		case text == "default":
 			body[name] = nil // null restores the default
 		case err != nil:
@@ -67,8 +62,8 @@ func printQuotaUsage(t *cli.Term, u *quota.Usage) {
 	for _, name := range quota.Names() {
 		use := u.Quotas[name]
 
-		// Default is true if the venue has no limit of its own for this quota. All venues of one API key share a default limit. Used
-		// is this venue's usage, and Counted is the usage of all venues that share the limit.
+		// All venues of one API key share a default limit. Used is this venue's usage, and Counted that of all venues that share
+		// the limit.
 		note := ""
 		if use.Default {
 			note = "default"

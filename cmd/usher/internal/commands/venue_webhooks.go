@@ -14,11 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 )
 
-// webhookCmd is usher venue webhook. It manages the URLs to which a venue's bookings are posted. A message that its receiver
-// refuses becomes a dead letter, which waits until somebody retries or drops it.
-//
-// The subcommands embed venueArg, the venue's id, whose path method builds a URL below that venue. client.Show sends a request, and
-// prints the response with the given function, or unchanged with --json.
 type webhookCmd struct {
 	Create       webhookCreateCmd `cmd:"" help:"Create a webhook. Its secret is shown only once."`
 	List         webhookListCmd   `cmd:"" help:"List a venue's webhooks."`
@@ -30,7 +25,6 @@ type webhookCmd struct {
 	Drop         webhookDropCmd   `cmd:"" help:"Drop dead-lettered messages."`
 }
 
-// webhookArgs name a webhook.
 type webhookArgs struct {
 	venueArg
 	Webhook string `arg:"" name:"webhook_id" help:"The webhook's id, as usher venue webhook list shows it."`
@@ -40,15 +34,13 @@ func (a webhookArgs) path(rest string) string {
 	return a.venueArg.path("/webhooks/" + url.PathEscape(a.Webhook) + rest)
 }
 
-// contentFlags say what a webhook receives.
 type contentFlags struct {
 	News       *bool    `env:"-" help:"Also post event notifications: changes to events, and waiting-list offers. --news=false turns it off."`
 	Imported   *bool    `env:"-" help:"Also post bookings when they are imported from another system. --imported=false turns it off."`
 	OtherVenue []string `env:"-" placeholder:"ID" help:"Also post bookings that include events of this other venue. Repeatable. An empty value removes all."`
 }
 
-// body returns a request with the flags that are given. Empty values of --other-venue are dropped, so that --other-venue "" sends an
-// empty list.
+// body drops empty values of --other-venue, so that --other-venue "" sends an empty list.
 func (f *contentFlags) body(url string) any {
 	return struct {
 		URL         string   `json:"url,omitempty"`
@@ -65,7 +57,6 @@ type webhookCreateCmd struct {
 	client.WriteFlags
 }
 
-// Run creates the webhook.
 func (c *webhookCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(c.path("/webhooks"), c.body(c.URL)), printSecret)
 }
@@ -83,7 +74,6 @@ type webhookListCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the webhooks, the oldest first.
 func (c *webhookListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(c.path("/webhooks")), func(t *cli.Term, list *struct{ Items []integration.Webhook }) {
 		printWebhooks(t, list.Items...)
@@ -105,12 +95,10 @@ type webhookChangeCmd struct {
 	client.WriteFlags
 }
 
-// Help is shown below the flags.
 func (c *webhookChangeCmd) Help() string {
 	return `Any change, even one without flags, ends the backoff of a receiver that was down, and resumes delivery after a 410.`
 }
 
-// Run changes what the flags name.
 func (c *webhookChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(c.path(""), c.body(c.URL)), func(t *cli.Term, w *integration.Webhook) { printWebhooks(t, *w) })
 }
@@ -121,7 +109,6 @@ type webhookRotateCmd struct {
 	client.WriteFlags
 }
 
-// Run replaces the secret.
 func (c *webhookRotateCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(c.path("/rotate-secret"), map[string]int64{"overlap_seconds": int64(c.Overlap / time.Second)}), printSecret)
 }
@@ -131,7 +118,6 @@ type webhookDeleteCmd struct {
 	client.ServerChange
 }
 
-// Run deletes the webhook.
 func (c *webhookDeleteCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Remove(ctx, t, c, c.path(""), "Webhook "+c.Webhook+" is deleted.")
 }
@@ -141,7 +127,6 @@ type webhookFailedCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page.
 func (c *webhookFailedCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page(c.path("/dead-letters"), nil), func(t *cli.Term, page *integration.DeadLetterPage) {
 		table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No dead-lettered messages.", Header: "SINCE\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
@@ -152,7 +137,6 @@ func (c *webhookFailedCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// lastResponse returns the status of a receiver's last response, with a note if the message is being sent again.
 func lastResponse(status int, retrying bool) string {
 	text := "none"
 	if status != 0 {
@@ -164,8 +148,7 @@ func lastResponse(status int, retrying bool) string {
 	return text
 }
 
-// printChangedMessages returns a function that prints how many dead letters a request has changed. done completes the sentence
-// "2 messages …".
+// printChangedMessages takes the end of the sentence "2 messages …".
 func printChangedMessages(done string) func(*cli.Term, *struct{ Messages int }) {
 	return func(t *cli.Term, changed *struct{ Messages int }) {
 		if changed.Messages == 0 {
@@ -176,7 +159,6 @@ func printChangedMessages(done string) func(*cli.Term, *struct{ Messages int }) 
 	}
 }
 
-// chosenDeadLetters selects dead letters.
 type chosenDeadLetters struct {
 	webhookArgs
 	Message []string `arg:"" optional:"" help:"Ids of the messages, as usher venue webhook failed lists them (msg_…)."`
@@ -184,10 +166,9 @@ type chosenDeadLetters struct {
 	client.WriteFlags
 }
 
-// run applies action, retry or drop, to the selected messages. done completes the sentence "2 messages …".
 func (c *chosenDeadLetters) run(ctx context.Context, t *cli.Term, action, done string) error {
 	hasIDs := len(c.Message) > 0
-	if c.All == hasIDs { // both or neither
+	if c.All == hasIDs {
 		return errors.New("give the ids of messages, as usher venue webhook failed lists them, or --all")
 	}
 	body := struct {
@@ -199,14 +180,14 @@ func (c *chosenDeadLetters) run(ctx context.Context, t *cli.Term, action, done s
 
 type webhookRetryCmd struct{ chosenDeadLetters }
 
-// Run sends the messages again. It is idempotent.
+// Run is idempotent.
 func (c *webhookRetryCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "retry", "queued for retry")
 }
 
 type webhookDropCmd struct{ chosenDeadLetters }
 
-// Run drops the messages. It is idempotent.
+// Run is idempotent.
 func (c *webhookDropCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "drop", "dropped")
 }

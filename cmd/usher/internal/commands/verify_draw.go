@@ -18,8 +18,6 @@ import (
 	"github.com/usherhq/usher/internal/charset"
 )
 
-// VerifyDrawCmd is usher verify-draw. The draw is the lottery that orders the people who came to a waiting room before its opening.
-// The command replays it from the published seed and list of entrants, which it reads from files, URLs or a server.
 type VerifyDrawCmd struct {
 	Draw     string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/draw: commitment, seed, entropy, digest."`
 	Entrants string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/entrants: the list, as CSV."`
@@ -34,7 +32,6 @@ type VerifyDrawCmd struct {
 	server *client.API // nil without --server
 }
 
-// Help is shown below the flags.
 func (*VerifyDrawCmd) Help() string {
 	return `Before the opening, the waiting room publishes a commitment: the SHA-256 of a seed. After the draw, it publishes the seed, the entropy that it added when the lobby had closed, and the list of everybody who was in the lobby, as hashes of their names.
 
@@ -43,7 +40,6 @@ This command checks that the seed matches the commitment, that the list matches 
 Save the commitment before the opening, and compare it yourself: the command cannot know whether it was changed.`
 }
 
-// drawVerdict is the report.
 type drawVerdict struct {
 	OK         bool         `json:"ok"`
 	Problem    string       `json:"problem,omitempty"`
@@ -59,7 +55,6 @@ type drawEntrant struct {
 	Position uint32 `json:"place"` // among the entrants of the same priority tier
 }
 
-// Run reports the result, and fails if the draw differs from what was published.
 func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 	entrantID, err := c.entrantID()
 	if err != nil {
@@ -73,8 +68,6 @@ func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// Replay the draw. If it matches, look up the position of --entrant. An entrant's Lane is the index of their priority tier, and
-	// Ordinal is the position that they drew.
 	mismatch := list.Verify(draw)
 	verdict := &drawVerdict{OK: mismatch == nil, Entrants: len(list.Entrants), Commitment: draw.Commitment, Digest: draw.Digest}
 	if mismatch != nil {
@@ -94,7 +87,6 @@ func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 	return mismatch
 }
 
-// entrantID parses --entrant. It returns the zero id if the flag is not given.
 func (c *VerifyDrawCmd) entrantID() (id [16]byte, err error) {
 	switch {
 	case c.Entrant == "":
@@ -108,10 +100,8 @@ func (c *VerifyDrawCmd) entrantID() (id [16]byte, err error) {
 	return id, nil
 }
 
-// locate checks the flags that say where the draw and the list of entrants are. With --server, it creates the client, and sets
-// c.Draw and c.Entrants to their paths on that server.
+// locate checks the flags. With --server, it creates the client, and sets c.Draw and c.Entrants to paths on that server.
 func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
-	// Trust comes from client.CAFlag. It makes the HTTP clients trust the certificate authority that the flag names.
 	if err := c.Trust(); err != nil {
 		return err
 	}
@@ -132,19 +122,14 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
 		return err
 	}
 
-	// A waiting room can have several lines (queues), and each has its own draw. lineQuery turns --line into the URL query that
-	// selects a line, and line.On appends that query to a path.
-	//
-	// Staff may give --line as the name of a presale's sales channel, which lineQuery looks up at the server. Buyers give the line's
-	// id, and are not allowed to make that lookup. After a failed lookup, lineQuery still returns a query that uses --line as an id,
-	// so the error is ignored.
+	// Only staff may look up a channel's line. Buyers give the line's id, which lineQuery uses after a failed lookup, so the
+	// error is ignored.
 	line, _ := lineQuery(ctx, server, c.Event, c.Line)
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")
 	return nil
 }
 
-// read reads the published draw, and then the list of entrants.
 func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawList, error) {
 	draw := &engine.Draw{}
 	list := &client.DrawList{}
@@ -160,7 +145,7 @@ func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawLis
 	return draw, list, err
 }
 
-// readFrom calls read with the content of a file or a URL, or of a path of --server. Errors name the file, URL or path.
+// readFrom reads a file, a URL, or a path of --server.
 func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.Reader) error) error {
 	var body io.ReadCloser
 	var err error
@@ -178,7 +163,6 @@ func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.
 	return nil
 }
 
-// openFrom opens a file, or an http or https URL.
 func openFrom(ctx context.Context, from string) (io.ReadCloser, error) {
 	if !strings.HasPrefix(from, "http://") && !strings.HasPrefix(from, "https://") {
 		return os.Open(from)

@@ -14,10 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher waitlist. A party is a group of people who want seats together, and has one entry in the list. When
-// seats become free, the party gets an offer: a hold that it can book until the hold expires.
-
-// WaitlistCmd groups the commands for the waiting lists of sold-out events.
 type WaitlistCmd struct {
 	List    waitlistListCmd    `cmd:"" help:"List the entries of an event's waiting list, with their status."`
 	Join    waitlistJoinCmd    `cmd:"" help:"Put a party on the waiting list of an event."`
@@ -32,7 +28,6 @@ type waitlistListCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page, in the order in which the parties came.
 func (c *waitlistListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page(client.EventPath(c.Event)+"/waitlist", client.Query{"status": c.Status}), printWaitlist)
 }
@@ -45,7 +40,6 @@ func printWaitlist(t *cli.Term, page *engine.WaitlistPage) {
 	table.Print(t)
 }
 
-// choiceWords describes the categories and the price that a party accepts. It returns "" if the party accepts any seats.
 func choiceWords(w *engine.WaitlistEntry) string {
 	if w.Choices == nil {
 		return w.Category
@@ -70,13 +64,11 @@ type waitlistJoinCmd struct {
 	client.WriteFlags
 }
 
-// offerFlags determine the price of the seats that a waiting party will be offered.
 type offerFlags struct {
 	TicketType []string `env:"-" sep:"none" placeholder:"TYPE=N" help:"How many of the party are of a ticket type, e.g. child=1. Repeatable."`
 	Voucher    string   `env:"-" placeholder:"CODE" help:"The code of a voucher."`
 }
 
-// addTo adds the flags that were given to a request's body.
 func (f *offerFlags) addTo(body object) (err error) {
 	addGiven(body, object{"voucher": f.Voucher})
 	if len(f.TicketType) > 0 {
@@ -85,7 +77,6 @@ func (f *offerFlags) addTo(body object) (err error) {
 	return err
 }
 
-// Run prints the id of the party's entry.
 func (c *waitlistJoinCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"holder_id": c.Holder, "quantity": c.Quantity, "adjacent": !c.Apart}
 	addGiven(body, object{"category": c.Category, "invitation": c.Invitation})
@@ -96,8 +87,6 @@ func (c *waitlistJoinCmd) Run(ctx context.Context, t *cli.Term) error {
 		delete(body, "category")
 		body["categories"] = append([]string{c.Category}, c.OrCategory...)
 	}
-	// Complete --max-price with the event's currency, which is looked up at the server if necessary. Then add the ticket types, the
-	// voucher and the price to the body.
 	maxPrice := client.InCurrencyOf(ctx, c.ServerFlag, client.EventPath(c.Event)).Amount(c.MaxPrice)
 	if err := cmp.Or(c.addTo(body), addAmount(body, "max-price", maxPrice)); err != nil {
 		return err
@@ -111,7 +100,6 @@ type waitlistTicketsCmd struct {
 	client.WriteFlags
 }
 
-// Run prints the party's status, with the new hold if it has an offer.
 func (c *waitlistTicketsCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{}
 	if err := c.addTo(body); err != nil {
@@ -125,13 +113,10 @@ type waitlistShowCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the party's status.
 func (c *waitlistShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get("/v1/waitlist/"+url.PathEscape(c.Entry)), printWaitlistEntry)
 }
 
-// printWaitlistEntry prints an entry's status, followed by its position, offer or booking, and by what the party has asked for.
-// cli.OnScreen replaces control characters in text that users have supplied.
 func printWaitlistEntry(t *cli.Term, w *engine.WaitlistEntry) {
 	t.Printf("%s  %s", w.EntryID, w.Status)
 	switch {
@@ -164,7 +149,7 @@ type waitlistLeaveCmd struct {
 	client.ServerFlag
 }
 
-// Run takes the party off the list. It is idempotent.
+// Run is idempotent.
 func (c *waitlistLeaveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Remove(ctx, t, c, "/v1/waitlist/"+url.PathEscape(c.Entry), c.Entry+" has left")
 }
