@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// Admin has the calls of those who operate an engine: its health, the nodes of its cluster, and what needs a person's decision, such as a
-// payment that does not end or a request to erase somebody. Its methods are safe for concurrent use.
+// Admin has the calls for operators: the engine's health, the nodes of its cluster, and what needs a person's decision, such as a
+// stuck payment or an erasure. Its methods are safe for concurrent use.
 type Admin struct {
 	eng *Engine
 }
@@ -57,8 +57,7 @@ type ReplicaStatus struct {
 	// FSM is the index of the last entry in the replica's state. Lag is how many committed ones are not in it.
 	FSM uint64 `json:"fsm_applied"`
 	Lag uint64 `json:"lag"`
-	// Checksum is the latest one that the replica has recorded. It is nil if none was recorded since the replica started
-	// or received a snapshot.
+	// Checksum is the replica's latest; nil if it has recorded none since it started or received a snapshot.
 	Checksum *StateChecksum `json:"checksum,omitempty"`
 	// Settled is true if the replica leads and the group has the voters that it should have.
 	Settled bool `json:"settled"`
@@ -110,8 +109,8 @@ func (a *Admin) Status() []GroupStatus {
 	return out
 }
 
-// Warnings returns problems that operators should solve although the engine still works, e.g. a disk that
-// is nearly full. Each is a sentence that says what to do. There are none after Close.
+// Warnings returns problems that operators should solve although the engine still works, such as a nearly full disk. Each is a
+// sentence that says what to do. There are none after Close.
 func (a *Admin) Warnings() []string {
 	e := instanceOf(a.eng)
 	if !e.isOpen() {
@@ -209,7 +208,7 @@ type GroupPanic struct {
 	Commands int    `json:"commands"` // in the entry
 	Type     string `json:"type"`     // of the command, e.g. "boxoffice.CheckIn"
 	Cause    string `json:"cause"`    // the kind of panic, and its function and line
-	// Objection says why this replica refuses to let Admin.SkipCommand skip the command. It is empty if the replica allows that.
+	// Objection says why this replica refuses Admin.SkipCommand; empty if it agrees.
 	Objection string `json:"objection,omitempty"`
 }
 

@@ -13,8 +13,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Package raftfsm does the work, and the types here are the exported forms of its types.
-
 // ClusterStatus asks all nodes for their state. Without a cluster it describes this process.
 func (a *Admin) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	e := instanceOf(a.eng)
@@ -28,7 +26,7 @@ func (a *Admin) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	return clusterView(v), nil
 }
 
-// ClusterView is the state of a cluster as one node sees it after it has asked all others.
+// ClusterView is the state of a cluster as one node sees it.
 type ClusterView struct {
 	Cluster ClusterID      `json:"cluster"`
 	Version uint32         `json:"version"`          // the cluster version: the highest that every node supports
@@ -52,8 +50,7 @@ type ClusterNode struct {
 	Leads       int       `json:"leads"`   // how many groups it leads
 	Votes       int       `json:"votes"`   // how many groups it votes in
 	Since       time.Time `json:"since"`   // when the node joined
-	// Certificate is the node's peer certificate. It is nil when the node does not respond, has none, or runs an earlier
-	// release.
+	// Certificate is the node's peer certificate; nil if the node does not respond, has none, or runs an earlier release.
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Warnings are those of Admin.Warnings on that node. They and Disk are nil when it does not respond.
 	Warnings []string   `json:"warnings,omitempty"`
@@ -82,7 +79,7 @@ type ClusterGroup struct {
 	Lag     map[string]uint64 `json:"lag"`
 	Selling bool              `json:"selling"` // an event of the group is on sale
 	Quorum  bool              `json:"quorum"`  // a majority of the voters follows the leader
-	// Panics maps the id of each node whose replica has halted because of a panic to that panic.
+	// Panics holds the panics that have halted replicas, by node id.
 	Panics map[string]*GroupPanic `json:"panics,omitempty"`
 }
 
@@ -100,7 +97,7 @@ func clusterGroup(g raftfsm.GroupView) ClusterGroup {
 	return out
 }
 
-// DiskSpace says how much space the file system of a node's data directory has.
+// DiskSpace describes the file system of a node's data directory.
 type DiskSpace struct {
 	Folder string `json:"folder"`
 	Free   uint64 `json:"free_bytes"`  // what the node's process may use
@@ -168,9 +165,9 @@ func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.Member
 	return e.replicas.Node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
 }
 
-// TransferLead transfers the leadership of a group to the node named by to. With group −1, it transfers all groups led
-// by the node named by from. An empty to means any voter that is up to date. It returns the groups whose leader changed.
-// The error is ErrNoQuorum if the target does not respond or is behind; the group's writes are not delayed then.
+// TransferLead gives the leadership of a group to the node to, or to any up-to-date voter if to is empty. With group −1, it
+// transfers all groups that the node from leads. It returns the groups whose leader changed. The error is ErrNoQuorum if the
+// target does not respond or is behind; the group's writes are not delayed then.
 func (a *Admin) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
 	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {
@@ -184,7 +181,6 @@ func (a *Admin) TransferLead(ctx context.Context, group int, from, to string) (m
 		return []int{group}, nil
 	}
 
-	// A negative group means all the groups that the node from leads. One failure does not stop the other transfers.
 	if from == "" {
 		return nil, input.Invalid("group", "a group, or a node to move leadership away from, is required")
 	}
@@ -215,7 +211,7 @@ type LeadSpread struct {
 	Leads map[string]int `json:"leads"`
 }
 
-// LeadMove is one group whose leader SpreadLeads tried to change, from one node to another.
+// LeadMove is a change of leader that SpreadLeads attempted.
 type LeadMove struct {
 	Group   int    `json:"group"`
 	From    string `json:"from"`

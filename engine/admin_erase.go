@@ -15,8 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Erased data first disappears from responses, and later from the files of every node. Package erasures does the work.
-
 // ErrUnknownErasure means that there is no erasure with this id in the caller's scope.
 var ErrUnknownErasure = erasures.ErrUnknown
 
@@ -81,7 +79,6 @@ func (a *Admin) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		return Erasure{}, err
 	}
 
-	// Limit the erasure to the caller's venues. An event outside them counts as unknown.
 	caller := CallerFrom(ctx)
 	if i := caller.Identity; i != nil {
 		request.Venues = slices.Sorted(slices.Values(i.Venues))
@@ -103,7 +100,7 @@ func (a *Admin) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	return erasure(e.erasures.Begin(ctx, request))
 }
 
-// convert validates the request, and returns the kind and the subject of the erasure. For an event, Erase sets the subject.
+// convert validates the request. For an event, Erase sets the subject.
 func (r *EraseRequest) convert() (to erasures.Request, err error) {
 	switch given := countIf(r.HolderID != "") + countIf(r.Email != "") + countIf(r.EventID != ""); {
 	case given == 0:
@@ -141,18 +138,16 @@ func (a *Admin) Erasure(ctx context.Context, erasureID string) (Erasure, error) 
 	return out, err
 }
 
-// isVisibleTo reports whether the caller is unrestricted, or has every venue to which the erasure is limited.
 func (r *Erasure) isVisibleTo(i *access.Identity) bool {
 	if !i.Limited() {
 		return true
 	}
 	outOfScope := func(venue string) bool { return !i.Reaches(venue) }
-	return len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, outOfScope) // An erasure without venues covers all.
+	return len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, outOfScope) // an erasure without venues covers all
 }
 
 var erasedBy = map[directory.ErasureKind]string{directory.OfHolder: "holder_id", directory.OfEmail: "email", directory.OfEvent: "event_id"}
 
-// erasure converts the results of package erasures to an Erasure.
 func erasure(p erasures.Progress, err error) (Erasure, error) {
 	if err != nil {
 		return Erasure{}, err
@@ -162,7 +157,7 @@ func erasure(p erasures.Progress, err error) (Erasure, error) {
 		RequestedAt: unixMilli(p.At), Deadline: unixMilli(p.Deadline), PendingNodes: p.Unpurged,
 		Erased: ErasedCounts{int(p.Found.Bookings), int(p.Found.Holds), int(p.Found.Parties), int(p.Found.Invitations), int(p.Found.AuditEntries)},
 	}
-	goneFromMemory := p.Sequence != 0 // An erasure gets its sequence number once nothing is left in the replicated state.
+	goneFromMemory := p.Sequence != 0 // set once nothing is left in the replicated state
 	goneFromFiles := len(p.Unpurged) == 0
 	switch {
 	case goneFromMemory && goneFromFiles:

@@ -33,7 +33,6 @@ func (a *Admin) Networks(ctx context.Context, eventID string) (guest.NetworkList
 		return guest.NetworkList{}, err
 	}
 
-	// Count the held places and the waiting list's entries.
 	var list guest.NetworkList
 	found := networkCounts{}
 	err = txn.Read(ctx, event, func(v txn.View) error {
@@ -52,8 +51,7 @@ func (a *Admin) Networks(ctx context.Context, eventID string) (guest.NetworkList
 		return guest.NetworkList{}, err
 	}
 
-	// Count the queue tickets, each of which stands for one buyer in the waiting room. The share that is shown is that of the
-	// first line, the general one.
+	// The queue's share that is shown is that of the general line.
 	group := e.replicas.Reader(event.Group)
 	now := group.Now()
 	err = group.ViewRooms(func(rooms *waitroom.Rooms) {
@@ -70,7 +68,6 @@ func (a *Admin) Networks(ctx context.Context, eventID string) (guest.NetworkList
 	return list, nil
 }
 
-// shareOrZero returns a network's share as the API shows it, where 0 means that there is no limit.
 func shareOrZero(s network.Share) int {
 	if s == network.Unbounded {
 		return 0
@@ -78,8 +75,7 @@ func shareOrZero(s network.Share) int {
 	return int(s)
 }
 
-// linesInMemory returns the lines (queues) of an event's waiting room: the general line first, then the lines of channels, which
-// are for the buyers of reserved seats. It leaves out the lines that were evicted from memory, which admit nobody.
+// linesInMemory returns the lines of an event's waiting room, the general one first. It leaves out evicted lines, which admit nobody.
 func linesInMemory(rooms *waitroom.Rooms, event uint32) (lines []*waitroom.Room) {
 	for _, no := range rooms.Family(event) {
 		if _, evicted := rooms.Archived(no); !evicted {
@@ -89,27 +85,22 @@ func linesInMemory(rooms *waitroom.Rooms, event uint32) (lines []*waitroom.Room)
 	return lines
 }
 
-// networkCounts holds the items of a guest.NetworkList while they are being counted. Their NetworkID is not set yet.
 type networkCounts map[network.ID]guest.Network
 
-// change applies a change to a network's counts, and adds the network if it is new.
 func (all networkCounts) change(id network.ID, change func(*guest.Network)) {
 	counts := all[id]
 	change(&counts)
 	all[id] = counts
 }
 
-// addTickets counts each network's queue tickets. A ticket is deferred if its network already had its share of the line, and is
-// promoted when other tickets of that network leave.
 func (all networkCounts) addTickets(lines []*waitroom.Room) {
 	// A network that crowds a line is listed even if it has nothing else.
 	for _, line := range lines {
 		for _, id := range line.CrowdedNetworks() {
-			all.change(id, func(*guest.Network) {}) // only adds the network
+			all.change(id, func(*guest.Network) {})
 		}
 	}
 
-	// Add up the tickets of the listed networks over all lines.
 	for _, line := range lines {
 		for id := range all {
 			queued, inside, deferred := line.NetworkTickets(id)
@@ -122,7 +113,6 @@ func (all networkCounts) addTickets(lines []*waitroom.Room) {
 	}
 }
 
-// largest returns the networks that have the most, in descending order, and at most guest.MaxNetworksListed of them.
 func (all networkCounts) largest() []guest.Network {
 	total := func(id network.ID) int {
 		c := all[id]
@@ -140,7 +130,7 @@ func (all networkCounts) largest() []guest.Network {
 
 const networkPrefix = "net_"
 
-// parseNetworkID parses a network's public id: networkPrefix and eight hex digits. No network has the id 0.
+// parseNetworkID rejects the id 0, which no network has.
 func parseNetworkID(text string) (network.ID, error) {
 	digits, prefixed := strings.CutPrefix(text, networkPrefix)
 	id, err := strconv.ParseUint(digits, 16, network.IDBits)
@@ -177,21 +167,20 @@ func (a *Admin) RemoveNetwork(ctx context.Context, r guest.NetworkRemoval) (gues
 	return removal.removed, replicas.Applied(e.replicas.AwaitWrites(ctx, ref.Group))
 }
 
-// networkRemoval is the state of one call of RemoveNetwork. It sends the commands that the guests could send themselves.
+// networkRemoval sends the commands that the guests could send themselves.
 type networkRemoval struct {
 	e       *instance
-	ref     *catalog.Event       // the event that the network is removed from
-	id      network.ID           // the network
-	removed guest.RemovedNetwork // counts what the steps have ended so far
+	ref     *catalog.Event
+	id      network.ID
+	removed guest.RemovedNetwork
 }
 
 const (
-	ticketsPerScan = 1 << 17 // queue tickets that are scanned with one lock of the group
-	holdsPerScan   = 1 << 12 // holds that are scanned with one lock of the group
+	ticketsPerScan = 1 << 17 // with one lock of the group
+	holdsPerScan   = 1 << 12 // with one lock of the group
 	removedAtOnce  = 512     // releases in flight
 )
 
-// endParties takes the network's entries off the event's waiting list.
 func (r *networkRemoval) endParties(ctx context.Context) error {
 	var leaves []command.Command
 	err := txn.Local(ctx, r.ref, func(v txn.View) error {
@@ -209,7 +198,6 @@ func (r *networkRemoval) endParties(ctx context.Context) error {
 	return err
 }
 
-// endTickets takes the network's queue tickets out of every line of the waiting room: the general queue, and those of channels.
 func (r *networkRemoval) endTickets(ctx context.Context) error {
 	group := r.e.replicas.Reader(r.ref.Group)
 	var lines []uint32
@@ -217,7 +205,7 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 		return err
 	}
 
-	// A deferred ticket is one beyond its network's share. These leave first, or they would be promoted when the others leave.
+	// Deferred tickets leave first, or they would be promoted when the others leave.
 	var deferred, queued []command.Command
 	for _, line := range lines {
 		addLeave := func(ticket uint32, state waitroom.TicketState) {
@@ -228,7 +216,7 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 				queued = append(queued, leave)
 			}
 		}
-		for from := uint32(1); from != 0; { // each scan returns the ticket to continue with, or 0 at the end
+		for from := uint32(1); from != 0; { // a scan returns 0 at the end
 			err := group.ViewRooms(func(rooms *waitroom.Rooms) {
 				from = rooms.Room(line).TicketsOfNetwork(r.id, from, ticketsPerScan, addLeave)
 			})
@@ -243,7 +231,6 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 	return err
 }
 
-// endHolds releases the network's holds, except those that must be kept.
 func (r *networkRemoval) endHolds(ctx context.Context) error {
 	numbers, err := r.findHolds(ctx)
 	if err != nil {
@@ -263,7 +250,7 @@ func (r *networkRemoval) endHolds(ctx context.Context) error {
 			}
 		}
 
-		// Release the chunk. A hold that was booked meanwhile stays, and is not counted.
+		// A hold that was booked meanwhile stays, and is not counted.
 		for _, err := range r.e.ReleaseMany(ctx, releases) {
 			if err != nil && !errors.Is(err, ErrAlreadyBooked) {
 				return err
@@ -274,9 +261,8 @@ func (r *networkRemoval) endHolds(ctx context.Context) error {
 	return nil
 }
 
-// findHolds returns the numbers of the network's active holds. It scans in rounds, so that the group is never locked for long.
+// findHolds scans in rounds, so that the group is never locked for long.
 func (r *networkRemoval) findHolds(ctx context.Context) (numbers []uint32, _ error) {
-	// cursor is the number of the last hold that was scanned. more becomes false when no active hold follows it.
 	for cursor, more := uint32(0), true; more; {
 		err := txn.Local(ctx, r.ref, func(v txn.View) error {
 			for scanned := 0; more && scanned < holdsPerScan; scanned++ {
@@ -296,8 +282,7 @@ func (r *networkRemoval) findHolds(ctx context.Context) (numbers []uint32, _ err
 	return numbers, nil
 }
 
-// releaseOf returns the request that releases hold n. The hold may be one part of a reservation over several events, and the
-// request then releases the whole reservation. kept is true if the hold must not be released: it is being paid for, or its
+// releaseOf returns the request that releases the whole reservation of hold n. kept is true if the hold is being paid for, or its
 // reservation is not complete yet.
 func (r *networkRemoval) releaseOf(ctx context.Context, n uint32) (release ReleaseRequest, kept bool, _ error) {
 	whole, err := records.WholeHold(ctx, records.Ref{Event: r.ref, Number: n})

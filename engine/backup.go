@@ -14,12 +14,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// A one-off backup copies all groups at one moment, the "cut", so that they agree with each other.
-
-// Backup writes a consistent copy of all data to w, including everything that was acknowledged before the call. To take
-// it, all groups pause together for a few milliseconds (up to about 100 in a cluster), during which requests wait. The
-// copy is then written while normal work continues. Only one backup can run at a time; another call returns
-// ErrOverloaded. Errors before the first byte are consensus errors.
+// Backup writes a consistent copy of all data to w, including everything that was acknowledged before the call. All groups pause
+// together for a few milliseconds (up to about 100 in a cluster), and work continues while the copy is written. It returns
+// ErrOverloaded while another backup runs. Errors before the first byte are consensus errors.
 func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
@@ -32,17 +29,15 @@ func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 		return err
 	}
 
-	// Only one backup runs at a time.
 	if !e.backups.TryLock() {
 		return fmt.Errorf("%w: a backup is in progress", ErrOverloaded)
 	}
 	defer e.backups.Unlock()
-	// Give the cluster an ID, by which a restore can name the cluster that it replaces. If that fails, the backup is still made.
+	// A restore names the cluster that it replaces by this ID. The backup is made even without one.
 	idCtx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	_, _ = e.replicas.Node().BackupID(idCtx)
 
-	// Copy all groups at one moment, and write the copy while they carry on.
 	cut, err := backup.Take(ctx, e.cutGroups)
 	if err != nil {
 		return backupError(err)
@@ -102,12 +97,11 @@ type Totals struct {
 	Admitted  uint64 `json:"admitted"` // admissions not used yet, and sessions
 }
 
-// manifest converts the table of contents of package backup to the exported type.
 func manifest(m backup.Manifest) Manifest {
 	return Manifest{m.ClusterID, m.MadeAt, m.Usher, convert(m.Groups, func(g machine.GroupManifest) GroupManifest { return GroupManifest(g) })}
 }
 
-// backupReport converts the results of package backup to the exported types. A report may come together with an error.
+// backupReport may return a report together with an error.
 func backupReport(r *backup.Report, err error) (*BackupReport, error) {
 	if r == nil {
 		return nil, ownError(err)
@@ -119,8 +113,7 @@ func groupTotals(t backup.GroupTotals) GroupTotals {
 	return GroupTotals{t.Group, t.Index, Totals(t.Totals)}
 }
 
-// backupError returns the error of a failed cut. The listed errors stay as they are. Any other error, such as one from a change of
-// leaders, is wrapped in ErrNoQuorum.
+// backupError wraps the unlisted errors of a cut, such as a change of leaders, in ErrNoQuorum.
 func backupError(err error) error {
 	for _, other := range []error{ErrNoQuorum, ErrClosed, ErrHalted, context.Canceled, context.DeadlineExceeded} {
 		if errors.Is(err, other) {
@@ -130,14 +123,13 @@ func backupError(err error) error {
 	return fmt.Errorf("%w: %w", ErrNoQuorum, err)
 }
 
-// cutGroups returns the current leader of each group, for the cut: the pause in which all groups are copied at one moment.
+// cutGroups returns each group's leader for the cut, the pause in which all groups are copied at one moment.
 func (e *instance) cutGroups() ([]backup.Group, error) {
 	if err := e.Err(); err != nil {
 		return nil, err
 	}
 	var all []backup.Group
 	for group := range e.replicas.Groups() {
-		// Use the leader directly if it is in this process. Otherwise the node provides access to the group.
 		if g := e.replicas.Leader(group); g != nil {
 			all = append(all, g.ForBackup())
 			continue
@@ -151,7 +143,6 @@ func (e *instance) cutGroups() ([]backup.Group, error) {
 	return all, nil
 }
 
-// manifest returns the header of a backup that is made now. It does not list the groups yet.
 func (e *instance) manifest() backup.Manifest {
 	m := backup.Manifest{MadeAt: e.cfg.Clock.Wall().UTC(), Usher: moduleVersion()}
 	const directoryGroup = 0
@@ -163,7 +154,6 @@ func (e *instance) manifest() backup.Manifest {
 	return m
 }
 
-// moduleVersion returns the version of the Usher module in the binary.
 func moduleVersion() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

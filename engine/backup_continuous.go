@@ -14,8 +14,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// The continuous backup consists of snapshots of the groups, and of the changes that follow them. Package continuous uploads them.
-
 // ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any moment of the
 // retention time. All nodes of a cluster need the same settings. One of them at a time, the shipper, uploads the changes.
 //
@@ -40,7 +38,7 @@ type ContinuousBackup struct {
 	Interval time.Duration
 }
 
-// filled returns a validated copy of the settings in which defaults replace the zero values. It returns nil if b is nil.
+// filled returns a validated copy with defaults, or nil if b is nil.
 func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 	if b == nil {
 		return nil, nil
@@ -67,8 +65,8 @@ func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 // plaintextCheckTimeout is how long a store that is down may delay a start.
 const plaintextCheckTimeout = 5 * time.Second
 
-// checkPlaintext refuses to begin an unencrypted backup in a remote store. It returns true if the store could not tell whether it
-// already has one, so that the shipper must ask again. b may be nil.
+// checkPlaintext refuses to begin an unencrypted backup in a remote store. undecided means that the store could not tell whether
+// it already has one, so the shipper must ask again. b may be nil.
 func (b *ContinuousBackup) checkPlaintext(ctx context.Context, g *guard.Guard) (undecided bool, _ error) {
 	if b == nil || b.Encrypt != nil || b.Plaintext {
 		return false, nil
@@ -85,8 +83,6 @@ func (b *ContinuousBackup) checkPlaintext(ctx context.Context, g *guard.Guard) (
 	return err != nil, nil
 }
 
-// openShipper creates this node's shipper, which uploads the changes, and registers its metrics. It does nothing without
-// Config.Backup.
 func (e *instance) openShipper() error {
 	b := e.cfg.Backup
 	if b == nil {
@@ -123,8 +119,7 @@ type BackupStatus struct {
 	Enabled bool `json:"enabled"` // Config.Backup is set; else all other fields are zero
 	// Shipper is the ID of the node that ships; empty while there is none.
 	Shipper string `json:"shipper,omitempty"`
-	// Restorable is true while the store is known to have a complete backup, and no gap is open. A gap is a period that cannot be
-	// restored, and it is open until new snapshots have been uploaded: see BackupGap.
+	// Restorable is true while the store is known to have a complete backup, and no BackupGap is open.
 	Restorable bool `json:"restorable"`
 	// Lag is the age of the oldest change that a restore would lack; 0 if there is none. Unless a gap is open, it is at
 	// most the time since this node started. In JSON it is lag_seconds.
@@ -141,20 +136,19 @@ type BackupStatus struct {
 	Gaps []BackupGap `json:"gaps,omitempty"`
 }
 
-// BackupGap is a period to which the cluster cannot be restored. It arises if objects in the store are corrupt or missing, or after a
-// long outage of the store. A restore to a moment after the gap still includes the changes that were made during the gap.
+// BackupGap is a period to which the cluster cannot be restored, because of corrupt or missing objects or a long outage of the
+// store. A restore to a later moment includes the changes made during the gap.
 type BackupGap struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"` // zero while the gap is open: new snapshots are still being uploaded
 }
 
-// backupStatusJSON is a BackupStatus without its methods, and with the lag in seconds.
 type backupStatusJSON struct {
 	*plainBackupStatus
 	LagSeconds float64 `json:"lag_seconds"`
 }
 
-// plainBackupStatus has the fields of BackupStatus but not its methods, so that encoding it does not call MarshalJSON again.
+// plainBackupStatus lacks the methods, so that MarshalJSON does not recurse.
 type plainBackupStatus BackupStatus
 
 // MarshalJSON writes Lag as lag_seconds.

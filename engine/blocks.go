@@ -19,9 +19,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The log has three commands that take places off general sale. shard.Restrict can express every request. The older shard.Block only
-// blocks or unblocks seats, and shard.Allot only reserves seats for a channel.
-
 // BlockRequest takes seats and standing places off sale, or puts them back on sale, atomically.
 type BlockRequest struct {
 	EventID string
@@ -62,8 +59,7 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 	}
 	return commit(ctx, txn.Op[BlockResult]{
 		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),
-		// Repeating the command is harmless if it only names seats and has no Until. With Areas, a repeat would take further standing
-		// places. With Until, that time may have passed when the command is repeated.
+		// A retry with Areas would take further places, and one with Until might come after that time.
 		Idempotent: len(r.Areas) == 0 && r.Until == "",
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			return blockCommand(&r, ref, key)
@@ -83,7 +79,6 @@ func (r *BlockRequest) check() error {
 	return cmp.Or(input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel())
 }
 
-// checkChannel validates the channel and its key.
 func (r *BlockRequest) checkChannel() error {
 	if r.Unblock {
 		if err := r.checkUnblock(); err != nil {
@@ -96,8 +91,7 @@ func (r *BlockRequest) checkChannel() error {
 	return input.CheckOptionalID("channel", r.Channel)
 }
 
-// checkUnblock rejects the fields that have no meaning together with Unblock. A ChannelKey never has one. Channel and Until only
-// select which standing places go back on sale, so they need Areas.
+// checkUnblock requires Areas for Channel and Until, which only select the standing places that go back on sale.
 func (r *BlockRequest) checkUnblock() error {
 	onlySeats := len(r.Areas) == 0
 	needlessChannel := onlySeats && r.Channel != ""
@@ -110,7 +104,6 @@ func (r *BlockRequest) checkUnblock() error {
 	return nil
 }
 
-// fields returns the values by which a retry is told from another request with the same idempotency key.
 func (r *BlockRequest) fields() []string {
 	fields := append([]string{strconv.FormatBool(r.Unblock), r.Reason}, r.SeatIDs...)
 	if r.Channel != "" {
@@ -125,12 +118,11 @@ func (r *BlockRequest) fields() []string {
 	return fields
 }
 
-// restriction returns the request as a command, without its idempotency key.
+// restriction returns the command without its idempotency key.
 func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err error) {
 	cmd := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
 	cmd.Override = r.Override && ref.Settings.Guarantees()
 
-	// Resolve the seats, the areas and the end against the event.
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		cmd.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats)
 		if err != nil {
@@ -152,9 +144,8 @@ func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err er
 	return cmd, nil
 }
 
-// blockCommand returns a Block or an Allot if that suffices: they end only the expired holds on their seats, whereas Restrict ends all
-// of the event's. Only Restrict can carry an override, standing places, an end, or a channel without its channel key. The parameter key
-// is the hashed idempotency key.
+// blockCommand prefers the older Block and Allot, which end only the expired holds on their seats. Restrict can express every
+// request, but ends all of the event's expired holds.
 func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (command.Command, error) {
 	restrict, err := restriction(r, ref)
 	if err != nil {
@@ -173,7 +164,7 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (comma
 	return &shard.Allot{Event: ref.No, Seats: restrict.Seats, Name: []byte(r.Channel), Hash: restrict.Hash, Reason: []byte(r.Reason), Key: key}, nil
 }
 
-// blockEnd returns r.Until in Unix milliseconds, or 0 if the block has no end.
+// blockEnd returns r.Until in Unix milliseconds, or 0 for no end.
 func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 	if r.Until == "" {
 		return 0, nil
@@ -185,11 +176,10 @@ func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 	if end.Year() > 9998 { // an earlier year has four digits in every time zone
 		return 0, input.Invalid("until", "%q is too far ahead. For no end, leave it out", r.Until)
 	}
-	return max(end.UnixMilli(), 1), nil // at least 1, because 0 means that there is no end
+	return max(end.UnixMilli(), 1), nil
 }
 
-// blockRejected converts a rejection by the log to an error that names the invalid field. It returns nil for all other rejections,
-// to which commit then gives their usual errors.
+// blockRejected names the invalid field of a rejection. It returns nil for other rejections, which get their usual errors.
 func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error {
 	switch {
 	case errors.Is(res.Err, inventory.ErrUnknownChannel):
@@ -201,7 +191,7 @@ func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error
 	}
 
 	// The log does not say why a request is bad, so infer the reason.
-	until, _ := blockEnd(r, ref) // Building the command has already validated r.Until.
+	until, _ := blockEnd(r, ref) // validated when the command was built
 	switch {
 	case until != 0 && until <= res.Now:
 		return input.Refused(invalid.InThePast, "until", "%q is not in the future", r.Until)
@@ -237,7 +227,6 @@ type BlockedPlaces struct {
 
 // Blocks lists the seats and places that are not on general sale, from the local replica. It scans every seat.
 func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) {
-	// Collect the seats' numbers while the state machine is locked. ref keeps the event's chart, which maps the numbers to ids.
 	var ref *catalog.Event
 	var groups blockGroups
 	list, err := read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
@@ -247,7 +236,6 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})
 
-	// Name the seats, now that the state machine is no longer locked.
 	for _, g := range groups.list {
 		item := BlockGroup{SeatIDs: ref.SeatIDs(g.seats), Areas: g.places, Reason: g.label.Reason, Channel: g.label.Channel}
 		if g.label.Until != 0 {
@@ -258,21 +246,18 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 	return list, err
 }
 
-// blockGroups groups seats and places by why they are off sale. The seats' names are looked up later, to
-// keep the lock on the state machine short.
+// blockGroups keeps seats as numbers. Their names are looked up later, to keep the lock on the state machine short.
 type blockGroups struct {
 	list []blockGroup
 	at   map[inventory.Label]int // index in list
 }
 
-// blockGroup is a BlockGroup whose seats are still numbers.
 type blockGroup struct {
 	label  inventory.Label
 	seats  []uint32
 	places []BlockedPlaces
 }
 
-// read adds every seat and standing place of ev that is blocked or reserved for a channel. Seats are added in chart order.
 func (b *blockGroups) read(index *chart.Index, ev *inventory.Event) {
 	// A seat keeps its number when the event moves to another chart, so its position in the chart that is shown may differ.
 	for position := range uint32(index.Shown().Len()) {
@@ -282,7 +267,7 @@ func (b *blockGroups) read(index *chart.Index, ev *inventory.Event) {
 			g.seats = append(g.seats, seat)
 		}
 	}
-	for _, lot := range ev.Lots() { // a lot is some places of one area that are blocked, or reserved for a channel
+	for _, lot := range ev.Lots() {
 		if !lot.Ended {
 			g := b.group(lot.Label)
 			g.places = append(g.places, BlockedPlaces{index.Areas()[lot.Area].AreaID, int(lot.Free + lot.Taken), int(lot.Taken)})
@@ -290,7 +275,6 @@ func (b *blockGroups) read(index *chart.Index, ev *inventory.Event) {
 	}
 }
 
-// group returns the group with this label, and adds the group if it is new.
 func (b *blockGroups) group(label inventory.Label) *blockGroup {
 	i, ok := b.at[label]
 	if !ok {

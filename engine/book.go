@@ -19,26 +19,22 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Book does not talk to the payment provider itself. It writes a checkout to the log, and then waits while the group's leader takes the
-// checkout through its steps. Only a payment that the caller has taken itself needs no steps: its one command also books the hold.
-
-// Book pays for a hold and turns it into a booking. The checkout enters the log before the provider gets a request, and
-// the group's leader executes it in this order: authorize the payment, book the seats, capture the payment. A payment
-// is captured only for booked seats. During the checkout, the hold is extended by up to Config.PaymentGrace, but
-// not beyond Hold.ExtendableUntil unless it is an offer or a long hold.
+// Book pays for a hold and turns it into a booking. The checkout enters the log first, and the group's leader then authorizes the
+// payment, books the seats, and captures the payment. A payment is captured only for booked seats. During the checkout, the hold
+// is extended by up to Config.PaymentGrace, but not beyond Hold.ExtendableUntil unless it is an offer or a long hold.
 //
-// A caller with a buyer's token must give the order details that the Checkout of each of the hold's events requires.
-// The booking of a renewal gets the subscriber's name, address and language, unless the request has others.
+// A caller with a buyer's token must give the order details that the Checkout of each of the hold's events requires. The booking
+// of a renewal gets the subscriber's name, address and language, unless the request has others.
 //
-// A payment that the caller has taken itself is identified by its method and its [Receipt]'s reference. If it has already bought the hold,
-// Book returns that booking, however old it is, and whatever the request's idempotency key and order details are.
+// A payment that the caller has taken itself is identified by its method and its [Receipt]'s reference. If it has already bought
+// the hold, Book returns that booking, however old it is, and whatever the request's idempotency key and order details are.
 //
-// Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError
-// (the hold stays held, and can be paid by another method or with the correct amount); *PaymentPendingError if the
-// buyer must do something, ctx has ended, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
-// ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken,
-// ErrTokenRequired (for a lease), *AlreadyBookedError, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
-// errors. See ErrRemembered for payments that the caller has taken itself.
+// Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError (the hold
+// stays held, and can be paid by another method or with the correct amount); *PaymentPendingError if the buyer must do something,
+// ctx has ended, or the provider has not responded within 10 s (the checkout continues, see HoldByID); ErrPaymentOpen if another
+// payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken, ErrTokenRequired (for a lease),
+// *AlreadyBookedError, ErrUnknownHold, *InvalidError, idempotency errors, and consensus errors. See ErrRemembered for payments
+// that the caller has taken itself.
 func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	return instanceOf(eng).beginBooking(ctx, nil, r).finish(ctx)
 }
@@ -67,7 +63,7 @@ type BookRequest struct {
 	OrderDetails   // stored with the booking
 }
 
-// beginBooking checks a request, and hands its command to with, which may be nil.
+// beginBooking hands the request's command to with, which may be nil.
 func (e *instance) beginBooking(ctx context.Context, with *replicas.Together, r BookRequest) *attempt {
 	a := &attempt{e: e, r: r}
 	a.r.PaymentOptions, a.failure = e.paymentOptions(ctx, r.PaymentMethod, r.PaymentOptions, r.Receipt)
@@ -78,7 +74,6 @@ func (e *instance) beginBooking(ctx context.Context, with *replicas.Together, r 
 		return a
 	}
 
-	// Check the hold on this node's replica, where a retry may also find its first result.
 	a.rejection = a.checkHold(ctx)
 	if a.rejection == nil && !a.stored.Replayed {
 		a.proposal = a.request.Begin(ctx, with, a.command(ctx))
@@ -86,18 +81,16 @@ func (e *instance) beginBooking(ctx context.Context, with *replicas.Together, r 
 	return a
 }
 
-// finish waits for the attempt's outcome, and returns the result of Book.
 func (a *attempt) finish(ctx context.Context) (Booking, error) {
 	b, err := a.outcome(ctx)
 
-	// A rejected request may be the retry of a request that has booked the hold. A closed engine or a nil context cannot check that.
+	// A rejected request may be the retry of one that has booked the hold. A closed engine or a nil context cannot check that.
 	if replicas.IsRejection(err) && a.e.check(ctx) == nil {
 		return a.e.bookedBefore(ctx, &a.r, err)
 	}
 	return b, err
 }
 
-// outcome returns the result of a request that is new, or is a retry with its idempotency key.
 func (a *attempt) outcome(ctx context.Context) (Booking, error) {
 	switch {
 	case a.failure != nil:
@@ -117,47 +110,43 @@ func (a *attempt) outcome(ctx context.Context) (Booking, error) {
 	case err != nil:
 		return a.rejected(ctx, err)
 	case res.Replayed && res.Checkout == 0:
-		// The result names no open checkout, so the checkout of an earlier attempt has ended already.
+		// The checkout of an earlier attempt has ended already.
 		return a.respond(ctx, &res)
 	case res.Checkout == shard.CheckoutCaptured:
 		a.e.payments.CountConfirmed()
 		return a.respond(ctx, &res)
 	}
 
-	// The checkout is in progress, and the result's Number identifies it.
 	return a.awaitOutcome(ctx, res.Number)
 }
 
-// attempt is one call of Book. Unlike other writes it does not use commit, because its result comes from the payment provider, and
-// not from its command.
+// attempt is one call of Book. It does not use commit, because its result comes from the payment provider and not from its
+// command. Only a prepaid payment's command also books the hold.
 type attempt struct {
 	e   *instance
-	r   BookRequest    // with the Receipt converted to PaymentOptions
-	ref *catalog.Event // the hold's event, or its first event
+	r   BookRequest
+	ref *catalog.Event
 
-	// These fields are built from the request.
-	cmd     shard.Pay       // the command that starts the checkout
-	order   boxoffice.Order // the buyer's details, which are stored with the booking
-	request txn.Request     // the idempotency key
-	keyed   bool            // the caller gave an idempotency key, so the log may know the request
-	invalid error           // why the request is rejected, unless it turns out to be a retry
+	cmd     shard.Pay
+	order   boxoffice.Order
+	request txn.Request
+	keyed   bool  // the caller gave an idempotency key
+	invalid error // why the request is rejected, unless it turns out to be a retry
 
-	// These fields hold what the attempt has learned from the log.
-	stored     shard.Result // the log's earlier result for this request, if its Replayed is set
-	multiEvent bool         // the hold spans several events
-	subscriber string       // for the renewal of a season ticket, the holder whose earlier details have completed the order
+	stored     shard.Result // an earlier result, if its Replayed is set
+	multiEvent bool
+	subscriber string // the holder whose earlier details have completed a renewal's order
 
 	// beginBooking leaves one of these to finish, unless it has found a stored result.
-	failure   error // the request cannot be turned into a command
-	rejection error // why checkHold has failed
+	failure   error // from building the command
+	rejection error // from checkHold
 	proposal  replicas.Proposal
 }
 
-// checkHold looks up the result of a retry. For a new request, it rejects a hold that has ended, completes and checks the order, and
-// sets the amount to pay. It catches up with the leader before it returns a rejection that may be due to an outdated replica.
+// checkHold finds the stored result of a retry, or else checks the hold, completes the order and sets the amount. It catches up
+// with the leader before it rejects, because the replica may be outdated.
 func (a *attempt) checkHold(ctx context.Context) error {
 	return a.e.replicas.RetryAfterCatchUp(ctx, a.ref.Group, func() error {
-		// Read the stored result, or else the hold.
 		var info inventory.HoldInfo
 		var layout records.Layout
 		var spanEvents []uint32
@@ -171,7 +160,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 				return err
 			}
 			info, layout, _ = records.OfHold(v, a.cmd.Hold)
-			if info.Lease && a.cmd.Token == 0 { // A lease is a hold that can be used only with its fencing token.
+			if info.Lease && a.cmd.Token == 0 {
 				return ErrTokenRequired
 			}
 			spanEvents = eventsOfSpan(v, a.cmd.Hold)
@@ -185,7 +174,6 @@ func (a *attempt) checkHold(ctx context.Context) error {
 			return err
 		}
 
-		// The renewal of a season ticket takes the buyer's details from last season's booking.
 		if info.Renewal {
 			subscriber, err := addSubscriber(ctx, a.ref, a.cmd.Hold, info.Holder, &a.order)
 			if err != nil {
@@ -210,15 +198,13 @@ func (a *attempt) checkHold(ctx context.Context) error {
 	})
 }
 
-// replay writes the log's stored result for this request to out, and returns false if there is none. The hash of an idempotency key
-// includes the caller's name. If an earlier attempt was sent without an API key, its result is therefore stored under another hash,
-// request.Former. KnownKey picks the hash that the log has, and the command then uses that hash.
+// replay writes the log's stored result for this request to out, if there is one. A key's hash includes the caller's name, so an
+// earlier attempt without an API key is stored under request.Former. The command adopts the hash that the log has.
 func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 	a.cmd.Key = s.KnownKey(now, a.ref.No, a.cmd.Key, a.request.Former)
 	return s.Replay(now, a.ref.No, &a.cmd.Key, out)
 }
 
-// command returns the command that begins the checkout. Its idempotency key makes all retries one checkout.
 func (a *attempt) command(ctx context.Context) command.Command {
 	pay := &boxoffice.PayPrepaid{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber}
 	switch {
@@ -243,16 +229,14 @@ func (eng *Engine) CancelPayment(ctx context.Context, holdID string) error {
 	return e.payments.Cancel(ctx, ref, hold)
 }
 
-// addSubscriber completes the order of a renewal with the subscriber's details from last season's booking, and returns holder if it has
-// done so. It reads that booking from a current replica, because a lagging replica may still have personal data that was erased.
-//
-// The data may still be erased between that read and the payment. The log detects that, since the command names the subscriber.
+// addSubscriber completes a renewal's order from last season's booking, and returns holder if it has done so. The read is
+// linearizable, because a lagging replica may still have erased data. The log detects an erasure after the read, since the
+// command names the subscriber.
 func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, holder string, order *boxoffice.Order) (copiedFrom string, _ error) {
 	if group.IsPseudonym(holder) {
 		return "", nil
 	}
 
-	// Find last season's booking. from stays nil if the hold is no renewal.
 	from, err := txn.Get(ctx, ref, func(v txn.View) (*boxoffice.Subscription, error) {
 		if r := v.Office.RenewalOfHold(v.No, hold); r != nil {
 			return new(r.From), nil
@@ -270,8 +254,6 @@ func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, holder 
 		return "", err
 	}
 
-	// Complete fills in the name, address and language that the order lacks. It returns false if the person was erased, or if the
-	// order has another address.
 	if person.Complete(order) {
 		return holder, nil
 	}

@@ -16,11 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// An attempt is one call of Engine.Book. Its checks run in txn.Confirm, which catches up with the leader and repeats a check that has
-// failed on this node's copy of the event.
-
-// buildCommand checks the request, and builds its command, except for the amount. Some errors are kept in a.invalid and not returned,
-// because a retry must get its first result even if the request is no longer valid.
+// buildCommand builds the command, except for the amount. It defers some errors to a.invalid, because a retry must get its first
+// result even if the request is no longer valid.
 func (a *attempt) buildCommand(ctx context.Context) error {
 	e := a.e
 	r := &a.r
@@ -38,7 +35,6 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 		Event: ref.No, Hold: hold, Token: token, Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(),
 	}
 
-	// Check the payment method and the seller.
 	a.invalid = e.checkPayment(ctx, r.PaymentMethod, r.PaymentOptions)
 	if a.invalid != nil && !a.keyed {
 		return a.invalid
@@ -48,8 +44,7 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 		return err
 	}
 
-	// Hash the idempotency key. A payment is prepaid if the caller has taken the money itself. The caller refunds it after a
-	// rejection, so the log must then remember the rejection under the key.
+	// The caller refunds a prepaid payment after a rejection, so the log must remember the rejection under the key.
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
 	prepaid := a.invalid == nil && e.payments.TrustsCaller(r.PaymentMethod)
 	a.request, err = key.Request(ref, prepaid)
@@ -57,7 +52,7 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 		return err
 	}
 
-	// Convert the order. If that fails, go on without the attendees' names, so that a retry can still find its first result.
+	// If the order is invalid, go on without the attendees' names, so that a retry can still find its first result.
 	details := (*billing.OrderDetails)(&r.OrderDetails)
 	var orderErr error
 	if !details.IsZero() {
@@ -72,8 +67,7 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 	}
 	a.invalid = cmp.Or(a.invalid, input.CheckRecipient("email", a.order.Email))
 
-	// Every checkout has an idempotency key, so that the command is safe to retry. A request without one gets a random one. a.keyed
-	// says whether the caller gave one.
+	// Every checkout has an idempotency key, so that the command is safe to retry.
 	if a.keyed {
 		namesResolved := orderErr == nil
 		a.setFingerprint(&key, r, namesResolved)
@@ -84,16 +78,14 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 	return nil
 }
 
-// setFingerprint completes the idempotency key with a hash of the request, which tells a retry from another request with the same key.
-// Attendees' names belong to seats, which the request identifies by id and the log by number, so an order with names is described in
-// both forms. namesResolved is false if the ids could not be converted to numbers.
+// setFingerprint adds the request's hash to the idempotency key. namesResolved is false if the seat ids of the attendees' names
+// could not be converted to numbers.
 func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, namesResolved bool) {
 	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(a.cmd.Token, 10), r.PaymentMethod, string(r.PaymentOptions))
 	if r.Seller != "" {
 		fields = append(fields, "seller "+r.Seller)
 	}
 
-	// Add the converted order, which identifies seats by number. Without attendees' names, these fields are the whole fingerprint.
 	numbered := fields
 	order := a.order
 	order.Language = "" // It may come from a header, which a retry over a websocket lacks.
@@ -105,13 +97,12 @@ func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, namesResolved boo
 		return
 	}
 
-	// An order with attendees is also described as it was sent, with the ids of their seats. That form still identifies a retry
-	// after the seats were renamed or removed.
+	// An order with attendees is described both by seat numbers and by the ids as sent, which still identify a retry after the
+	// seats were renamed or removed.
 	asSent := billing.AppendOrderAsSent(slices.Clip(fields), order, r.Names)
 	key.SetNumberedFields(&a.request, asSent, numbered, namesResolved)
 }
 
-// orderOfHold converts a request's order details, and matches the attendees' names to the hold's seats.
 func orderOfHold(ctx context.Context, ref *catalog.Event, hold uint32, details billing.OrderDetails) (order boxoffice.Order, err error) {
 	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
 		// A hold's seats never change, so any replica that has the hold will do.
@@ -127,8 +118,7 @@ func orderOfHold(ctx context.Context, ref *catalog.Event, hold uint32, details b
 	return order, err
 }
 
-// checkOrder rejects a buyer's order that lacks something which one of the hold's events asks for at checkout. Other callers may
-// leave anything out.
+// checkOrder rejects a buyer's order that lacks what an event asks for at checkout. Other callers may leave anything out.
 func (a *attempt) checkOrder(ctx context.Context, parts []records.Part) error {
 	if buyerOf(identityFrom(ctx)) == "" {
 		return nil
@@ -139,7 +129,7 @@ func (a *attempt) checkOrder(ctx context.Context, parts []records.Part) error {
 		return err
 	}
 
-	// Check the order against each event. The buyer may have accepted terms of sale that this replica does not know yet.
+	// The buyer may have accepted terms of sale that this replica does not know yet.
 	for i := range parts {
 		check := func(ref *catalog.Event) error { return billing.CheckAsked(&a.order, ref, i, parts[i].Seats) }
 		if err := txn.Confirm(ctx, parts[i].Event, check); err != nil {
@@ -149,13 +139,12 @@ func (a *attempt) checkOrder(ctx context.Context, parts []records.Part) error {
 	return nil
 }
 
-// partsToCheck returns the parts whose events' requirements apply to the order.
 func (a *attempt) partsToCheck(ctx context.Context, parts []records.Part) ([]records.Part, error) {
 	if len(parts) == 1 {
 		return parts, nil
 	}
 
-	// A package of nights, such as a season ticket, is one purchase. Only the requirements of its first night apply.
+	// A package is one purchase, so only the requirements of its first night apply.
 	err := txn.Local(ctx, a.ref, func(v txn.View) error {
 		if v.Office.PriceTerms(v.No, a.cmd.Hold).Package != nil {
 			parts = parts[:1]
@@ -165,7 +154,6 @@ func (a *attempt) partsToCheck(ctx context.Context, parts []records.Part) ([]rec
 	return parts, err
 }
 
-// setAmount writes the hold's price to the command, with each part's share if there are several.
 func (a *attempt) setAmount(ctx context.Context, parts []records.Part) error {
 	amount, shares, err := amountToPay(ctx, parts)
 	a.cmd.Parts = shares

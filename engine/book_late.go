@@ -15,18 +15,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A late payment succeeds after its hold has expired; its checkout is then "lapsed". If the hold is a bundle, its events may be in
-// different groups, so the engine claims the seats anew. If that succeeds the payment books them, and otherwise it is refunded.
+// A late payment succeeds after its hold has expired. The events of a bundle may be in different groups, so the engine claims
+// their seats anew. If that succeeds the payment books them, and otherwise it is refunded.
 
-// lateTTL is how long seats that a late payment has reserved again wait to be booked.
 const lateTTL = time.Minute
 
-// reserveAgain claims the seats of a checkout again, if its hold over several events has expired and the provider reports that it
-// was paid. settle is the command that records the provider's report; reserveAgain adds the new hold to it, or marks the seats as gone.
-// After an error the result is not known yet, and the provider's response must be recorded later.
+// reserveAgain claims the seats of an expired bundle again if settle reports that it was paid. After an error the result is
+// unknown, and the provider's response must be recorded later.
 //
-// The process may crash before settle is in the log. The next call then finds the same hold by its key, or makes
-// a new one if that has expired.
+// If the process crashes before settle is in the log, the next call finds the same hold by its key, or makes a new one if that
+// has expired.
 func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkout *shard.CheckoutInfo, settle *shard.Settle) error {
 	paid := settle.Word == shard.ReportAuthorized || settle.Word == shard.ReportCaptured
 	if checkout.State != shard.CheckoutLapsed || !paid {
@@ -35,20 +33,18 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 	return e.replaceHold(ctx, ref, checkout.Hold, strconv.Itoa(int(checkout.Number)), settle)
 }
 
-// replaceHold claims the seats of an expired hold over several events again, and sets settle.Anew or settle.Gone. Calls with the same
-// name share their new hold.
+// replaceHold sets settle.Anew or settle.Gone. Calls with the same name share their new hold.
 func (e *instance) replaceHold(ctx context.Context, ref *catalog.Event, expired uint32, name string, settle *shard.Settle) error {
 	again, err := e.claimAgain(ctx, ref, expired)
 	if errors.Is(err, ErrUnknownHold) {
-		settle.Gone = true // the seats cannot be reserved again, so the payment is refunded
+		settle.Gone = true
 		return nil
 	}
 	if err != nil || again == nil {
 		return err
 	}
 
-	// Claim under one idempotency key after another. A key that an earlier call has used returns that call's hold, and is skipped
-	// if that hold has ended.
+	// A key that an earlier call has used returns that call's hold. If that hold has ended, try the next key.
 	for try := 0; ; try++ {
 		key := txn.Key{Operation: "late money", Value: name + "." + strconv.Itoa(try)} // wording:keep. The same for every caller
 		again.key, _, err = key.For(ref, "")
@@ -58,7 +54,7 @@ func (e *instance) replaceHold(ctx context.Context, ref *catalog.Event, expired 
 
 		var granted Hold
 		err := again.run(ctx, &granted)
-		err = again.count(err) // This records the claim in the metrics, and returns its error.
+		err = again.count(err)
 		switch {
 		case cannotClaimAgain(err):
 			settle.Gone = true
@@ -85,8 +81,8 @@ func (e *instance) replaceHold(ctx context.Context, ref *catalog.Event, expired 
 	}
 }
 
-// bookLateHold makes settle book a new hold. If the hold is of a span whose series has gained an event in between, the payment is
-// refunded instead, and the hold expires after lateTTL.
+// bookLateHold makes settle book a new hold. If the series of a span has gained an event in between, the payment is refunded
+// instead, and the hold expires after lateTTL.
 func (e *instance) bookLateHold(ctx context.Context, ref *catalog.Event, hold uint32, settle *shard.Settle) error {
 	events, err := txn.Get(ctx, ref, func(v txn.View) ([]uint32, error) { return eventsOfSpan(v, hold), nil })
 	if err == nil {
@@ -103,7 +99,7 @@ func (e *instance) bookLateHold(ctx context.Context, ref *catalog.Event, hold ui
 	return nil
 }
 
-// rereadLateHold returns the number and the current state of a hold. The claim's own response may be one that was stored earlier.
+// rereadLateHold returns a hold's current state, because the claim's response may have been replayed.
 func (e *instance) rereadLateHold(ctx context.Context, ref *catalog.Event, holdID string) (uint32, Hold, error) {
 	_, number, err := catalog.HoldID(holdID)(ctx, e.catalog)
 	if err != nil {
@@ -116,7 +112,7 @@ func (e *instance) rereadLateHold(ctx context.Context, ref *catalog.Event, holdI
 	return number, h, err
 }
 
-// cannotClaimAgain reports whether the claim of a late payment has failed in a way that is not worth waiting out.
+// cannotClaimAgain reports whether the failure is not worth waiting out.
 func cannotClaimAgain(err error) bool {
 	if errors.Is(err, ErrIdempotencyFull) { // A full store of idempotency keys may stay full for a day.
 		return true
@@ -124,14 +120,13 @@ func cannotClaimAgain(err error) bool {
 	return claims.IsRefusal(err) && !undecided(err)
 }
 
-// undecided reports whether taken seats may become free again in a moment.
 func undecided(err error) bool {
 	taken, ok := errors.AsType[*SeatsUnavailableError](err)
 	return ok && taken.Undecided
 }
 
-// claimAgain returns a claim for the seats of an ended hold over several events. It returns nil for a hold of one event, which the log
-// grants again by itself. The error is ErrUnknownHold if the hold's record is gone.
+// claimAgain returns a claim for the seats of an ended bundle, or nil for a hold of one event, which the log grants again by
+// itself. The error is ErrUnknownHold if the hold's record is gone.
 func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32) (*claim, error) {
 	if err := e.bundles.AwaitEnd(ctx, ref.Group, ref.No, hold); err != nil {
 		return nil, err
@@ -141,7 +136,7 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 		return nil, err
 	}
 
-	// Build a claim with the same holder, seats, prices and channels. It needs no admission by a waiting room.
+	// The claim needs no admission by a waiting room.
 	c := &claim{e: e, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
 	if info.Lease {
 		c.mode = ModeLease
@@ -155,7 +150,7 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 			return nil, err
 		}
 
-		// If the seats came from a channel, such as a presale, they have gone back to it, so the claim needs the channel's key.
+		// Seats of a channel have gone back to it, so the claim needs the channel's key.
 		key, err := txn.Get(ctx, part.Event, func(v txn.View) ([16]byte, error) {
 			return v.Inventory().KeyOf(v.Office.PriceTerms(v.No, part.Hold).Channel.Name), nil
 		})

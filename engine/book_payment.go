@@ -24,8 +24,7 @@ type Receipt struct {
 	Amount Money `json:"amount,omitzero"`
 }
 
-// paymentOptions returns the payment object that the log stores and the provider reads: options, or else the receipt as JSON. Idempotency
-// keys hash these bytes, so they must never change.
+// paymentOptions returns options, or else the receipt as JSON. Idempotency keys hash these bytes, so they must never change.
 func (e *instance) paymentOptions(ctx context.Context, method string, options json.RawMessage, receipt Receipt) (json.RawMessage, error) {
 	if receipt == (Receipt{}) {
 		return options, nil
@@ -54,13 +53,10 @@ func (e *instance) paymentOptions(ctx context.Context, method string, options js
 	return bytes.TrimSpace(object.Bytes()), err
 }
 
-// withholdsSandbox reports whether the caller in ctx must not pay with the sandbox.
 func (e *instance) withholdsSandbox(ctx context.Context) bool {
 	return e.cfg.LocalSandbox && !CallerFrom(ctx).isLocal()
 }
 
-// checkPayment rejects an unknown method, and options that its provider does not understand. The error for an unknown method
-// lists only those that are offered to the caller.
 func (e *instance) checkPayment(ctx context.Context, method string, options json.RawMessage) error {
 	if _, known := e.cfg.Payments[method]; known || !e.withholdsSandbox(ctx) {
 		return e.payments.Check(method, options)
@@ -74,8 +70,7 @@ const namePayments = "list the methods that buyers pay with in --payments (in Go
 var errLocalSandbox = fmt.Errorf("%w: the default payment method %q charges nothing, so it serves only direct callers on the server's machine: %s",
 	ErrForbidden, sandboxMethod, namePayments)
 
-// checkCharge returns an error if the caller may not pay this amount with the method. A free booking has to name a method too, but no
-// provider is called for it, so anybody may name the sandbox.
+// checkCharge lets anybody name the sandbox for a free booking, which must name a method but calls no provider.
 func (e *instance) checkCharge(ctx context.Context, method string, amount int64) error {
 	if amount != 0 && method == sandboxMethod && e.withholdsSandbox(ctx) {
 		return errLocalSandbox

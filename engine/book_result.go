@@ -13,10 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// In a shard.Result of Book, Number is that of the checkout while the checkout is in progress, and that of the booking afterwards. The
-// log stores the result under the attempt's idempotency key, for retries.
+// In a shard.Result of Book, Number is that of the checkout while it is in progress, and that of the booking afterwards.
 
-// awaitOutcome waits until this node's replica has the outcome of the checkout with this number, and returns the response.
 func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, error) {
 	update, pending := a.e.payments.Await(ctx, a.ref, number, nil)
 	if pending != nil {
@@ -24,29 +22,27 @@ func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, err
 	}
 	info := &update.Info
 	switch info.State {
-	case shard.CheckoutDeclined, shard.CheckoutUncollected: // The seats have been freed.
+	case shard.CheckoutDeclined, shard.CheckoutUncollected:
 		a.tellOtherGroups(ctx)
 		return Booking{}, paymentError(info)
-	case shard.CheckoutFailed: // The hold remains.
+	case shard.CheckoutFailed:
 		return Booking{}, paymentError(info)
 	}
 	return a.respondToEnd(ctx, info.Booking)
 }
 
-// respondToEnd returns the booking of a checkout that has ended. If the checkout has none, booking is 0, and the response depends on
-// the hold's state.
+// respondToEnd returns the booking of a checkout that has ended. If booking is 0, the hold's state decides the response.
 func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, error) {
 	var res shard.Result
 	now := a.e.replicas.Reader(a.ref.Group).Now()
 
-	// Read the group's state directly. txn.Local would also load the event's newest settings, and if that failed, its error would
-	// hide from the caller that the seats are booked.
+	// txn.Local would also load the event's newest settings, and an error there would hide from the caller that the seats are booked.
 	if err := txn.Group(a.e.replicas, a.ref.Group, func(s *shard.State) {
 		if a.replay(s, now, &res) {
 			return
 		}
 
-		// The log has no result under the idempotency key, so derive the result from the hold.
+		// The log has no result under the key, so derive one from the hold.
 		event := s.Event(a.ref.No)
 		hold, _ := event.HoldInfo(a.cmd.Hold)
 		res = shard.Result{Version: event.Version()}
@@ -67,7 +63,6 @@ func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, er
 	return a.respond(ctx, &res)
 }
 
-// respond converts the log's result to the caller's response. The result's Number is that of the booking.
 func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, error) {
 	switch {
 	case res.Err == ErrRemembered: // The log has stored a rejection under the idempotency key.
@@ -79,13 +74,12 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 		return Booking{}, &PaymentDeclinedError{Reason: reasonOfDecline(a.declineReason())}
 	}
 
-	// Tell the other groups of a bundle that it is booked. Find them through the booking and not through the hold, because a
-	// payment that succeeds after its hold has expired books a new hold.
+	// Find the other groups through the booking and not the hold, because a late payment books a new hold.
 	if a.mayBeBundle() {
 		a.e.bundles.TellOfBooking(ctx, a.ref.Group, a.ref.No, res.Number)
 	}
 
-	// Read the booking. It exists even if that fails, so the error is marked as applied.
+	// The booking exists even if reading it fails, so the error is marked as applied.
 	if err := a.e.replicas.AwaitWrites(ctx, a.ref.Group); err != nil {
 		return Booking{}, replicas.Applied(err)
 	}
@@ -95,8 +89,8 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 		return Booking{}, replicas.Applied(err)
 	}
 
-	// A retry must get the same response as the first call, so reset the fields that may have changed since the sale. There is one
-	// exception: seats that were cancelled individually since then are not put back into the response.
+	// A retry must get the first call's response, so reset the fields that may have changed since. Seats that were cancelled
+	// individually are not put back.
 	b.Status = BookingBooked
 	b.CancelledAt = nil
 	b.Version = res.Version
@@ -104,31 +98,29 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 	return b, nil
 }
 
-// rejected responds to an attempt that has failed with cause, unless an earlier attempt of the same request has a result.
-// AgreeOnResult returns that result, or else the error for the caller. If the earlier attempt is still being paid, rejected waits for
-// its outcome, because a payment may buy the seats even after the hold has expired.
+// rejected fails with cause, unless an earlier attempt of the request has a result. It waits for an attempt that is still being
+// paid, because a payment may buy the seats even after the hold has expired.
 func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err error) {
 	a.stored, err = a.request.AgreeOnResult(ctx, cause)
 	switch {
 	case err != nil:
 		return Booking{}, err
-	case a.stored.Checkout != 0: // The checkout of the earlier attempt is still in progress.
+	case a.stored.Checkout != 0:
 		return a.awaitOutcome(ctx, a.stored.Number)
 	}
 	return a.respond(ctx, &a.stored)
 }
 
-// mayBeBundle reports whether the hold may have seats in other groups. A replayed attempt has not read the hold, so it cannot tell.
+// mayBeBundle is true for a replayed attempt, which has not read the hold.
 func (a *attempt) mayBeBundle() bool { return a.multiEvent || a.stored.Replayed }
 
-// tellOtherGroups tells the other groups of a bundle about its end before the caller gets the response.
+// tellOtherGroups tells a bundle's groups about its end before the caller gets the response.
 func (a *attempt) tellOtherGroups(ctx context.Context) {
 	if a.mayBeBundle() {
 		a.e.bundles.TellOfHold(ctx, a.ref.Group, a.ref.No, a.cmd.Hold)
 	}
 }
 
-// pendingError returns the error of a call that ends while its checkout continues.
 func pendingError(p *checkout.Pending) error {
 	err := error(&PaymentPendingError{Next: p.Next})
 	if p.Cause != nil {
@@ -137,7 +129,6 @@ func pendingError(p *checkout.Pending) error {
 	return replicas.MaybeApplied(err)
 }
 
-// paymentError returns why a checkout has ended without a booking.
 func paymentError(c *shard.CheckoutInfo) error {
 	if c.State == shard.CheckoutDeclined || c.State == shard.CheckoutUncollected {
 		return &PaymentDeclinedError{Reason: reasonOfDecline(c.Reason)}
@@ -145,8 +136,6 @@ func paymentError(c *shard.CheckoutInfo) error {
 	return paymentFailed(c)
 }
 
-// paymentFailed returns the error for a failed checkout whose hold stays held. That includes a declined payment if the event keeps
-// holds after a decline, which saga.KeptHold reports.
 func paymentFailed(c *shard.CheckoutInfo) error {
 	if saga.KeptHold(c) {
 		return &PaymentDeclinedError{Reason: reasonOfDecline(saga.Reason(c)), StillHeld: true}
@@ -154,10 +143,9 @@ func paymentFailed(c *shard.CheckoutInfo) error {
 	return &PaymentFailedError{Reason: saga.Reason(c), Amount: saga.WrongAmount(c)}
 }
 
-// reasonOfDecline returns the provider's reason, or a general one if that is empty.
 func reasonOfDecline(reason string) string { return cmp.Or(reason, "the payment was declined") }
 
-// declineReason reads the provider's reason for a decline. It is empty if the checkout's record is gone.
+// declineReason is empty if the checkout's record is gone.
 func (a *attempt) declineReason() (reason string) {
 	_ = txn.Group(a.e.replicas, a.ref.Group, func(s *shard.State) { // a replica that has stopped has no reason either
 		if c, _ := s.CheckoutOf(a.ref.No, a.cmd.Hold); c.State == shard.CheckoutDeclined {

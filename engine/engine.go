@@ -131,49 +131,19 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// For developers of this package: engine defines requests, responses and errors as users see them. A file's name
-// begins with its subject. A method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of
-// these types belongs in an internal package. vouchers.go is a short example; claim.go describes the claim path.
+// For developers: engine defines requests, responses and errors as users see them. A file's name begins with its subject. A
+// method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of these types
+// belongs in an internal package. vouchers.go is a short example; claim.go describes the claim path.
 //
-// Throughout, ref is this node's copy of an event's settings and chart (of the first event, if there are several), v a locked view of its
-// state, and n the number of a record in it. Records are numbered from 1, so 0 means none. A result is replayed if the log returns it
-// from an earlier request with the same idempotency key. docs/internals/architecture.md defines the other terms.
+// Throughout, ref is this node's copy of an event's settings and chart (of the first event, if there are several), v a locked
+// view of its state, and n the number of a record in it. Records are numbered from 1, so 0 means none. A result is replayed if
+// the log returns it from an earlier request with the same idempotency key. docs/internals/architecture.md defines the other
+// terms.
 //
-// internal/core sells seats, and imports nothing from internal/boxoffice:
+// internal/core sells seats, and imports nothing from internal/boxoffice, which is everything around the sale.
 //
-//	claims     takes claims to their group's log, alone, in batches or over several groups
-//	queue      the waiting rooms
-//	pace       their automatic pace
-//	watch      live changes of seats and holdings
-//	guests     the ids, tokens, codes and links of buyers without an account
-//	txn        reads and commits: freshness, idempotency keys, version gates, retries
-//	replicas   opens the replicas, finds the one to read from, and takes commands to the leader
-//	catalog    finds and caches events and charts; package settings validates an event's settings
-//	records    lists holds and bookings
-//	input      validates what callers send; localtime and publicid parse times and ids
-//	decimal    exact arithmetic of percentages and shares of money
-//	metrics    counts the results of calls
-//	workers    runs the items of a batch that must wait
-//
-// internal/boxoffice is everything around the sale:
-//
-//	events     creates, changes, ends and deletes events
-//	billing    what holds cost, and what was paid for bookings
-//	account    computes a booking's ledger, receipt and refunds
-//	vouchers   an event's vouchers
-//	checkout   the calls to payment providers, and their webhooks
-//	bookings   search, history, and changes with their refunds
-//	tickets    signs, finds and lists tickets
-//	renewals   holds last season's seats for its subscribers
-//	webhooks   the feed of bookings, and its delivery to shops
-//	mailing    which mail is due
-//	venues     the profiles of venues
-//	erasures   finds and removes personal data
-//	turns      paces the calls to a payment provider
-//	isolation  keeps a restored copy from contacting anybody
-//
-// Other packages of this module reach an engine's state in two ways: boxoffice through internal/backstage, which open.go fills, and the
-// server through the root's internal/serving, which serving.go implements.
+// Other packages of this module reach an engine's state in two ways: boxoffice through internal/backstage, which open.go fills,
+// and the server through the root's internal/serving, which serving.go implements.
 //
 // The packages beside internal are public: docs/reference/go-library.md lists them.
 
@@ -208,8 +178,8 @@ func (eng *Engine) Err() error {
 	return nil
 }
 
-// Ready returns nil once every group has applied all entries that were committed when the engine started, and the large charts of
-// events that are on sale, or about to be, are indexed. Before that it returns ErrStarting, and after the engine's end the reason.
+// Ready returns nil once every group has applied the entries that were committed when the engine started, and the large charts of
+// events on sale, or about to be, are indexed. It returns ErrStarting before that, and the reason after the engine's end.
 func (eng *Engine) Ready() error {
 	e := instanceOf(eng)
 	if err := e.caughtUp(); err != nil {

@@ -9,9 +9,6 @@ import (
 	"strings"
 )
 
-// This file finds the third-party works that the usher binary embeds besides Go code: JavaScript libraries, WebAssembly and the
-// sample stadium. Each becomes a component, which is a work with its licence.
-
 const (
 	// consoleLicenses is written by transport/console/app/build.js, from the files that went into the console's bundles.
 	consoleLicenses = "transport/console/dist/licenses.txt"
@@ -21,7 +18,6 @@ const (
 )
 
 var (
-	// These patterns match the two kinds of heading in the console's licenses.txt, and the first line of altcha.js.
 	npmHeading    = regexp.MustCompile(`^(\S+) (\d\S*) \(.*\)$`)               // preact 10.29.8 (MIT)
 	sourceHeading = regexp.MustCompile(`^(\S+), (https://[^\s,]+),.* \(.*\)$`) // zxing-cpp, https://…, in decoder.wasm (Apache-2.0)
 	altchaBanner  = regexp.MustCompile(`^/\*! ALTCHA (\d\S*) `)
@@ -30,13 +26,12 @@ var (
 	foreignAsset = regexp.MustCompile(`(?i)\.(woff2?|ttf|otf|eot|wasm|csv)$`)
 )
 
-// coveredAssets lists the embedded files that match foreignAsset, and for which assetComponents already returns a component.
+// coveredAssets are the matches of foreignAsset for which assetComponents returns a component.
 var coveredAssets = map[string]bool{
 	"transport/console/dist/decoder.wasm":  true, // zxing-cpp
 	"transport/charts/sample/metalist.csv": true,
 }
 
-// assetComponents returns what the binary embeds besides Go code.
 func assetComponents(repository string, packages []goPackage) ([]*component, error) {
 	text, err := os.ReadFile(filepath.Join(repository, consoleLicenses))
 	if err != nil {
@@ -57,7 +52,6 @@ func assetComponents(repository string, packages []goPackage) ([]*component, err
 	return append(all, solver, stadium), checkEmbedded(packages)
 }
 
-// consoleComponents parses the console's licenses.txt: sections that each have a heading and the text of a licence.
 func consoleComponents(licenses string) (all []*component, err error) {
 	for section := range strings.SplitSeq(licenses, "\n----\n\n") {
 		heading, text, _ := strings.Cut(section, "\n")
@@ -70,7 +64,6 @@ func consoleComponents(licenses string) (all []*component, err error) {
 			return nil, fmt.Errorf("%s: %q names no library", consoleLicenses, heading)
 		}
 
-		// If the section lacks the text of the licence, take the copy that exceptions.go keeps.
 		if strings.TrimSpace(text) != "" {
 			c.licenses = []document{{"its licence", text}}
 		} else if d, ok := licensesElsewhere[c.String()]; ok {
@@ -81,7 +74,7 @@ func consoleComponents(licenses string) (all []*component, err error) {
 	return all, nil
 }
 
-// npmComponent returns the component for an npm package, without its licences. A package URL (purl) escapes the @ of a scope.
+// npmComponent returns a component without its licences. A package URL escapes the @ of a scope.
 func npmComponent(name, version string) *component {
 	return &component{
 		name: name, version: version, source: "npm pack " + name + "@" + version,
@@ -89,7 +82,6 @@ func npmComponent(name, version string) *component {
 	}
 }
 
-// altcha returns the component for the ALTCHA script in dir. The version comes from the comment at the top of the script.
 func altcha(dir string) (*component, error) {
 	script, err := os.ReadFile(filepath.Join(dir, "altcha.js"))
 	if err != nil {

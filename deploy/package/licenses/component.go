@@ -19,25 +19,23 @@ const minCoverage = 75
 // A component is a third-party work in the usher binary: a Go module, or an asset such as a JavaScript library.
 type component struct {
 	name, version string
-	source        string // where to get it
+	source        string
 	purl          string // its package URL; for assets only
 	licenses      []document
 	notices       []document // NOTICE and PATENTS files, which are copied to the output but not checked
-	ids           []string   // the SPDX identifiers of the licences, which identify sets
+	ids           []string   // SPDX identifiers, set by identify
 }
 
-// A document is the text of a licence or a notice, with the name under which the output lists it.
 type document struct{ name, text string }
 
 func (c *component) String() string { return strings.TrimSpace(c.name + " " + c.version) }
 
-// identify sets the SPDX identifiers of the component's licences, or says why Usher must not bundle it.
+// identify sets c.ids, or says why Usher must not bundle the component.
 func (c *component) identify() error {
 	if len(c.licenses) == 0 {
 		return fmt.Errorf("%s has no licence", c)
 	}
 	for _, d := range c.licenses {
-		// The text must consist mostly of known licences, unless a person has read it and listed it in wordyLicenses.
 		found := licensecheck.Scan([]byte(d.text))
 		mostlyUnknown := found.Percent < minCoverage && !wordyLicenses[c.String()]
 		if len(found.Match) == 0 || mostlyUnknown {
@@ -55,5 +53,5 @@ func (c *component) identify() error {
 	return nil
 }
 
-// expression returns the licences as an SPDX expression. Each covers a part of the component.
+// expression joins the licences with AND, because each covers a part of the component.
 func (c *component) expression() string { return strings.Join(c.ids, " AND ") }

@@ -2,8 +2,7 @@ package main
 
 import _ "embed"
 
-// This file lists the third-party components whose licences the automatic check cannot find or recognize. The keys include the
-// version, so that an update makes somebody read the licence again.
+// The keys of these exceptions include the version, so that an update makes somebody read the licence again.
 
 var (
 	//go:embed texts/altcha-lib-go.txt

@@ -3,8 +3,7 @@
 //
 //	go -C deploy/package/licenses run . -notices FILE [-sbom FILE]
 //
-// modules.go finds the Go code, assets.go the JavaScript and the data, and component.go judges their licences. It is a module of
-// its own, so that programs that embed Usher do not depend on the classifier.
+// It is a module of its own, so that applications that embed Usher do not depend on the classifier.
 package main
 
 import (
@@ -30,9 +29,7 @@ func main() {
 	}
 }
 
-// run checks all licences, and writes them to noticesFile. Unless sbomFile is empty, it also writes a software bill of materials.
 func run(repository, noticesFile, sbomFile string) error {
-	// Find the components, which are the third-party works in the binary.
 	packages, err := linkedPackages(repository)
 	if err != nil {
 		return err
@@ -43,7 +40,7 @@ func run(repository, noticesFile, sbomFile string) error {
 		return err
 	}
 
-	// Check the licences of every component, so that one run reports all problems.
+	// One run reports the problems of all components.
 	all := slices.Concat(code, assets)
 	for _, c := range all {
 		err = errors.Join(err, c.identify())
@@ -52,7 +49,7 @@ func run(repository, noticesFile, sbomFile string) error {
 		return err
 	}
 
-	// Write the results. The bill of materials lists only the assets, because scanners find the Go modules in the binary.
+	// The bill of materials lists only the assets, because scanners find the Go modules in the binary.
 	if err := os.WriteFile(noticesFile, notices(all), 0o644); err != nil {
 		return err
 	}

@@ -14,8 +14,6 @@ import (
 	"strings"
 )
 
-// This file finds the Go code that the usher binary links, on every platform, and reads the licence files of its modules.
-
 // The platforms of .goreleaser.yaml. TestLicenses in .ci/release compares the result with what their binaries contain.
 var (
 	systems       = []string{"linux", "darwin", "windows"}
@@ -27,7 +25,7 @@ var (
 	noticeFile  = regexp.MustCompile(`(?i)^(notice|patents)(\.txt|\.md)?$`)
 )
 
-// goPackage is what go list says about a package. Module is nil in the standard library.
+// goPackage is the output of go list. Module is nil in the standard library.
 type goPackage struct {
 	Dir        string
 	EmbedFiles []string
@@ -58,7 +56,6 @@ func linkedPackages(repository string) (all []goPackage, err error) {
 	return all, nil
 }
 
-// runGo runs the go command in dir with additional environment variables, and returns its standard output.
 func runGo(dir string, env []string, args ...string) ([]byte, error) {
 	var stderr bytes.Buffer
 	c := exec.Command("go", args...)
@@ -72,8 +69,8 @@ func runGo(dir string, env []string, args ...string) ([]byte, error) {
 	return out, nil
 }
 
-// goComponents returns Go itself, and the modules of the packages, by name. A module may keep another author's code under a licence
-// of its own, so every directory from a linked package up to the module's root is searched.
+// goComponents returns Go itself and the packages' modules. A module may keep another author's code under its own licence, so
+// every directory from a linked package up to the module's root is searched.
 func goComponents(repository string, packages []goPackage) ([]*component, error) {
 	toolchain, err := goItself(repository)
 	if err != nil {
@@ -87,8 +84,6 @@ func goComponents(repository string, packages []goPackage) ([]*component, error)
 			continue
 		}
 
-		// The first package of a module creates its component. The module must have a licence in its root, or in
-		// licensesElsewhere.
 		c := modules[module.Path]
 		if c == nil {
 			c = &component{name: module.Path, version: module.Version, source: "go mod download " + module.Path + "@" + module.Version}
@@ -100,7 +95,6 @@ func goComponents(repository string, packages []goPackage) ([]*component, error)
 			}
 		}
 
-		// Walk up from the package to the module's root, and stop at a directory that an earlier package has covered.
 		for dir := pkg.Dir; len(dir) >= len(module.Dir) && !searched[dir]; dir = filepath.Dir(dir) {
 			searched[dir] = true
 			if err := c.addDocuments(module.Dir, dir); err != nil {
@@ -133,7 +127,6 @@ func hasLicense(dir string) bool {
 	return slices.ContainsFunc(entries, isLicense)
 }
 
-// addDocuments adds the licences and notices in dir, named by their path below root.
 func (c *component) addDocuments(root, dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -9,16 +9,12 @@ import (
 	cdx "github.com/CycloneDX/cyclonedx-go"
 )
 
-// This file writes the two results of the command: the notices file with all licence texts, and a software bill of materials in the
-// CycloneDX format. A component is one third-party work in the usher binary.
-
 const preface = `Usher is under the Apache License 2.0, which is in the file LICENSE. Its binary
 contains the works below, on at least one of the systems that it is built for.
 Each entry says how to get the work's source.
 
 `
 
-// notices returns a list of the components, and then their documents.
 func notices(all []*component) []byte {
 	b := bytes.NewBufferString(preface)
 	for _, c := range all {
@@ -33,7 +29,6 @@ func notices(all []*component) []byte {
 	return b.Bytes()
 }
 
-// cycloneDX returns the bill of materials for the components, as JSON.
 func cycloneDX(all []*component) ([]byte, error) {
 	var list []cdx.Component
 	for _, c := range all {

@@ -12,17 +12,14 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file plays the load balancer in front of usher demo's three nodes. It sends all clients to one node and not to all three,
-// because each node's heat map counts only the claims that it serves, and the visitor's map should show those of the whole crowd.
+// The load balancer sends all clients to one node, because a node's heat map counts only the claims that it serves, and the
+// visitor's map should show those of the whole crowd.
 
-// Serving returns the node that clients use now.
 func (c *Cluster) Serving() *Endpoint { return c.serving.Load() }
 
-// Engine returns the engine of the node that clients use now.
 func (c *Cluster) Engine() *engine.Engine { return c.Serving().Engine }
 
-// PreferFollower sends new clients to a node that is up and does not lead the given Raft group, if there is one. Those clients then
-// stay connected when the leader is stopped.
+// PreferFollower sends new clients to a follower of the group, if one is up, so that they stay connected when the leader is stopped.
 func (c *Cluster) PreferFollower(group int) {
 	c.faults.Lock()
 	defer c.faults.Unlock()
@@ -34,13 +31,11 @@ func (c *Cluster) PreferFollower(group int) {
 	}
 }
 
-// retryEvery is the pause between the attempts of Retry. The engine itself waits out elections.
+// retryEvery can be short, because the engine itself waits out elections.
 const retryEvery = 20 * time.Millisecond
 
-// Retry makes an idempotent call on the serving node. As a shop would, it repeats the call after each outage, until ctx ends.
-//
-// The end of ctx does not interrupt an attempt, so that the caller always learns its result. The call therefore gets node.Reachable
-// instead of ctx. That context ends when the node is stopped or cut off.
+// Retry makes an idempotent call on the serving node, and retries it after each outage until ctx ends. The call gets
+// node.Reachable instead of ctx, so that the caller always learns an attempt's result.
 func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *engine.Engine) (T, error)) (T, error) {
 	for {
 		node := c.Serving()
@@ -54,12 +49,10 @@ func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *e
 	}
 }
 
-// Handler serves the API and the pages.
 func (c *Cluster) Handler() http.Handler {
 	return c.balance(func(node *Endpoint) http.Handler { return node.Handler() })
 }
 
-// OpsHandler serves the operations listener.
 func (c *Cluster) OpsHandler() http.Handler {
 	return c.balance(func(node *Endpoint) http.Handler { return node.OpsHandler() })
 }
@@ -69,9 +62,8 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node := c.Serving()
 		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
-			// Close the client's connection when the node becomes unreachable. For a plain request, this arrangement is cancelled when
-			// the handler returns. For a websocket it stays, because the websocket remains open after its handler has returned.
-			cancelClosing := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
+			// A websocket outlives its handler, so only a plain request cancels the closing.
+			cancelClosing := context.AfterFunc(node.Reachable, func() { _ = conn.Close() })
 			if r.Header.Get("Upgrade") == "" {
 				defer cancelClosing()
 			}
@@ -80,7 +72,6 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	})
 }
 
-// connKey is the context key under which Serve stores a request's connection, for balance.
 type connKey struct{}
 
 // Serve serves h, which includes Handler or OpsHandler, until ctx ends. It closes ln.

@@ -1,8 +1,7 @@
 // Package cluster runs the three nodes of usher demo in one process, and breaks them on request.
 //
-// Each node is a whole engine with its own logs on disk, and talks to the others over loopback TCP with the timeouts of a production
-// cluster. cluster.go starts the nodes, faults.go stops and restores them, network.go cuts their connections, and balancer.go sends
-// clients to a node that works.
+// Each node is a whole engine with its own logs on disk, and talks to the others over loopback TCP with the timeouts of a
+// production cluster.
 package cluster
 
 import (
@@ -21,10 +20,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Size is the number of nodes.
 const Size = 3
 
-// State says whether a node works.
 type State string
 
 const (
@@ -34,43 +31,40 @@ const (
 	CutOff   State = "cut_off"  // it runs, but nothing reaches it or leaves it
 )
 
-// Connected reports whether a node in this state runs, and can reach the other nodes.
 func (s State) Connected() bool { return s == Up || s == Starting }
 
-// Config configures a cluster.
 type Config struct {
 	Dir string
 	Log *slog.Logger
 	// Engine holds the settings of each node, except for Dir and Cluster.
 	Engine engine.Config
-	// API is the address at which visitors reach the cluster.
-	API string
-	// Configure completes the server of a node before each of its starts. dir is the node's data directory.
+	API    string
+	// Configure completes a node's server before each start. dir is the node's data directory.
 	Configure func(n *server.Node, dir string)
 }
 
 // Cluster is a running cluster. Its methods are safe for concurrent use.
 type Cluster struct {
 	cfg     Config
-	ctx     context.Context // ends with the cluster
+	ctx     context.Context
 	fail    context.CancelCauseFunc
 	network *network
-	addrs   []string // at which the nodes accept each other's connections
+	addrs   []string // the nodes' peer addresses
 	serving atomic.Pointer[Endpoint]
 	running sync.WaitGroup
 
-	// faults lets one fault or repair finish before the next begins. It is taken before mu, which is never held for long.
+	// faults serializes faults and repairs. It is taken before mu, which is never held for long.
 	faults sync.Mutex
 	mu     sync.Mutex
 	nodes  []*node
 }
 
-// node is one node, through all its stops and starts. Cluster.mu guards its fields.
+// node outlives its stops and starts. Cluster.mu guards its fields.
 type node struct {
 	id       string
 	state    State
 	endpoint *Endpoint
-	last     []engine.GroupStatus // of a stopped node, as it was at its stop
+	last     []engine.GroupStatus // the status when the node was stopped
 	closed   chan struct{}        // closed when a stopped node has released its data directory; Cluster.faults guards it
 }
 
@@ -118,7 +112,6 @@ func Open(cfg Config) (*Cluster, error) {
 	return c, nil
 }
 
-// start opens a node's data directory, and starts its engine on ln.
 func (c *Cluster) start(n *node, ln net.Listener) error {
 	cfg := c.cfg.Engine
 	cfg.Dir = filepath.Join(c.cfg.Dir, n.id)
@@ -142,7 +135,7 @@ func (c *Cluster) newEndpoint(id string, opened *server.Node) *Endpoint {
 	return &Endpoint{ID: id, Node: opened, Reachable: reachable, lose: lose}
 }
 
-// watch marks a node as up once it is ready. If the node halts by itself, for example on a full disk, watch ends the cluster.
+// watch marks a node as up once it is ready, and ends the cluster if the node halts by itself.
 func (c *Cluster) watch(n *node, opened *server.Node) {
 	if opened.Engine.WaitReady(c.ctx) == nil {
 		c.mu.Lock()
@@ -157,7 +150,6 @@ func (c *Cluster) watch(n *node, opened *server.Node) {
 	}
 }
 
-// WaitReady waits until all nodes are ready after Open.
 func (c *Cluster) WaitReady(ctx context.Context) error {
 	for slices.ContainsFunc(c.nodes, func(n *node) bool { return c.stateOf(n) != Up }) {
 		if !cli.Sleep(ctx, retryEvery) {
@@ -173,7 +165,6 @@ func (c *Cluster) Context() context.Context { return c.ctx }
 // CancelCalls ends all calls in flight, which would otherwise wait for a quorum. Only Close is of use afterwards.
 func (c *Cluster) CancelCalls() { c.fail(nil) }
 
-// Close stops all nodes, and waits until they have released their data directories.
 func (c *Cluster) Close() error {
 	c.CancelCalls()
 	c.faults.Lock()
@@ -200,18 +191,17 @@ func (c *Cluster) stateOf(n *node) State {
 	return n.state
 }
 
-// Status is a node with its replica of one group.
 type Status struct {
 	*Endpoint
 	State State
-	// Replica is the status of the node's replica. For a stopped node, it is the status at the time of the stop.
+	// Replica of a stopped node is its status at the time of the stop.
 	Replica engine.ReplicaStatus
-	// Leads is true for the leader of the group. A leader that is cut off does not count, although it may not know that yet.
+	// Leads is false for a leader that is cut off, although it may not know that yet.
 	Leads bool
 }
 
-// Status returns the state of each node, and of its replica of a Raft group. A deposed leader may not have noticed the election yet,
-// so if several connected nodes claim to lead, only the one with the highest term counts.
+// Status returns the state of each node in a group. A deposed leader may not have noticed the election yet, so only the connected
+// leader with the highest term counts.
 func (c *Cluster) Status(group int) []Status {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -240,7 +230,6 @@ func (c *Cluster) Status(group int) []Status {
 	return all
 }
 
-// Leader returns the node that leads a group; ok is false if none does.
 func (c *Cluster) Leader(group int) (leader *Endpoint, ok bool) {
 	for _, n := range c.Status(group) {
 		if n.Leads {
@@ -250,7 +239,6 @@ func (c *Cluster) Leader(group int) (leader *Endpoint, ok bool) {
 	return nil, false
 }
 
-// HasQuorum reports whether a majority of the nodes runs, and can reach each other.
 func HasQuorum(nodes []Status) bool {
 	connected := 0
 	for _, n := range nodes {
@@ -261,7 +249,7 @@ func HasQuorum(nodes []Status) bool {
 	return connected > Size/2
 }
 
-// IsOutage reports whether a call has failed because of a node that is down or an election, so that a retry may succeed.
+// IsOutage reports whether err is due to a node that is down or an election, so that a retry may succeed.
 func IsOutage(err error) bool {
 	return slices.ContainsFunc(outages, func(outage error) bool { return errors.Is(err, outage) })
 }

@@ -6,10 +6,8 @@ import (
 	"slices"
 )
 
-// This file breaks and repairs the nodes of usher demo's cluster, which all run in this process.
-
-// Stop ends a node as a crash would. Its connections are reset and its port refuses new ones before its engine learns of it, so it
-// can neither hand over its leadership nor respond to a request. Its memory is discarded, and only its data directory remains.
+// Stop ends a node as a crash would. Its connections are reset and its port is closed before its engine learns of it, so it can
+// neither hand over its leadership nor respond to a request.
 func (c *Cluster) Stop(id string) error {
 	c.faults.Lock()
 	defer c.faults.Unlock()
@@ -19,7 +17,6 @@ func (c *Cluster) Stop(id string) error {
 	}
 	c.network.kill(id)
 
-	// Close the engine in the background. A restart waits for n.closed, because it needs the data directory.
 	endpoint := n.endpoint
 	closed := make(chan struct{})
 	n.closed = closed
@@ -43,8 +40,7 @@ func (c *Cluster) Cut(id string) error {
 	return nil
 }
 
-// takeDown gives a node the state Stopped or CutOff, and moves its clients to another node. It saves the node's status for display
-// while the node is stopped. It then calls the endpoint's lose function, which cancels the clients' calls in flight.
+// takeDown gives a node the state Stopped or CutOff, moves its clients to another node, and cancels their calls in flight.
 func (c *Cluster) takeDown(id string, to State) (*node, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -56,7 +52,6 @@ func (c *Cluster) takeDown(id string, to State) (*node, error) {
 		return nil, fmt.Errorf("%s is down already", id)
 	}
 
-	// One node must stay up to serve the demo's page.
 	other := slices.IndexFunc(c.nodes, func(m *node) bool { return m != n && m.state == Up })
 	if other < 0 {
 		return nil, fmt.Errorf("%s is the last node that is up, and it serves this page", id)
@@ -70,7 +65,7 @@ func (c *Cluster) takeDown(id string, to State) (*node, error) {
 	return n, nil
 }
 
-// Restore reconnects a node that is cut off, or restarts a stopped node from its data directory. It does nothing for other nodes.
+// Restore reconnects a node that is cut off, or restarts a stopped one. It does nothing for other nodes.
 func (c *Cluster) Restore(id string) error {
 	c.faults.Lock()
 	defer c.faults.Unlock()
@@ -88,7 +83,6 @@ func (c *Cluster) Restore(id string) error {
 	return nil
 }
 
-// RestoreAll restores every node that is down.
 func (c *Cluster) RestoreAll() error {
 	var errs []error
 	for _, n := range c.nodes {
@@ -97,7 +91,6 @@ func (c *Cluster) RestoreAll() error {
 	return errors.Join(errs...)
 }
 
-// reconnect lets clients reach a node again.
 func (c *Cluster) reconnect(n *node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -118,7 +111,6 @@ func (c *Cluster) restart(n *node) error {
 	return c.start(n, ln)
 }
 
-// find returns a node, unless the cluster has ended.
 func (c *Cluster) find(id string) (*node, error) {
 	if c.ctx.Err() != nil {
 		return nil, errors.New("the demo has ended")

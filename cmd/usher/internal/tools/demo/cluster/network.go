@@ -10,16 +10,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 )
 
-// network simulates faults on the connections between usher demo's nodes. Every connection is accepted by one of its listeners, so
-// it can drop or reset the traffic of both directions there, without a proxy.
+// network simulates faults between the nodes. Its listeners accept every connection, so it can drop or reset the traffic of both
+// directions without a proxy.
 type network struct {
 	mu        sync.Mutex
-	listeners map[string]net.Listener // by node
-	faults    map[string]fault        // by node
+	listeners map[string]net.Listener
+	faults    map[string]fault
 	conns     map[*conn]struct{}
 }
 
-// fault is what has happened to a node's network. A connection suffers the worse fault of its two ends.
+// fault is the state of a node's network. A connection suffers the worse fault of its two ends.
 type fault uint8
 
 const (
@@ -32,7 +32,6 @@ func newNetwork() *network {
 	return &network{listeners: map[string]net.Listener{}, faults: map[string]fault{}, conns: map[*conn]struct{}{}}
 }
 
-// listen opens the port at which a node accepts the connections of the other nodes.
 func (n *network) listen(node, addr string) (net.Listener, error) {
 	ln, err := net.Listen("tcp", addr)
 	if err != nil {
@@ -44,7 +43,6 @@ func (n *network) listen(node, addr string) (net.Listener, error) {
 	return n.listeners[node], nil
 }
 
-// kill closes a node's port, and resets its connections.
 func (n *network) kill(node string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -52,21 +50,19 @@ func (n *network) kill(node string) {
 	n.set(node, dead)
 }
 
-// cut drops all traffic to and from a node.
 func (n *network) cut(node string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.set(node, silent)
 }
 
-// heal ends a node's fault.
 func (n *network) heal(node string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.set(node, healthy)
 }
 
-// set records a node's fault, and applies it to all connections. The caller holds mu.
+// set requires n.mu.
 func (n *network) set(node string, f fault) {
 	n.faults[node] = f
 	for c := range n.conns {
@@ -74,21 +70,20 @@ func (n *network) set(node string, f fault) {
 	}
 }
 
-// update applies the faults of its two nodes to a connection. The caller holds mu.
+// update applies the faults of its two nodes to a connection. It requires n.mu.
 func (n *network) update(c *conn) {
 	f := max(n.faults[c.from], n.faults[c.to])
 
-	// A muted connection has dropped bytes, so its stream has a gap. It is closed, and not resumed, when its nodes are healthy again.
+	// A muted connection has dropped bytes, so it is closed rather than resumed when its nodes heal.
 	lostBytes := f == healthy && c.muted.Load()
 	if f != healthy {
 		c.muted.Store(true)
 	}
 	if f == dead || lostBytes {
-		_ = c.Conn.Close() // its node may have closed it already
+		_ = c.Conn.Close()
 	}
 }
 
-// listener is the port of a node.
 type listener struct {
 	net.Listener
 	network *network
@@ -122,7 +117,6 @@ func (c *conn) Read(p []byte) (int, error) {
 		}
 	}
 
-	// While the connection is muted, discard whatever arrives.
 	for {
 		n, err := c.in.Read(p)
 		if !c.muted.Load() {
@@ -134,8 +128,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	}
 }
 
-// identify learns from the connection's header which node has dialed, and adds the connection to the network. The accepting node
-// sends nothing before it has read that header.
+// identify learns from the header which node has dialed. The accepting node sends nothing before it has read that header.
 func (c *conn) identify() error {
 	var header bytes.Buffer
 	from, err := bootstrap.ReadCaller(io.TeeReader(c.Conn, &header))

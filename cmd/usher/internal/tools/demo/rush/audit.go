@@ -13,38 +13,31 @@ import (
 	"github.com/usherhq/usher/engine/history"
 )
 
-// This file audits a rush, the simulated on-sale of usher demo. The buyers keep their own record of the purchases that were
-// acknowledged to them. The audit checks that every replica has each of those sales, that no seat was sold twice, and that the
-// replicas' digests, hashes of their whole state, agree.
-
-// Audit is the result of comparing the buyers' own record with the replicas.
+// Audit is the result of comparing the buyers' own record of acknowledged purchases with the replicas.
 type Audit struct {
-	At int64 `json:"at"` // Unix time in milliseconds
-	// Sales and Seats count the acknowledged purchases in the record, and their seats.
-	Sales int `json:"sales"`
-	Seats int `json:"seats"`
+	At    int64 `json:"at"` // Unix time in milliseconds
+	Sales int   `json:"sales"`
+	Seats int   `json:"seats"`
 	// SoldTwice counts the seats that two buyers were told are theirs, or that a replica has in two bookings.
 	SoldTwice int `json:"sold_twice"`
 	// SalesLost counts the acknowledged purchases that at least one replica does not have.
 	SalesLost int `json:"sales_lost"`
-	// DigestsAgree says whether the replicas that were checked have the same state at the log entry DigestIndex.
+	// DigestsAgree says whether the checked replicas have the same state at the log entry DigestIndex.
 	DigestsAgree bool           `json:"digests_agree"`
 	DigestIndex  uint64         `json:"digest_index"`
 	Replicas     []ReplicaAudit `json:"replicas"`
-	// Planted is true if [Rush.Plant] has added false sales to the record, to show that an audit can fail.
+	// Planted is true after [Rush.Plant].
 	Planted bool `json:"planted"`
 }
 
-// ReplicaAudit holds an audit's results for one node.
 type ReplicaAudit struct {
 	Node string `json:"node"`
 	// Checked is false for a node that was down. The other fields are then empty.
 	Checked   bool   `json:"checked"`
 	SalesLost int    `json:"sales_lost"`
-	Digest    string `json:"digest"` // 16 hexadecimal digits
+	Digest    string `json:"digest"`
 }
 
-// Checked returns how many replicas were checked.
 func (a *Audit) Checked() (n int) {
 	for _, replica := range a.Replicas {
 		if replica.Checked {
@@ -54,7 +47,6 @@ func (a *Audit) Checked() (n int) {
 	return n
 }
 
-// Err returns an error if the audit has found a fault.
 func (a *Audit) Err() error {
 	switch {
 	case a.SoldTwice > 0 || a.SalesLost > 0:
@@ -65,20 +57,18 @@ func (a *Audit) Err() error {
 	return nil
 }
 
-// Audit compares the buyers' record with each node that is not down. The sale may go on meanwhile. If a node goes down during the
-// audit, or there is no quorum, Audit starts again until ctx ends.
+// Audit compares the buyers' record with each connected node, while the sale may go on. After an outage it starts again, until
+// ctx ends.
 func (r *Rush) Audit(ctx context.Context) (*Audit, error) {
 	return cluster.Retry(ctx, r.cfg.Cluster, func(context.Context, *engine.Engine) (*Audit, error) { return r.auditOnce() })
 }
 
-// auditOnce makes one attempt at an audit. It fails if a node goes down meanwhile.
 func (r *Rush) auditOnce() (*Audit, error) {
 	// The record is read first, so that a linearizable read on any node must show all of it.
 	sales, planted := r.record.read()
 	a := &Audit{Sales: len(sales), Planted: planted}
 	found := findings{soldTwice: map[string]bool{}, lost: map[int]bool{}}
 
-	// Compare the record with each node that is connected, and then compare the nodes with each other.
 	for _, node := range r.cfg.Cluster.Status(r.Group) {
 		replica := ReplicaAudit{Node: node.ID, Checked: node.State.Connected()}
 		if replica.Checked {
@@ -103,15 +93,12 @@ func (r *Rush) auditOnce() (*Audit, error) {
 	return a, nil
 }
 
-// storedBooking is a booking as one replica has it.
 type storedBooking struct {
 	holdID  string
 	seatIDs []string // without those that were cancelled
-	changed bool     // somebody has cancelled or moved it on purpose, for example in the console
+	changed bool     // cancelled or moved on purpose, for example in the console
 }
 
-// has reports whether the booking matches an acknowledged sale: it has the sale's hold and all its seats, or was changed on purpose
-// since.
 func (b *storedBooking) has(s sale) bool {
 	if b.changed {
 		return true
@@ -120,7 +107,7 @@ func (b *storedBooking) has(s sale) bool {
 	return b.holdID == s.holdID && !lacksSeat
 }
 
-// readBookings returns the event's bookings from the memory of one node, by their ids.
+// readBookings returns one node's bookings of the event, by id.
 func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*storedBooking, error) {
 	if err := node.Engine.Ready(); err != nil {
 		return nil, err
@@ -146,7 +133,7 @@ func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*s
 		query.After = page.Next
 	}
 
-	// A booking that does not match its sale is excused if its history shows a change on purpose. Look that up, and set changed.
+	// A booking that does not match its sale is excused if its history shows a deliberate change.
 	for _, s := range sales {
 		if b := stored[s.bookingID]; b != nil && !b.has(s) {
 			past, err := boxoffice.Of(node.Engine).BookingHistory(ctx, s.bookingID)
@@ -159,16 +146,14 @@ func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*s
 	return stored, nil
 }
 
-// seatChanges lists the entries of a booking's history that explain why it no longer has the seats that were sold.
 var seatChanges = []history.Type{history.Moved, history.TicketsCancelled, history.Cancelled, history.Listed, history.Resold, history.EventCancelled}
 
-// findings collects the faults that the comparisons with all replicas find.
 type findings struct {
-	soldTwice map[string]bool // by seat id
-	lost      map[int]bool    // by the sale's index in the record
+	soldTwice map[string]bool
+	lost      map[int]bool // by the sale's index in the record
 }
 
-// compare adds what is wrong between the record and one replica. It returns how many sales the replica has lost.
+// compare adds the faults of one replica to f.
 func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost int) {
 	// Every acknowledged sale must be on the replica, and no seat may have been promised twice. A seat that its booking has given up
 	// on purpose may be sold again.
@@ -187,8 +172,7 @@ func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost
 		}
 	}
 
-	// No seat may be in two of the replica's bookings either. These include bookings that a real person has made on the demo's
-	// page, which the record lacks.
+	// No seat may be in two of the replica's bookings either. These include the visitor's own, which the record lacks.
 	booked := map[string]bool{}
 	for _, b := range stored {
 		for _, seat := range b.seatIDs {
@@ -198,7 +182,6 @@ func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost
 	return lost
 }
 
-// noteSeat adds a seat to taken. If it is there already, it was sold twice.
 func (f *findings) noteSeat(taken map[string]bool, seat string) {
 	if taken[seat] {
 		f.soldTwice[seat] = true
@@ -206,8 +189,7 @@ func (f *findings) noteSeat(taken map[string]bool, seat string) {
 	taken[seat] = true
 }
 
-// compareDigests makes the replicas that were checked hash their whole state at one log entry, and adds the results to the audit. It
-// compares only r.Group, the Raft group whose log holds the rush's event.
+// compareDigests makes the checked replicas of r.Group hash their whole state at one log entry.
 func (r *Rush) compareDigests(a *Audit) error {
 	leader, ok := r.cfg.Cluster.Leader(r.Group)
 	if !ok {
@@ -221,7 +203,7 @@ func (r *Rush) compareDigests(a *Audit) error {
 		return err
 	}
 
-	// All checksums must be of the same log entry. If they are not, the error ErrStarting counts as an outage, so Audit tries again.
+	// ErrStarting counts as an outage, so Audit retries if the checksums are of different entries.
 	a.DigestsAgree = true
 	for i, checksum := range checksums {
 		if a.DigestIndex == 0 {
@@ -238,19 +220,19 @@ func (r *Rush) compareDigests(a *Audit) error {
 	return nil
 }
 
-// readChecksums returns the latest checksum of each replica that was checked, by its index in replicas.
+// readChecksums returns the latest checksums, by index in replicas.
 func (r *Rush) readChecksums(replicas []ReplicaAudit) (map[int]engine.StateChecksum, error) {
 	checksums := map[int]engine.StateChecksum{}
 	for i, node := range r.cfg.Cluster.Status(r.Group) {
 		if !replicas[i].Checked {
 			continue
 		}
-		// A linearizable read returns once the node has applied every entry that is committed.
+		// A linearizable read waits until the node has applied every committed entry.
 		if _, err := node.Engine.SeatVersion(engine.WithConsistency(node.Reachable, engine.Linearizable), r.EventID); err != nil {
 			return nil, err
 		}
 
-		// Fetch the node's status again, because the one in node is from before that read.
+		// The status in node is from before that read.
 		checksum := r.cfg.Cluster.Status(r.Group)[i].Replica.Checksum
 		if checksum == nil {
 			return nil, fmt.Errorf("%w: %s has no checksum yet", engine.ErrStarting, node.ID)

@@ -12,23 +12,18 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file brings the crowd of a rush, usher demo's simulated on-sale, to the shop. People arrive during the lobby, the time
-// before the sale opens. wake schedules a person's next step, which person.go carries out.
-
 const (
-	// arrivalBatches is the number of batches in which the crowd arrives. arrivalsTake is the share of the lobby's time over which
-	// they are spread.
+	// The crowd arrives in arrivalBatches batches, spread over the share arrivalsTake of the lobby's time.
 	arrivalBatches = 80
 	arrivalsTake   = 0.8
 	// requestShare is the share of people who say in the lobby which seats they want.
-	requestShare = 0.25
-	// admissionsEvery is how often people learn that it is their turn.
+	requestShare    = 0.25
 	admissionsEvery = 50 * time.Millisecond
 	// clickWithin is the mean time after the opening until a person's first claim, if there is no waiting room.
 	clickWithin = 6 * time.Second
 )
 
-// bringCrowd lets everybody arrive before the opening, and then sends them to the shop: as they are admitted, or all at once.
+// bringCrowd lets everybody arrive before the opening, and sends them to the shop as they are admitted, or all at once.
 func (r *Rush) bringCrowd(ctx context.Context) error {
 	rng := newRand()
 	waiting := map[uint32]*person{} // by the number of the queue ticket
@@ -51,7 +46,6 @@ func (r *Rush) bringCrowd(ctx context.Context) error {
 		}
 	}
 
-	// Everybody has arrived. Poll the waiting room until all have been admitted.
 	for len(waiting) > 0 && cli.Sleep(ctx, admissionsEvery) {
 		if err := r.letIn(ctx, rng, waiting); err != nil {
 			return err
@@ -62,7 +56,6 @@ func (r *Rush) bringCrowd(ctx context.Context) error {
 
 func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
 
-// newPeople returns the people with the numbers from ≤ i < to.
 func newPeople(rng *rand.Rand, from, to int) []person {
 	people := make([]person, to-from)
 	for i := range people {
@@ -71,19 +64,17 @@ func newPeople(rng *rand.Rand, from, to int) []person {
 	return people
 }
 
-// awaitOpening lets people into the shop of a sale without a waiting room, and schedules their first claims for shortly after the
-// opening.
 func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person) {
 	r.inside.Add(int64(len(people)))
 	for i := range people {
 		p := &people[i]
-		// Next chooses the person's first step in the shop. The pause that it suggests is replaced by the wait for the opening.
+		// The wait for the opening replaces the pause that Next suggests.
 		p.step, _ = p.Next(&openHabits, rng, buyer.Entered)
 		r.wake(ctx, p, time.Until(r.opens)+time.Duration(rng.ExpFloat64()*float64(clickWithin)))
 	}
 }
 
-// join lets people join the waiting room, and adds them to waiting. A retry gets the same positions.
+// join adds people to the waiting room and to waiting. A retry gets the same positions.
 func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waiting map[uint32]*person) error {
 	if len(people) == 0 {
 		return nil
@@ -116,20 +107,18 @@ func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waitin
 	return nil
 }
 
-// line returns the waiting room on the node that serves now.
 func (r *Rush) line(ctx context.Context) (serving.LocalLine[engine.Place], error) {
 	return cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (serving.LocalLine[engine.Place], error) {
 		return serving.Of(e).LineOf(ctx, r.EventID)
 	})
 }
 
-// letIn sends the people to the shop who have been admitted, and removes them from waiting.
 func (r *Rush) letIn(ctx context.Context, rng *rand.Rand, waiting map[uint32]*person) error {
 	line, err := r.line(ctx)
 	if err != nil {
 		return err
 	}
-	// Admitted visits every admission that is still valid, including those of people who have been sent to the shop already.
+	// Admitted also visits the people who have been sent to the shop already.
 	err = line.View(func(v serving.LineView) {
 		v.Admitted(func(number uint32, _ int64, _ bool) {
 			if p := waiting[number]; p != nil {

@@ -14,34 +14,25 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file simulates one person of a rush, usher demo's on-sale, from the admission to leaving. Package buyer decides each next
-// step and the pause before it. When the pause is over, one of a fixed pool of goroutines, the callers, carries the step out
-// against the cluster.
-//
-// cluster.Retry makes a call on a node that is up, and repeats it after an outage.
-
 var (
-	// habits are those of people who have been admitted.
 	habits = buyer.Habits{
 		Parties: buyer.UsualParties, Tries: 8, Shrinks: 0.7, Releases: 0.04, Abandons: 0.02,
 		Choosing: buyer.Thinking(700*time.Millisecond, 2*time.Second),
 		Retrying: buyer.Thinking(400*time.Millisecond, 1500*time.Millisecond),
 		Deciding: buyer.Thinking(1500*time.Millisecond, 4*time.Second),
 	}
-	// openHabits are the same without a waiting room, except that people keep trying until the last seat is sold.
+	// openHabits apply without a waiting room: people keep trying until the last seat is sold.
 	openHabits = func() buyer.Habits {
 		h := habits
 		h.Tries = 0 // no limit
 		return h
 	}()
-	// reacting is how long people take to notice their turn.
 	reacting = buyer.Thinking(300*time.Millisecond, time.Second)
 )
 
 const (
-	bestShare = 0.15 // share of claims that ask for the best available seats instead of naming some
-	// holdTTL is long enough for a failover, but holds expire if the demo's user keeps two nodes down for long. abandonTTL is for the
-	// holds of people who leave without paying or releasing them.
+	bestShare = 0.15 // of claims that ask for the best available seats
+	// holdTTL outlasts a failover, but not a long loss of quorum. abandonTTL is for people who leave without paying or releasing.
 	holdTTL    = 30 * time.Second
 	abandonTTL = 4 * time.Second
 	// lastSeats is the share of free seats below which everybody who gets seats pays for them.
@@ -50,25 +41,23 @@ const (
 	checkBackAfter = 10 * time.Second
 )
 
-// enter is the step of a person who has been admitted. The other steps are those of package buyer.
+// enter extends the steps of package buyer, for a person who has just been admitted.
 const enter = buyer.Leave + 1
 
 // person is one of the crowd. There are too many for a goroutine each, so a timer hands a person to one of the callers for each step.
-// The embedded Buyer provides Party, the number of seats that the person wants, and Intent, what they will do with a hold.
 type person struct {
 	buyer.Buyer
-	no     uint32     // the number of the person in the crowd
-	ticket uint32     // the number of the queue ticket
-	step   buyer.Step // what the person does next
-	dueAt  time.Time  // of the step
-	token  string     // of the admission
-	seats  []string   // chosen for the next claim
+	no     uint32
+	ticket uint32 // the number of the queue ticket
+	step   buyer.Step
+	dueAt  time.Time
+	token  string   // of the admission
+	seats  []string // chosen for the next claim
 	holdID string
 }
 
 func (p *person) name() string { return fmt.Sprint("fan-", p.no) }
 
-// wake hands a person to the callers after a pause.
 func (r *Rush) wake(ctx context.Context, p *person, pause time.Duration) {
 	p.dueAt = time.Now().Add(max(pause, 0))
 	time.AfterFunc(pause, func() {
@@ -78,7 +67,7 @@ func (r *Rush) wake(ctx context.Context, p *person, pause time.Duration) {
 	})
 }
 
-// serveDue takes the steps of people whose pause is over, until ctx ends or a call fails in a way that no buyer expects.
+// serveDue is one of the callers. It returns when ctx ends or a call fails in a way that no buyer expects.
 func (r *Rush) serveDue(ctx context.Context) error {
 	rng := newRand()
 	for ctx.Err() == nil {
@@ -93,7 +82,6 @@ func (r *Rush) serveDue(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// takeStep carries out a person's current step, and then schedules the next one or lets the person leave.
 func (r *Rush) takeStep(ctx context.Context, rng *rand.Rand, p *person) (err error) {
 	outcome := buyer.Done
 	switch p.step {
@@ -115,7 +103,6 @@ func (r *Rush) takeStep(ctx context.Context, rng *rand.Rand, p *person) (err err
 	return r.plan(ctx, rng, p, outcome)
 }
 
-// plan decides a person's next step, and schedules it.
 func (r *Rush) plan(ctx context.Context, rng *rand.Rand, p *person, last buyer.Outcome) error {
 	h := &habits
 	if !r.cfg.WaitingRoom {
@@ -137,7 +124,7 @@ func (r *Rush) plan(ctx context.Context, rng *rand.Rand, p *person, last buyer.O
 	return nil
 }
 
-// isTooLate reports whether a call has failed because the hold or the admission has ended, as they do during a long outage.
+// isTooLate reports whether the hold or the admission has ended, as they do during a long outage.
 func isTooLate(err error) bool {
 	return slices.ContainsFunc(endings, func(ending error) bool { return errors.Is(err, ending) })
 }
@@ -148,8 +135,8 @@ var endings = []error{
 	engine.ErrLimitExceeded,     // staff have lowered the limit below the seats that the waiting room has held for the person
 }
 
-// enter fetches the person's admission token. Some people said which seats they want when they joined the waiting room. The room has
-// held matching seats for them by the time their turn comes. enter accepts that hold, and counts it as the person's claim.
+// enter fetches the person's admission token. If the room has held seats for the person's request, enter accepts that hold and
+// counts it as a claim.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 	outcome, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
 		line, err := serving.Of(e).LineOf(ctx, r.EventID)
@@ -179,7 +166,6 @@ func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 	return outcome, err
 }
 
-// claim asks for the chosen seats.
 func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outcome, error) {
 	if p.seats == nil {
 		p.seats = r.chooseSeats(rng, int(p.Party))
@@ -190,7 +176,7 @@ func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outc
 	request := r.requestOf(rng, p)
 	p.seats = nil
 
-	// The latency counts from when the person wanted to claim, so it includes any wait for one of the callers.
+	// The latency counts from p.dueAt, so it includes any wait for one of the callers.
 	hold, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, request) })
 	outcome := buyer.Refused
 	tooEarly := errors.Is(err, engine.ErrNotOnSale) && time.Since(r.opens) < time.Second // the leader's clock may be a moment behind
@@ -201,7 +187,6 @@ func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outc
 	case errors.Is(err, engine.ErrLimitExceeded): // staff may change the event's rules during the rush
 		outcome = buyer.NoRoom
 	case errors.Is(err, engine.ErrSeatsUnavailable), errors.Is(err, engine.ErrOrphanSeats), tooEarly:
-		// The outcome stays Refused.
 	default:
 		return buyer.Done, err
 	}
@@ -209,7 +194,6 @@ func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outc
 	return outcome, nil
 }
 
-// requestOf returns a person's claim, as a shop would send it.
 func (r *Rush) requestOf(rng *rand.Rand, p *person) engine.HoldRequest {
 	request := engine.HoldRequest{
 		EventID: r.EventID, HolderID: p.name(), AdmissionToken: p.token, TTL: holdTTL, IdempotencyKey: fmt.Sprintf("claim-%x", rng.Uint64()),
@@ -232,7 +216,7 @@ func (r *Rush) requestOf(rng *rand.Rand, p *person) engine.HoldRequest {
 	return request
 }
 
-// pay books the hold, and records the response. Its idempotency key makes a retry get the booking whose response was lost.
+// pay books the hold. The idempotency key makes a retry get the booking whose response was lost.
 func (r *Rush) pay(ctx context.Context, p *person) error {
 	r.paying.Add(1)
 	defer r.paying.Add(-1)
@@ -258,7 +242,6 @@ func (r *Rush) release(ctx context.Context, p *person) error {
 	return err
 }
 
-// leave ends a visit, which makes room for the next in line.
 func (r *Rush) leave(ctx context.Context, p *person) error {
 	if !r.cfg.WaitingRoom {
 		r.inside.Add(-1)

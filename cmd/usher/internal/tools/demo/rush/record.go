@@ -6,15 +6,14 @@ import (
 	"sync"
 )
 
-// record is the simulated buyers' own list of the purchases that were acknowledged to them. The demo's audit compares it with each
-// replica, so nothing in it is read back from a node.
+// record is the buyers' own list of acknowledged purchases. The audit compares it with each replica, so nothing in it is read
+// back from a node.
 type record struct {
 	mu      sync.Mutex
 	sales   []sale
 	planted bool
 }
 
-// sale is what one buyer was told.
 type sale struct {
 	bookingID string
 	holdID    string
@@ -27,15 +26,14 @@ func (r *record) add(s sale) {
 	r.sales = append(r.sales, s)
 }
 
-// read returns a copy of the sales so far, and whether some of them are false.
 func (r *record) read() (sales []sale, planted bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.sales), r.planted
 }
 
-// Plant adds two false sales to the buyers' record, to show that an audit can fail: a second buyer is told that a sold seat is theirs,
-// and a third gets a booking that no replica has. It changes nothing in the cluster, and nothing at all the second time.
+// Plant adds a seat that was sold twice and a lost sale to the buyers' record, to show that an audit can fail. It changes nothing
+// in the cluster, and is idempotent.
 func (r *Rush) Plant() error {
 	r.record.mu.Lock()
 	defer r.record.mu.Unlock()

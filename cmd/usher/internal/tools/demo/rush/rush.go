@@ -1,7 +1,6 @@
 // Package rush is the on-sale of usher demo: a crowd many times the size of a hall comes at once, and buys until all seats are sold.
 //
-// The people are those of package buyer, with seconds in place of minutes. Start with [Start] and [Rush.run]. crowd.go brings the
-// people to the shop, person.go has their steps there, and audit.go compares what they were told with every replica.
+// The people are those of package buyer, with seconds in place of minutes. Start with [Start] and [Rush.run].
 package rush
 
 import (
@@ -22,19 +21,17 @@ import (
 )
 
 const (
-	// callers is how many calls the crowd has in flight at most.
+	// callers limits the crowd's calls in flight.
 	callers = 256
-	// mapEvery is how often the crowd's seat map is refreshed, which is about as often as a page's.
-	mapEvery = 200 * time.Millisecond
-	// saleLasts is how long the event stays on sale unless the demo ends the sale.
+	// mapEvery is about as often as a page refreshes its seat map.
+	mapEvery  = 200 * time.Millisecond
 	saleLasts = 2 * time.Hour
-	// admittedPerSeat is how many people the waiting room admits in a minute, for each seat. They buy over two seats each, so the
-	// hall sells out in about a minute.
+	// admittedPerSeat is the admissions per minute for each seat. People buy over two seats each, so the hall sells out in about
+	// a minute.
 	admittedPerSeat = 0.6
-	maxDates        = 5000 // how many dates Start tries for the event
+	maxDates        = 5000
 )
 
-// Config describes a rush.
 type Config struct {
 	Cluster *cluster.Cluster
 	// Event holds the chart, the prices and the earliest date of the rush's event. Seats is the size of its chart.
@@ -53,17 +50,17 @@ type Config struct {
 // Rush is an event with its crowd. Its methods are safe for concurrent use.
 type Rush struct {
 	EventID string
-	Group   int // the Raft group of the event
+	Group   int
 
 	cfg    Config
-	chart  string                   // the SHA-256 of the chart that taste ranks
-	opens  time.Time                // when the sale opens
-	taste  buyer.RowTaste           // ranks the rows by how much people want them
-	seen   atomic.Pointer[seatView] // the seat map that the crowd shares
-	due    chan *person             // people whose pause is over; it has room for all
-	record record                   // the purchases that were acknowledged to the buyers, for the audit
+	chart  string // the SHA-256 of the chart that taste ranks
+	opens  time.Time
+	taste  buyer.RowTaste
+	seen   atomic.Pointer[seatView]
+	due    chan *person // people whose pause is over; it has room for all
+	record record
 
-	paused atomic.Bool  // see State.Paused
+	paused atomic.Bool
 	inside atomic.Int64 // people in the shop, if there is no waiting room
 	paying atomic.Int64 // payments in flight, which are not in record yet
 
@@ -94,7 +91,7 @@ func Start(ctx context.Context, cfg Config) (*Rush, error) {
 		return nil, err
 	}
 	r.taste = buyer.NewRowTaste(m.Chart)
-	r.see(m) // publishes the map to the crowd
+	r.see(m)
 	r.due = make(chan *person, cfg.People)
 
 	running, end := context.WithCancelCause(cfg.Cluster.Context())
@@ -103,7 +100,7 @@ func Start(ctx context.Context, cfg Config) (*Rush, error) {
 	return r, nil
 }
 
-// createEvent creates the event on the first date that has none. Earlier rushes keep their events and their sales.
+// createEvent uses the first date without an event, because earlier rushes keep theirs.
 func (r *Rush) createEvent(ctx context.Context) error {
 	spec := r.cfg.Event
 	first, err := time.Parse(time.DateOnly, spec.EventDate)
@@ -134,12 +131,10 @@ func (r *Rush) createEvent(ctx context.Context) error {
 	return err
 }
 
-// run plays the crowd until ctx ends, and records why it ended.
 func (r *Rush) run(ctx context.Context) {
 	defer close(r.done)
 	var running sync.WaitGroup
 
-	// The first goroutine that ends the rush gives the cause.
 	running.Go(func() { r.end(r.followMap(ctx)) })
 	running.Go(func() {
 		if err := r.bringCrowd(ctx); err != nil {
@@ -157,7 +152,7 @@ func (r *Rush) run(ctx context.Context) {
 	running.Wait()
 }
 
-// followMap refreshes the crowd's seat map. It returns errSoldOut once every seat is sold, and every buyer has been told.
+// followMap refreshes the crowd's seat map. It returns errSoldOut once every seat is sold and every buyer has been told.
 func (r *Rush) followMap(ctx context.Context) error {
 	for cli.Sleep(ctx, mapEvery) {
 		m, err := r.readMap(ctx)
@@ -181,8 +176,8 @@ func (r *Rush) followMap(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// followStaff returns an error if staff have changed the event so that the rush cannot go on, and notes whether its waiting room
-// admits people. A crowd that only waits in line would notice neither.
+// followStaff fails if staff have changed the event so that the rush cannot go on, and notes whether admissions are paused. A
+// crowd that only waits in line would notice neither.
 func (r *Rush) followStaff(ctx context.Context) error {
 	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (any, error) {
 		event, err := e.Event(ctx, r.EventID)
@@ -215,7 +210,6 @@ func (r *Rush) readMap(ctx context.Context) (*engine.SeatMap, error) {
 	})
 }
 
-// countClaim counts the response to a claim.
 func (r *Rush) countClaim(took time.Duration, granted bool) {
 	r.cfg.OnClaim(r.EventID, took, granted)
 	r.mu.Lock()
@@ -228,13 +222,12 @@ func (r *Rush) countClaim(took time.Duration, granted bool) {
 	}
 }
 
-// Done returns a channel that is closed when the rush has ended, and no call of its crowd is in flight.
+// Done is closed when the rush has ended and none of its calls is in flight.
 func (r *Rush) Done() <-chan struct{} { return r.done }
 
-// Stop sends the crowd home. It does not wait for their calls in flight: see Done.
+// Stop does not wait for calls in flight: see Done.
 func (r *Rush) Stop() { r.end(errors.New("the rush was stopped")) }
 
-// EndSale ends the sale of the rush's event, through outages.
 func (r *Rush) EndSale(ctx context.Context) error {
 	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (any, error) { return nil, EndSale(ctx, e, r.EventID) })
 	return err
@@ -257,14 +250,13 @@ func EndSale(ctx context.Context, e *engine.Engine, eventID string) error {
 	return err
 }
 
-// isOffSale reports whether a call has failed because staff have ended the sale, or have cancelled or deleted the event.
 func isOffSale(err error) bool {
 	saleEnded := errors.Is(err, engine.ErrNotOnSale) || errors.Is(err, engine.ErrRoomClosed)
 	eventGone := errors.Is(err, engine.ErrEventCancelled) || errors.Is(err, engine.ErrUnknownEvent)
 	return saleEnded || eventGone
 }
 
-// Inside returns how many people are in the shop of a rush without a waiting room. They all leave when it ends.
+// Inside counts the people in the shop of a rush without a waiting room.
 func (r *Rush) Inside() int {
 	select {
 	case <-r.done:
@@ -274,22 +266,20 @@ func (r *Rush) Inside() int {
 	}
 }
 
-// Phase says how far a rush has come.
 type Phase string
 
 const (
-	Lobby   Phase = "lobby" // the sale has not opened yet
+	Lobby   Phase = "lobby"
 	Selling Phase = "selling"
 	SoldOut Phase = "sold_out"
 	Failed  Phase = "failed"
 )
 
-// State describes a rush.
 type State struct {
 	WaitingRoom bool   `json:"waiting_room"`
 	Phase       Phase  `json:"phase"`
-	Problem     string `json:"problem,omitempty"` // why the rush has failed
-	Paused      bool   `json:"paused"`            // staff have stopped the waiting room's admissions
+	Problem     string `json:"problem,omitempty"`
+	Paused      bool   `json:"paused"` // staff have stopped the waiting room's admissions
 	// People is the size of the crowd. It is less than FullCrowd if the machine was busy.
 	People    int `json:"people"`
 	FullCrowd int `json:"full_crowd"`
@@ -300,7 +290,6 @@ type State struct {
 	bench.Latency         // of all claims so far
 }
 
-// State returns the state of the rush now.
 func (r *Rush) State() State {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -321,7 +310,6 @@ func (r *Rush) State() State {
 	return s
 }
 
-// problemOf tells the visitor why a rush has ended early.
 func problemOf(err error) string {
 	switch {
 	case errors.Is(err, engine.ErrAdmissionRequired):

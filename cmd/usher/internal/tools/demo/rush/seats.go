@@ -7,16 +7,13 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds the seat map that the simulated crowd of a rush shares, and lets a person choose seats on it.
-
-// Seats counts the seats of an event. It leaves out blocked seats and standing areas.
+// Seats counts an event's seats, without blocked seats and standing areas.
 type Seats struct {
 	Total int `json:"total"`
 	Sold  int `json:"sold"`
 	Held  int `json:"held"`
 }
 
-// CountSeats counts the seats on a map.
 func CountSeats(m *engine.SeatMap) Seats {
 	var s Seats
 	for i := range m.Seats {
@@ -42,28 +39,25 @@ type seatView struct {
 	room   []uint8 // the longest run of free seats in each row, by the row's popularity
 }
 
-// see shows a new seat map to the crowd.
 func (r *Rush) see(m *engine.SeatMap) Seats {
 	v := &seatView{SeatMap: m, counts: CountSeats(m), room: r.taste.Room(m.Packed)}
 	r.seen.Store(v)
 	return v.counts
 }
 
-// Seats counts the seats on the crowd's last map.
 func (r *Rush) Seats() Seats { return r.seen.Load().counts }
 
 // rowsCompared is how many rows a person considers. With more, the crowd fights over fewer of the best seats that are left.
 const rowsCompared = 6
 
-// chooseSeats returns seats side by side that were free on the last map, or nil. Everybody prefers the same rows.
+// chooseSeats returns adjacent seats that were free on the last map, or nil.
 func (r *Rush) chooseSeats(rng *rand.Rand, party int) []string {
 	v := r.seen.Load()
 	if v.counts.free() < party {
 		return nil
 	}
 
-	// Draw seats in several rows, and keep those in the most popular row. r.taste models which rows people prefer: Choose draws free
-	// seats side by side, and RankOf gives the rank of a seat's row, where a lower rank is more popular.
+	// Draw seats in several rows, and keep those in the most popular, which has the lowest rank.
 	var seats []int
 	for range rowsCompared {
 		other := r.taste.Choose(rng, v.Packed, v.room, party, func(buyer.Row) bool { return true })

@@ -8,13 +8,11 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
-// This file sizes the simulated crowd of usher demo to the CPU time that the machine can spare.
-
 const (
-	// FullCrowd is the number of people on a machine that has fullCores to spare. With one core, 100,000 come.
+	// FullCrowd is the number of people on a machine that has fullCores to spare.
 	FullCrowd = 150_000
 	fullCores = 1.5
-	// smallestCrowd is the fewest people that come. Together they still want three times as many seats as the stadium has.
+	// smallestCrowd still wants three times as many seats as the stadium has.
 	smallestCrowd = 50_000
 	probeFor      = 250 * time.Millisecond
 )
@@ -22,7 +20,6 @@ const (
 // CrowdSize returns how many people this machine can play now. It takes a quarter of a second.
 func CrowdSize() int { return crowdFor(spareCores()) }
 
-// crowdFor returns a crowd in proportion to the spare cores, in whole thousands, between smallestCrowd and FullCrowd.
 func crowdFor(cores float64) int {
 	thousands := int(FullCrowd / 1000 * cores / fullCores)
 	return min(max(1000*thousands, smallestCrowd), FullCrowd)
