@@ -90,9 +90,9 @@ func TestMarkdown(t *testing.T) {
 	got := r.markdown(p)
 	for _, want := range []string{
 		"beside Redis 7.0.15, nginx 1.22.1.",
-		"| library: claims of 4,096 callers | 250 /s (200–300) | Redis, pipelined by 128: 150 /s (100–200) | 2 × (1–3) | ≥ 2 × |\n",
-		"| library: one caller's claim, median | 3 ms | the limit of disk and network: 2 ms | 1.5 × | ≤ 1.2 ×, missed |\n",
-		"| library: attempts at leases of 4,096 callers | 340,000 /s | fixed target: 680,000 /s | 0.5 × | ≥ 1 ×, missed |\n",
+		"| library: claims of 4,096 callers | 250 /s (200–300) | Redis, pipelined by 128: 150 /s (100–200) | 2 × (1–3) |\n",
+		"| library: one caller's claim, median | 3 ms | the limit of disk and network: 2 ms | 1.5 × |\n",
+		"| library: attempts at leases of 4,096 callers | 340,000 /s |  |  |\n",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)

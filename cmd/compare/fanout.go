@@ -13,7 +13,7 @@ func fanOutRow() row {
 		id: "fanout", work: "deliveries to 10,000 websockets, per CPU second", long: true, memoryOf: "websocket",
 		usher: load.GatewayFanOut("Usher, gateway, deliveries per CPU second", watchers, seats),
 		rivals: []rival{
-			{name: "centrifuge", load: load.CentrifugeFanOut("centrifuge, deliveries per CPU second", watchers, withDefaults), goal: 1.5},
+			{name: "centrifuge", load: load.CentrifugeFanOut("centrifuge, deliveries per CPU second", watchers, withDefaults)},
 			{name: "centrifuge, tuned for memory", load: load.CentrifugeFanOut("centrifuge, tuned for memory, deliveries per CPU second", watchers, tunedForMemory)},
 		},
 	}

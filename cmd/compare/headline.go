@@ -17,21 +17,20 @@ const (
 	valkeyCombined = "Valkey, one WAIT for many calls"
 )
 
-// headlineRows returns the rows of the README.
+// headlineRows returns the rows of --only readme.
 func headlineRows() []row {
 	sales := purchase{id: "sales", label: "Sales", book: true}
 	claims := purchase{id: "client", label: "Claims"}
-	const noGoal = 0
 
 	// Admitting buyers takes longer than serving them, so an event has only enough seats for about two seconds on two cores.
 	return []row{
-		sales.row(1, 15_000, noGoal, noGoal),
-		sales.row(64, 90_000, 1, noGoal),
-		sales.row(512, 150_000, 1.5, noGoal),
-		batchedSalesRow(150_000, 1.2),
-		claims.row(1, 15_000, noGoal, noGoal),
-		claims.row(512, 240_000, 2, 1.1),
-		claims.row(4096, 240_000, 2, 1.1),
+		sales.row(1, 15_000),
+		sales.row(64, 90_000),
+		sales.row(512, 150_000),
+		batchedSalesRow(150_000),
+		claims.row(1, 15_000),
+		claims.row(512, 240_000),
+		claims.row(4096, 240_000),
 	}
 }
 
@@ -40,7 +39,7 @@ type purchase struct {
 	book      bool // the hold is booked too
 }
 
-func (p purchase) row(callers, seats int, goalEach, goalCombined float64) row {
+func (p purchase) row(callers, seats int) row {
 	work := fmt.Sprintf("%s, %s callers", p.label, humanize.Comma(int64(callers)))
 	if callers == 1 {
 		work = p.label + ", 1 caller"
@@ -48,25 +47,25 @@ func (p purchase) row(callers, seats int, goalEach, goalCombined float64) row {
 	b := load.Backend{Seats: seats, Callers: callers, Batch: 1, Book: p.book}
 	r := row{
 		id: fmt.Sprint(p.id, "-", callers), work: work, usher: b.Usher(work + ": Usher"),
-		rivals: []rival{{name: valkeyEach, load: b.Valkey(work+": "+valkeyEach, false), goal: goalEach}},
+		rivals: []rival{{name: valkeyEach, load: b.Valkey(work+": "+valkeyEach, false)}},
 	}
 	if callers > 1 {
-		r.rivals = append(r.rivals, rival{name: valkeyCombined, load: b.Valkey(work+": "+valkeyCombined, true), goal: goalCombined})
+		r.rivals = append(r.rivals, rival{name: valkeyCombined, load: b.Valkey(work+": "+valkeyCombined, true)})
 	}
 	return r
 }
 
 // batchedSalesRow gives Valkey each batch as a pipeline with one WAIT.
-func batchedSalesRow(seats int, goal float64) row {
+func batchedSalesRow(seats int) row {
 	const work = "Sales, batched"
 	b := load.Backend{Seats: seats, Callers: 2, Batch: 1000, Book: true}
 	return row{
 		id: "sales-batched", work: work, usher: b.Usher(work + ": Usher"),
-		rivals: []rival{{name: valkeyCombined, load: b.Valkey(work+": "+valkeyCombined, false), goal: goal}},
+		rivals: []rival{{name: valkeyCombined, load: b.Valkey(work+": "+valkeyCombined, false)}},
 	}
 }
 
-// headlineTable returns the table of the README, or "" if it has no rows. A ratio is the median of the rounds' ratios, so it can
+// headlineTable returns "" if none of its rows was measured. A ratio is the median of the rounds' ratios, so it can
 // differ from the ratio of the medians beside it.
 func (r *results) headlineTable(p *plan) string {
 	var table [][]string

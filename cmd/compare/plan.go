@@ -30,8 +30,6 @@ type row struct {
 	rivals []rival
 	// A long row is measured for longer than others.
 	long bool
-	// maxBytes is the most memory that a queue ticket may take, or 0 if the row has no waiting room.
-	maxBytes float64
 	// memoryOf names what the row measures the memory of, such as "websocket". It may be empty.
 	memoryOf string
 }
@@ -45,14 +43,11 @@ const (
 	cpuTime                  // of all servers, in microseconds
 )
 
-// rival is a load or a fixed target rate. If it has neither, it is a limit that Usher's own benchmark measures: the rate of a
-// server that does no work, or the latency of disk and network alone.
+// rival is what Usher is compared with. Without a load, it is a limit that Usher's own benchmark measures: the rate of a server
+// that does no work, or the latency of disk and network alone.
 type rival struct {
-	name   string
-	load   *load.Load
-	target float64 // per second
-	// goal is the desired ratio of Usher's result to the rival's: a minimum for a rate, a maximum for a latency, or 0 for no goal.
-	goal float64
+	name string
+	load *load.Load
 }
 
 // picture shows how throughput and latency depend on one number, x.
@@ -120,24 +115,24 @@ func newPlan(size size) *plan {
 		rows: slices.Concat(headlineRows(), stockRows(), realRows(), tripRows(), stayRows(), []row{
 			{
 				id: "claims", work: "library: claims of 4,096 callers", usher: usherCallers(4096, 3),
-				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},
+				rivals: []rival{{name: "Redis, pipelined by 128", load: redis}},
 			}, {
 				id: "many", work: "library: many claims in one call", usher: usherMany(1),
-				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 5}},
+				rivals: []rival{{name: "Redis, pipelined by 128", load: redis}},
 			}, {
 				id: "one", work: "library: one caller's claim, median", usher: usherCallers(1, 3), value: latency,
-				rivals: []rival{{name: "the limit of disk and network", goal: 1.2}, {name: "etcd, 3 nodes", load: etcdCallers(1)}},
+				rivals: []rival{{name: "the limit of disk and network"}, {name: "etcd, 3 nodes", load: etcdCallers(1)}},
 			}, {
 				id: "http", work: "claims over HTTP, 1 replica", usher: http,
-				rivals: []rival{{name: "PostgreSQL, 64 clients", load: postgresCallers(64), goal: 4}, {name: "an empty net/http handler"}},
+				rivals: []rival{{name: "PostgreSQL, 64 clients", load: postgresCallers(64)}, {name: "an empty net/http handler"}},
 			}, {
 				id: "api-port", work: "claims over HTTP to --api-listen, 1 replica", usher: usherAPI("api-port", "Usher, HTTP to --api-listen, 64 connections, 1 replica"),
-				rivals: []rival{{name: "PostgreSQL, 64 clients", load: postgresCallers(64), goal: 4}, {name: "Usher over HTTP", load: http}},
+				rivals: []rival{{name: "PostgreSQL, 64 clients", load: postgresCallers(64)}, {name: "Usher over HTTP", load: http}},
 			}, {
 				id: "websocket", work: "claims over one websocket, 1 replica", usher: usherAPI("websocket", "Usher, one websocket, 1 replica"),
 				rivals: []rival{
-					{name: "Usher over HTTP", load: http, goal: 5},
-					{name: "Redis, pipelined by 16", load: redisPipelined(16), goal: 1},
+					{name: "Usher over HTTP", load: http},
+					{name: "Redis, pipelined by 16", load: redisPipelined(16)},
 				},
 			}, {
 				id: "batch", work: "claims in batches over HTTP, 1 replica", usher: usherAPI("batch", "Usher, POST /v1/batch, 1 replica"),
@@ -147,22 +142,19 @@ func newPlan(size size) *plan {
 			mapRow("small-map", 10_000),
 			{
 				id: "lease", work: "library: attempts at leases of 4,096 callers", usher: usherLeases("Usher, leases", leases),
-				rivals: []rival{{name: "fixed target", target: 680_000, goal: 1}},
 			}, {
 				id: "leases", work: "library: many attempts at leases in one call",
-				usher:  usherLeases("Usher, leases, attempts in a call: 256", leases, "--clients", "64", "--batch", "256"),
-				rivals: []rival{{name: "fixed target", target: 680_000, goal: 1}},
+				usher: usherLeases("Usher, leases, attempts in a call: 256", leases, "--clients", "64", "--batch", "256"),
 			}, {
-				id: "queue", work: "library: joining a lobby", maxBytes: 48,
-				usher:  load.UsherBench{Args: []string{"queue", "--tickets", strconv.Itoa(tickets)}, Rate: "joins_per_second"}.Load("Usher, lobby"),
-				rivals: []rival{{name: "fixed target", target: 1_400_000, goal: 1}},
+				id: "queue", work: "library: joining a lobby", memoryOf: "ticket",
+				usher: load.UsherBench{Args: []string{"queue", "--tickets", strconv.Itoa(tickets)}, Rate: "joins_per_second"}.Load("Usher, lobby"),
 			}, {
 				id: "hot", work: "library: attempts on 500 seats", usher: usherHot(500),
-				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},
+				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500)}},
 			}, {
 				id: "hots", work: "library: many attempts on 500 seats in one call",
 				usher:  usherClaims("Usher, hot seats: 500, claims in a call: 256", "--hot", "500", "--batch", "256"),
-				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},
+				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500)}},
 			},
 			fanOutRow(),
 		}),
@@ -295,8 +287,8 @@ func mapRow(id string, seats int) row {
 	return row{
 		id: id, work: "GET of a " + what + " from a gateway", usher: usher(load.GatewayPort),
 		rivals: []rival{
-			{name: "nginx, tuned", load: load.NginxFile("nginx, tuned, "+what, seats, tuned), goal: 0.8},
-			{name: "nginx, Debian's settings", load: load.NginxFile("nginx, "+what, seats, debianDefaults), goal: 0.8},
+			{name: "nginx, tuned", load: load.NginxFile("nginx, tuned, "+what, seats, tuned)},
+			{name: "nginx, Debian's settings", load: load.NginxFile("nginx, "+what, seats, debianDefaults)},
 			{name: string(load.MainPort), load: usher(load.MainPort)},
 			{name: string(load.APIPort), load: usher(load.APIPort)},
 		},

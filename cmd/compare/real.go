@@ -19,17 +19,16 @@ func realRows() []row {
 	hold := way{where: library, how: "one per call", bench: asLibrary("--real")}
 
 	const named, best = false, true
-	const noGoal = 0
 	return []row{
-		batch.row("socket-many", named, 2),
-		batch.row("socket-best-many", best, noGoal),
-		websocket.row("socket", named, noGoal),
-		websocket.row("socket-best", best, noGoal),
-		http.row("socket-http", named, 0.7),
-		holdMany.row("real-many", named, 3),
-		holdMany.row("best-many", best, noGoal),
-		hold.row("real", named, noGoal),
-		hold.row("best", best, noGoal),
+		batch.row("socket-many", named),
+		batch.row("socket-best-many", best),
+		websocket.row("socket", named),
+		websocket.row("socket-best", best),
+		http.row("socket-http", named),
+		holdMany.row("real-many", named),
+		holdMany.row("best-many", best),
+		hold.row("real", named),
+		hold.row("best", best),
 	}
 }
 
@@ -51,8 +50,8 @@ func asLibrary(args ...string) load.UsherBench {
 	return load.UsherBench{Args: append([]string{"claims"}, args...), Timed: true, Rate: "wins_per_second"}
 }
 
-// row counts only claims that win. goal applies to Redis.
-func (w way) row(id string, best bool, goal float64) row {
+// row counts only claims that win.
+func (w way) row(id string, best bool) row {
 	what := "named seats"
 	if best {
 		what = "best available"
@@ -83,7 +82,7 @@ func (w way) row(id string, best bool, goal float64) row {
 	return row{
 		id: id, work: work, long: true, usher: w.bench.Load("Usher, real claims. " + work),
 		rivals: []rival{
-			{name: redisName, load: redis.Redis(redisName + ", real claims, " + what), goal: goal},
+			{name: redisName, load: redis.Redis(redisName + ", real claims, " + what)},
 			{name: postgresName, load: postgres.Postgres(postgresName + ", real claims, " + what)},
 		},
 	}

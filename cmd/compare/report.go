@@ -23,7 +23,7 @@ func (r *results) markdown(p *plan) string {
 
 	b.WriteString(r.headlineTable(p))
 	if rows := r.compared(p); len(rows) > 0 {
-		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
+		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio"}, rows))
 		b.WriteByte('\n')
 	}
 
@@ -84,8 +84,6 @@ func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	switch {
 	case o.load != nil:
 		return r.value.of(round[o.load.Name])
-	case o.target > 0:
-		return o.target
 	case r.value == rate:
 		return round[r.usher.Name].RateLimit
 	}
@@ -123,8 +121,8 @@ func (r *results) compared(p *plan) (table [][]string) {
 		}
 		ourText := ours.Text(row.value.unit()) + r.memoryText(row, row.usher)
 		work := row.work
-		if measuresTickets := row.maxBytes > 0; measuresTickets {
-			ourText += ", " + r.spread(row.usher, memory).Text(" bytes a ticket")
+		if len(row.rivals) == 0 {
+			table = append(table, []string{work, ourText, "", ""})
 		}
 		for _, rival := range row.rivals {
 			theirs, ratios := r.against(row, rival)
@@ -132,7 +130,7 @@ func (r *results) compared(p *plan) (table [][]string) {
 				continue
 			}
 			theirText := rival.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, rival.load)
-			table = append(table, []string{work, ourText, theirText, ratios.Text(" ×"), rival.verdict(row, ratios.Median)})
+			table = append(table, []string{work, ourText, theirText, ratios.Text(" ×")})
 
 			work = ""
 			ourText = ""
@@ -152,23 +150,6 @@ func (r *results) against(row row, o rival) (theirs, ratios report.Spread) {
 		}
 	}
 	return report.NewSpread(figures), report.NewSpread(quotients)
-}
-
-func (o rival) verdict(r row, ratio float64) string {
-	if o.goal == 0 {
-		return ""
-	}
-	sign := "≥"
-	met := ratio >= o.goal
-	if r.value != rate {
-		sign = "≤"
-		met = ratio <= o.goal
-	}
-	text := fmt.Sprintf("%s %s ×", sign, report.Number(o.goal))
-	if !met {
-		text += ", missed"
-	}
-	return text
 }
 
 func (r *results) pictures(p *plan) map[string]report.Picture {
@@ -201,14 +182,11 @@ func (r *results) ratios(p *plan) (all []report.Ratio) {
 			if measured.Median == 0 {
 				continue
 			}
-			ratio := report.Ratio{Name: row.work + ": " + rival.name, Times: measured, Goal: rival.goal}
+			ratio := report.Ratio{Name: row.work + ": " + rival.name, Times: measured}
 
 			// A lower latency is better, so invert its ratio.
 			if row.value != rate {
 				ratio.Times = report.Spread{Median: 1 / measured.Median, Low: 1 / measured.High, High: 1 / measured.Low}
-				if rival.goal > 0 {
-					ratio.Goal = 1 / rival.goal
-				}
 			}
 			all = append(all, ratio)
 		}

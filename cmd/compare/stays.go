@@ -15,15 +15,14 @@ func stayRows() []row {
 	searched := named
 	searched.Search = true
 
-	const fiveTimesAsFast, noGoal = 5, 0
-	batched := stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), 1)
+	batched := stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256))
 	const replicated = "PostgreSQL with two replicas, 256 in a transaction"
-	batched.rivals = append(batched.rivals, rival{name: replicated, load: named.By(4, 256).Postgres(replicated, 2), goal: 2})
+	batched.rivals = append(batched.rivals, rival{name: replicated, load: named.By(4, 256).Postgres(replicated, 2)})
 	return []row{
-		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), 3.5),
-		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1), fiveTimesAsFast),
+		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1)),
+		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1)),
 		batched,
-		stayRow("stays-http", "one per round trip", load.OverHTTP, named.By(64, 1), named.By(64, 1), noGoal),
+		stayRow("stays-http", "one per round trip", load.OverHTTP, named.By(64, 1), named.By(64, 1)),
 		longStayRow(named.By(8, 256)),
 	}
 }
@@ -36,11 +35,11 @@ func longStayRow(hotel load.Stays) row {
 	return row{
 		id: "stays-long", work: "CPU time of a stay of 14 nights, batched", value: cpuTime,
 		usher:  long.Usher("Usher, stays of 14 nights", load.InBatches),
-		rivals: []rival{{name: "a stay of one night", load: short.Usher("Usher, stays of one night", load.InBatches), goal: 3}},
+		rivals: []rival{{name: "a stay of one night", load: short.Usher("Usher, stays of one night", load.InBatches)}},
 	}
 }
 
-func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, goal float64) row {
+func stayRow(id, how string, over load.Transport, usher, postgres load.Stays) row {
 	what := "stays in a named room"
 	if usher.Search {
 		what = "stays in any free room"
@@ -52,6 +51,6 @@ func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, go
 	work := what + ", " + how
 	return row{
 		id: id, work: work, long: true, usher: usher.Usher("Usher, "+work, over),
-		rivals: []rival{{name: rivalName, load: postgres.Postgres(rivalName+", "+what, 0), goal: goal}},
+		rivals: []rival{{name: rivalName, load: postgres.Postgres(rivalName+", "+what, 0)}},
 	}
 }

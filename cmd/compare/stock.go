@@ -14,10 +14,10 @@ func stockRows() []row {
 	return []row{
 		{
 			id: "stock-64", work: single, usher: callers.Usher(single + ": Usher"),
-			rivals: []rival{{name: postgres, load: callers.Postgres(single + ": " + postgres), goal: 3}},
+			rivals: []rival{{name: postgres, load: callers.Postgres(single + ": " + postgres)}},
 		}, {
 			id: "stock-batched", work: batched, usher: batches.Usher(batched + ": Usher"),
-			rivals: []rival{{name: valkeyCombined, load: batches.Valkey(batched + ": " + valkeyCombined), goal: 1.3}},
+			rivals: []rival{{name: valkeyCombined, load: batches.Valkey(batched + ": " + valkeyCombined)}},
 		},
 	}
 }

@@ -28,11 +28,11 @@ func tripRows() []row {
 	redis := three.Redis(replicatedRedis+", 64 clients", "redis-server")
 	steadyRedis := offered(steadyRate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedRedis, steadyRate), "redis-server")
 
-	steady := func(id, work string, v value, goal float64) row {
+	steady := func(id, work string, v value) row {
 		return row{
 			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), long: true, value: v,
 			usher:  usherOffered(steadyRate),
-			rivals: []rival{{name: replicatedValkey, load: valkeyOffered(steadyRate), goal: goal}, {name: replicatedRedis, load: steadyRedis}},
+			rivals: []rival{{name: replicatedValkey, load: valkeyOffered(steadyRate)}, {name: replicatedRedis, load: steadyRedis}},
 		}
 	}
 	return []row{
@@ -43,11 +43,11 @@ func tripRows() []row {
 		}, {
 			id: "one-node", work: "1 node: real claims of 64 clients", long: true,
 			usher:  one.Usher("Usher, 1 node, 64 clients", load.Cluster{}),
-			rivals: []rival{{name: "Redis alone", load: one.Redis("Redis alone, 64 clients", "redis-server"), goal: 1.1}},
+			rivals: []rival{{name: "Redis alone", load: one.Redis("Redis alone, 64 clients", "redis-server")}},
 		},
 
-		steady("p50", "median", latency, 1.1),
-		steady("p99", "99th percentile", tailLatency, 2),
+		steady("p50", "median", latency),
+		steady("p99", "99th percentile", tailLatency),
 	}
 }
 

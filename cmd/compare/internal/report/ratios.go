@@ -14,10 +14,9 @@ import (
 type Ratio struct {
 	Name  string
 	Times Spread
-	Goal  float64 // the desired ratio, or 0 if there is no goal
 }
 
-// WriteRatios writes a picture with a bar for each ratio, from 1 to its median, and a mark at its goal.
+// WriteRatios writes a picture with a bar for each ratio, from 1 to its median.
 func WriteRatios(path string, ratios []Ratio) error {
 	chart := plot.New()
 	chart.X.Scale = plot.LogScale{}
@@ -34,7 +33,7 @@ func WriteRatios(path string, ratios []Ratio) error {
 	chart.Add(grid, bars(ratios))
 
 	for _, r := range ratios {
-		for _, x := range []float64{r.Times.Low, r.Times.High, r.Goal} {
+		for _, x := range []float64{r.Times.Low, r.Times.High} {
 			if x > 0 {
 				chart.X.Min = min(chart.X.Min, x)
 				chart.X.Max = max(chart.X.Max, x)
@@ -65,18 +64,12 @@ func WriteRatios(path string, ratios []Ratio) error {
 	})
 }
 
-func (r Ratio) text() string {
-	label := Number(r.Times.Median) + " ×"
-	if r.Goal > 0 {
-		label += ", goal " + Number(r.Goal)
-	}
-	return label
-}
+func (r Ratio) text() string { return Number(r.Times.Median) + " ×" }
 
 // position returns the y of a bar: the first one is on top.
 func position(ratios []Ratio, i int) float64 { return float64(len(ratios) - 1 - i) }
 
-// bars draws a thick stroke from 1 to the median of each ratio, and a thin black stroke across it at the goal.
+// bars draws a thick stroke from 1 to the median of each ratio.
 type bars []Ratio
 
 func (b bars) Plot(c draw.Canvas, p *plot.Plot) {
@@ -84,8 +77,5 @@ func (b bars) Plot(c draw.Canvas, p *plot.Plot) {
 	for i, r := range b {
 		at := y(position(b, i))
 		c.StrokeLine2(draw.LineStyle{Color: colours[0], Width: labelSize}, x(1), at, x(r.Times.Median), at)
-		if r.Goal > 0 {
-			c.StrokeLine2(draw.LineStyle{Color: color.Black, Width: 2}, x(r.Goal), at-labelSize*0.8, x(r.Goal), at+labelSize*0.8)
-		}
 	}
 }

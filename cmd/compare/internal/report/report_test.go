@@ -54,7 +54,7 @@ func TestPictures(t *testing.T) {
 		}},
 		{Name: "Redis", System: 2, Points: []Point{{1, Spread{500, 500, 500}, Spread{1, 1, 1}, Spread{2, 2, 2}}}},
 	}}
-	ratios := []Ratio{{"claims: Redis", Spread{2.5, 2, 3}, 2}, {"map: nginx", Spread{0.4, 0.4, 0.4}, 0}}
+	ratios := []Ratio{{"claims: Redis", Spread{2.5, 2, 3}}, {"map: nginx", Spread{0.4, 0.4, 0.4}}}
 	alone := Picture{Curves: []Curve{{Name: "one point", Points: []Point{{X: 1, Rate: Spread{1, 1, 1}}}}}}
 	if err := alone.WriteSVG(filepath.Join(dir, "alone.svg")); err != nil {
 		t.Error(err)
@@ -64,7 +64,7 @@ func TestPictures(t *testing.T) {
 		want []string
 	}{
 		"picture.svg": {p.WriteSVG(filepath.Join(dir, "picture.svg")), []string{"Claims by callers", "claims a second", "Usher", "Redis", "4096", "100,000"}},
-		"ratios.svg":  {WriteRatios(filepath.Join(dir, "ratios.svg"), ratios), []string{"claims: Redis", "2.5 ×, goal 2", "map: nginx", "0.4 ×"}},
+		"ratios.svg":  {WriteRatios(filepath.Join(dir, "ratios.svg"), ratios), []string{"claims: Redis", "2.5 ×", "map: nginx", "0.4 ×"}},
 	} {
 		if c.err != nil {
 			t.Fatal(c.err)
