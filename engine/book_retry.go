@@ -14,13 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A retry of Book is also recognized by its payment, because an idempotency key may be missing, and lasts only a day. That matters for a
-// prepaid payment: the shop refunds it after a rejection, so a payment that has bought the seats must never get one.
-//
-// The log links a hold to its booking, but forgets a hold 24 hours after its end. After that, an index of the event's bookings finds it.
+// A retry of Book is also recognized by its payment, because an idempotency key may be missing, and lasts only a day. A shop
+// refunds a prepaid payment after a rejection, so a payment that has bought the seats must never be rejected.
 
-// bookedBefore responds to a request that was rejected. If an earlier request with the same prepaid payment has booked the hold, the
-// response is that booking. Otherwise it is the rejection, which names the booking if the hold has one.
+// bookedBefore returns the booking that an earlier request has made with the same prepaid payment, or else the rejection.
 func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection error) (Booking, error) {
 	paid := e.payments.Receipt(r.PaymentMethod, r.PaymentOptions)
 	prepaid := paid.Reference != ""
@@ -36,7 +33,6 @@ func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection e
 		return Booking{}, err
 	}
 
-	// Compare the booking's payment with the request's.
 	var soldFor Money // A booking without prices counts as an amount of zero.
 	if sold.Amount != nil {
 		soldFor = *sold.Amount
@@ -50,8 +46,7 @@ func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection e
 	return Booking{}, rejection
 }
 
-// settledBooking returns the booking of a hold as it was sold, with its event and its number there. If the payment is prepaid, it first
-// waits until earlier requests with that payment have ended.
+// settledBooking returns a hold's booking as it was sold, once earlier requests with the same prepaid payment have ended.
 func (e *instance) settledBooking(
 	ctx context.Context, holdID string, paid *checkout.Receipt,
 ) (ref *catalog.Event, number uint32, sold Booking, err error) {
@@ -71,13 +66,11 @@ func (e *instance) settledBooking(
 	return ref, number, sold, err
 }
 
-// awaitPrepaid waits until this replica has the outcome of every earlier request that pays a hold with this payment.
 func (e *instance) awaitPrepaid(ctx context.Context, ref *catalog.Event, hold uint32, paid *checkout.Receipt) error {
 	if err := e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
 		return err
 	}
 
-	// If the hold's checkout, the log's record of its payment, is still working on this payment, wait for its end.
 	var open shard.CheckoutInfo
 	if err := txn.Group(e.replicas, ref.Group, func(s *shard.State) { open, _ = s.CheckoutOf(ref.No, hold) }); err != nil {
 		return err
@@ -91,10 +84,8 @@ func (e *instance) awaitPrepaid(ctx context.Context, ref *catalog.Event, hold ui
 	return nil
 }
 
-// replayBooking builds the response for booking n as if the request were a retry with the original idempotency key. The Version in the
-// response is the event's current one.
+// replayBooking responds as to a retry with the original idempotency key, but with the event's current Version.
 func (e *instance) replayBooking(ctx context.Context, ref *catalog.Event, n uint32) (Booking, error) {
-	// Make up the result that the log would have stored for the key, and build the response from it as Book does.
 	a := attempt{e: e, ref: ref}
 	a.stored.Number = n
 	a.stored.Replayed = true
@@ -121,9 +112,6 @@ func (eng *Engine) BookingOfHold(ctx context.Context, holdID string) (Booking, e
 	return b, err
 }
 
-// readBookingOfHold returns the booking of a hold, and the booking's number. With asSold, it returns the booking as it was sold, and
-// not its current state. search is as in findBookingOfHold. It returns ErrUnknownHold if
-// there is no booking that the caller may see.
 func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asSold, search bool) (number uint32, b Booking, err error) {
 	caller := identityFrom(ctx)
 	if !caller.Reaches(ref.ID) {
@@ -135,7 +123,7 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asS
 		return 0, b, err
 	}
 
-	// Read the booking. A booking outside the caller's scope must look like an unknown hold.
+	// A booking outside the caller's scope must look like an unknown hold.
 	b, err = readBooking(ctx, ref, number, txn.AsIs, asSold)
 	hidden := err == nil && !InScope(caller, b.HolderID, b.EventID, b.Items)
 	if hidden || errors.Is(err, ErrUnknownBooking) {
@@ -144,11 +132,11 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asS
 	return number, b, err
 }
 
-// bookingsPerScanStep is how many bookings a search indexes at a time. Sales wait while a step holds the state's lock.
+// bookingsPerScanStep bounds how long a search holds the state's lock, during which sales wait.
 const bookingsPerScanStep = 2048
 
-// findBookingOfHold returns the number of the booking that a hold has become, or ErrUnknownHold. search includes forgotten holds. The
-// first search of an event reads its bookings, which is too costly to offer to buyers.
+// findBookingOfHold returns the number of a hold's booking, or ErrUnknownHold. search includes the holds that the log has
+// forgotten, 24 hours after their end. An event's first search indexes its bookings, which is too costly to offer to buyers.
 func findBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, search bool) (found uint32, err error) {
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		found = v.Office.BookingOfHold(v.No, hold)

@@ -25,10 +25,10 @@ type PaymentStatus string
 
 // The states of a booking's payment.
 const (
-	PaymentAuthorized  PaymentStatus = "authorized" // authorized; the capture is in flight
+	PaymentAuthorized  PaymentStatus = "authorized" // the capture is in flight
 	PaymentCaptured    PaymentStatus = "captured"
 	PaymentRefunding   PaymentStatus = "refunding" // a partial or full refund is in progress, or the counter owes some of a full one
-	PaymentRefunded    PaymentStatus = "refunded"  // fully refunded
+	PaymentRefunded    PaymentStatus = "refunded"
 	PaymentUncollected PaymentStatus = "uncollected"
 	PaymentElsewhere   PaymentStatus = "elsewhere"    // collected by the caller of Confirm, or by another system; Usher cannot refund it
 	PaymentDisputed    PaymentStatus = "disputed"     // a chargeback is open, and refunds wait for its outcome
@@ -60,8 +60,7 @@ type Booking struct {
 	Imported      bool          `json:"imported,omitempty"`     // the booking came from another system, which has its money
 	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
 	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
-	// Series is the series that all its events belong to, or empty if they have none in common. Within a series, tickets can change
-	// night by night.
+	// Series is the series of all its events, within which tickets can change night by night; empty if they share none.
 	Series string `json:"series,omitempty"`
 	// Package is the name of the package that the booking was sold as, if any.
 	Package string `json:"package,omitempty"`
@@ -126,8 +125,8 @@ type Ticket struct {
 	// TicketType is that of the claim, such as child; empty: none.
 	TicketType string `json:"ticket_type,omitempty"`
 	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
-	// Price is what was paid for the ticket, with its fees and taxes, minus its share of a discount. It is nil if the event has no
-	// prices, or if the booking was imported without prices. Tickets that are returned to the staff at a door have no Price either.
+	// Price is what was paid for the ticket, with fees and taxes, minus its share of a discount. It is nil if the event or the
+	// import has no prices, and in responses to door staff.
 	Price *Money `json:"price,omitempty"`
 	// Tax is the tax in Price; nil if the sale had no taxes.
 	Tax *tax.Breakdown `json:"tax,omitempty"`

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Cancelling a whole booking is a single command, and the log works out the refund. Cancelling chosen tickets or nights is planned by
-// changeTickets, like any other change of tickets.
-
 // CancelRequest cancels a booking or some of its tickets. Their seats become available again, and their price is refunded. If no
 // ticket and no event is named, the whole booking is cancelled.
 type CancelRequest struct {
@@ -64,7 +61,6 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	}
 	booking := change.Booking
 
-	// After the commit, the booking's other events are told, and the result is read back.
 	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
 	op.Fields, op.NumberedFields = keyFields(r.BookingID, change)
 	op.ReadBack = func(ref *catalog.Event, res *shard.Result) (Booking, error) {
@@ -72,13 +68,12 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 		return e.afterChange(ctx, ref, change, res.Version)
 	}
 
-	// Cancelling chosen tickets or nights is planned like any other change of tickets.
 	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
 		return changeTickets(ctx, e, change, nil, op)
 	}
 
-	// Otherwise the whole booking is cancelled, which is safe to repeat. If money is kept, this node computes the refund, so the
-	// command is optimistic: it must be built again if the booking changes first.
+	// Cancelling a whole booking is idempotent. If money is kept, this node computes the refund, so the command must be rebuilt
+	// if the booking changes first.
 	op.Idempotent = true
 	op.Optimistic = r.Keep != nil || r.KeepAll
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -87,7 +82,6 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	return commit(ctx, ifRevision(ctx, op, booking, r.IfRevision))
 }
 
-// cancelWhole returns the command that cancels a whole booking.
 func cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
 	if change.Keep == nil && !change.KeepAll { // the log refunds all that is left, so the booking need not be read
 		return withWriteOff(ctx, ref, change, &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key})
@@ -99,7 +93,6 @@ func cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Chang
 	return withWriteOff(ctx, ref, change, plan.Command)
 }
 
-// findCancellation returns the booking's event, and the request as a change of its tickets.
 func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref *catalog.Event, change *bookings.Change, err error) {
 	change = &bookings.Change{
 		Action: boxoffice.ActionCancel, Selection: selectTickets(r.TicketIDs, r.SeatIDs, append(r.Counts.Areas(), r.Areas...), r.Tickets),
@@ -127,14 +120,12 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 		}
 	}
 
-	// Preview chosen tickets or nights as a change, unless they turn out to be the whole booking.
 	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
 		if p, err := previewChange(ctx, ref, change); err != bookings.ErrWholeBooking {
 			return p, err
 		}
 	}
 
-	// Preview the cancellation of the whole booking.
 	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, inventory.Key{})
 	if err == nil {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, change.Booking, r.IfRevision) })

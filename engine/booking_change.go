@@ -22,9 +22,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Every change of a booking's tickets, such as a cancellation or a move, is first planned from this node's copy of the booking. The
-// plan holds the command, and what must be paid or refunded. If the booking changes before the log applies the command, the log rejects
-// it and the change is planned again. A preview stops after the plan.
+// A change of tickets is planned from this node's copy of the booking. If the booking changes before the log applies the command,
+// the log rejects it and the change is planned again. A preview stops after the plan.
 
 // Errors of changes of tickets.
 var (
@@ -34,14 +33,12 @@ var (
 	ErrBookingExhausted = boxoffice.ErrBookingExhausted
 )
 
-// changeTickets plans and commits a change of a booking's tickets. The caller sets the event, the key, the key's fields and the
-// read-back of op. prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if prepare
-// fails.
+// changeTickets plans and commits a change. The caller sets op's event, key, fields and read-back. prepare, which may be nil,
+// runs before each attempt is planned. A retry gets its first response even if prepare fails.
 func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	change.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic = true
 	op.MaxTries = MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
-	// If a stay cannot be extended because seats are taken, the error lists all the added nights on which they are taken.
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error {
 		return e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, change, res))
 	}
@@ -50,7 +47,6 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 		op.NumberedFields = withFallbackToIDs(ctx, change, op.NumberedFields, op.Fields)
 	}
 
-	// Each attempt plans the change anew.
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		if prepare != nil {
 			if err := prepare(ref); err != nil {
@@ -62,9 +58,8 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 	return commit(ctx, ifRevision(ctx, op, change.Booking, change.IfRevision))
 }
 
-// withFallbackToIDs wraps byNumber, which returns the fields of a change's fingerprint: the hash that tells a retry from another
-// request. byNumber looks up the seats' numbers in the booking's first event, and so fails for a seat that only a later night has.
-// The wrapper then returns byID, the same fields with the seats' ids.
+// withFallbackToIDs falls back to the fingerprint fields byID. byNumber looks up seats in the booking's first event, and so fails
+// for a seat that only a later night has.
 func withFallbackToIDs(
 	ctx context.Context, change *bookings.Change, byNumber func(*catalog.Event) ([]string, error), byID []string,
 ) func(*catalog.Event) ([]string, error) {
@@ -78,15 +73,15 @@ func withFallbackToIDs(
 				return nil
 			}
 
-			// Only a booking within one series can fall back. Any other fails, with the reason if it does not allow this kind of change.
+			// Only a booking within one series can fall back.
 			return cmp.Or(bookings.RefuseBooking(v, change), lookupErr)
 		})
 	}
 }
 
-// planChange returns the command for a change, once it is known that its payment can be made.
+// planChange returns a change's command, once its payment is known to be possible.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
-	// Plan the change. If a payment is missing or needless, also let plan.Refuse predict whether the log would reject the change anyway.
+	// If a payment is missing or needless, predict whether the log would reject the change anyway.
 	var plan *bookings.PlannedChange
 	var predicted shard.Result
 	namesMethod := len(change.Payment.Method) > 0
@@ -109,7 +104,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		}
 		return nil
 	})
-	if err == bookings.ErrWholeBooking { // The change cancels every ticket.
+	if err == bookings.ErrWholeBooking {
 		return cancelWhole(ctx, ref, change, key)
 	}
 	if err != nil {
@@ -117,7 +112,6 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	}
 	compared.Describe(effect)
 
-	// Deal with a change that costs nothing, and with one whose payment is missing.
 	switch {
 	case predicted.Err != nil: // Taken seats are a more useful error than one about the payment.
 		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, change, &predicted))
@@ -129,7 +123,6 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}
 
-	// The payment must be valid, and must not have been used before.
 	if err := e.checkPayment(ctx, string(change.Payment.Method), change.Payment.Options); err != nil {
 		return nil, err
 	}
@@ -156,13 +149,10 @@ func (e *instance) refuseNeedlessPayment(change *bookings.Change) error {
 	}
 }
 
-// previewChange plans a change of tickets without committing it, and returns what it would cost or refund. If the log would reject
-// the change, it returns that error. ctx and ref must be from txn.ForPreview.
+// previewChange returns what a change would cost or refund, or the log's likely rejection. ctx and ref must be from txn.ForPreview.
 func previewChange(ctx context.Context, ref *catalog.Event, change *bookings.Change) (p ledger.Preview, err error) {
 	change.Buyer = buyerOf(identityFrom(ctx)) != ""
 
-	// Plan the change, and ask the plan whether the log would reject it. After an error, Confirm catches up with the leader and
-	// tries again.
 	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
 		var rejected shard.Result
 		err = change.WithNights(ctx, ref, func(v txn.View) error {
@@ -185,7 +175,7 @@ func previewChange(ctx context.Context, ref *catalog.Event, change *bookings.Cha
 	return p, nil
 }
 
-// afterChange returns a booking once the provider has completed a change's refunds, or has timed out.
+// afterChange returns a booking once the change's refunds have completed or timed out.
 func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, version uint64) (Booking, error) {
 	if err := e.payments.AwaitRefund(ctx, ref, change.Booking); err != nil {
 		return Booking{}, err
@@ -198,8 +188,7 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, change *
 	return b, err
 }
 
-// changeRejection converts the log's rejection of a change of tickets to the engine's error. The rejection may be about another
-// night than ref.
+// changeRejection converts the log's rejection, which may be about another night than ref.
 func changeRejection(ctx context.Context, ref *catalog.Event, change *bookings.Change, res *shard.Result) (err error) {
 	if errors.Is(res.Err, ErrBookingExhausted) {
 		return fmt.Errorf("%w. Cancel %s and book again", res.Err, ref.BookingID(change.Booking))
@@ -219,13 +208,12 @@ func changeRejection(ctx context.Context, ref *catalog.Event, change *bookings.C
 	return cmp.Or(checkedInError(ctx, ref, res), rejection(ref, res, nil))
 }
 
-// aboutOneNight lists the rejections that can only be described with the event that they are about.
+// aboutOneNight lists the rejections whose description needs their own event.
 var aboutOneNight = []error{
 	ErrSeatsUnavailable, ErrLimitExceeded, ErrPlacesPromised, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrNotOnSale, ErrAlreadyCheckedIn,
 	ErrOwnListing,
 }
 
-// planIn plans a change from the state in v, and converts the planner's errors to the engine's error types.
 func planIn(v txn.View, change *bookings.Change, key inventory.Key) (*bookings.PlannedChange, error) {
 	plan, err := bookings.PlanChange(v, change, key)
 	if missing, broken := errors.AsType[*pricing.Missing](err); broken {
@@ -238,7 +226,6 @@ func planIn(v txn.View, change *bookings.Change, key inventory.Key) (*bookings.P
 	return plan, err
 }
 
-// overriddenRules returns a warning for each rule of the event that a committed change has broken.
 func overriddenRules(ctx context.Context, ref *catalog.Event, change *bookings.Change) (all []chart.Problem, err error) {
 	err = txn.WithNights(ctx, ref, change.Booking, nil, func(v txn.View) (err error) {
 		all, err = bookings.Warnings(v, change)
@@ -247,7 +234,6 @@ func overriddenRules(ctx context.Context, ref *catalog.Event, change *bookings.C
 	return all, err
 }
 
-// selectTickets converts the fields by which requests name tickets.
 func selectTickets(ticketIDs, seatIDs []string, areas []AreaRequest, types []TicketRequest) bookings.Selection {
 	return bookings.Selection{
 		TicketIDs: ticketIDs, SeatIDs: seatIDs,
@@ -256,7 +242,6 @@ func selectTickets(ticketIDs, seatIDs []string, areas []AreaRequest, types []Tic
 	}
 }
 
-// resolver returns the function that sets a selection's Places from the event's chart.
 func resolver(s *bookings.Selection) func(*catalog.Event) error {
 	return func(ref *catalog.Event) (err error) {
 		s.Places, err = resolvePlaces(ref, s.SeatIDs, convert(s.Areas, func(a bookings.AreaCount) AreaRequest { return AreaRequest(a) }))
@@ -264,8 +249,7 @@ func resolver(s *bookings.Selection) func(*catalog.Event) error {
 	}
 }
 
-// keyFields returns the values that identify a change of selected tickets under its idempotency key, in two forms: with the seats'
-// names, and as a function that gives them with the seats' numbers. They are txn.Op's Fields and NumberedFields.
+// keyFields returns a change's Fields and NumberedFields for txn.Op.
 func keyFields(bookingID string, change *bookings.Change) ([]string, func(*catalog.Event) ([]string, error)) {
 	const withIDs, withNumbers = false, true
 	return change.KeyFields(bookingID, withIDs), func(ref *catalog.Event) ([]string, error) {
@@ -274,12 +258,10 @@ func keyFields(bookingID string, change *bookings.Change) ([]string, func(*catal
 	}
 }
 
-// ifRevision returns op with the added condition that the booking has the given revision. An empty revision adds no condition. A
-// retry still gets its first response.
+// ifRevision adds the condition that the booking has this revision, unless it is empty. A retry still gets its first response.
 //
-// op.Command builds the command from the booking's current state, and ifRevision checks the revision after that. If somebody changes
-// the tickets before the check, the check fails. If they change them afterwards, the log rejects the outdated command. op.Optimistic
-// then makes the engine build the command again, which repeats the check.
+// The check follows op.Command. If the tickets change after the check, the log rejects the outdated command, and op.Optimistic
+// repeats both.
 func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
 	if revision != "" {
 		build := op.Command
@@ -292,7 +274,6 @@ func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revisi
 	return op
 }
 
-// checkRevision returns ErrBookingChanged if revision is neither empty nor the booking's current revision.
 func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revision string) error {
 	if revision == "" {
 		return nil

@@ -40,7 +40,6 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		return Booking{}, err
 	}
 
-	// Note which details the request sets, and collect their new values.
 	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
 	change := &cmd.Change
 	details := billing.OrderDetails{Names: r.Names, Metadata: r.Metadata}
@@ -59,13 +58,11 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 	change.NoNames = r.NoNames
 	change.NoFree = r.NoMetadata // Free is the log's name for metadata.
 
-	// The whole request, as JSON, tells a retry from another request with the same idempotency key.
 	request, err := json.Marshal(r)
 	if err != nil {
 		return Booking{}, err
 	}
 
-	// Commit the change. Command matches the names to the booking's tickets, and ifRevision adds the check of r.IfRevision.
 	return commit(ctx, ifRevision(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -89,8 +86,7 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 	}, n, r.IfRevision))
 }
 
-// checkNewEmail rejects an address to which no mail can be sent. It accepts the address that booking n already has, because a form
-// sends that address back unchanged.
+// checkNewEmail accepts an invalid address that the booking already has, because a form sends it back unchanged.
 func checkNewEmail(ctx context.Context, ref *catalog.Event, n uint32, email string) error {
 	invalid := input.CheckRecipient("email", email)
 	if invalid == nil {
@@ -104,7 +100,6 @@ func checkNewEmail(ctx context.Context, ref *catalog.Event, n uint32, email stri
 	})
 }
 
-// seatsToName returns the places of a hold in one event that can have attendees' names.
 func seatsToName(it HoldItem) billing.OrderSeats {
 	s := billing.OrderSeats{EventID: it.EventID, SeatIDs: it.SeatIDs}
 	if len(it.Areas) > 0 {
@@ -116,7 +111,6 @@ func seatsToName(it HoldItem) billing.OrderSeats {
 	return s
 }
 
-// addOrder adds to a booking what its shop has stored with it. Names come with the tickets.
 func addOrder(b *Booking, c *catalog.Catalog, order *boxoffice.OrderInfo) {
 	b.OrderReference = order.Reference
 	b.Email = order.Email
@@ -131,7 +125,7 @@ func addOrder(b *Booking, c *catalog.Catalog, order *boxoffice.OrderInfo) {
 		b.BookedAt = unixMilli(order.BookedAt)
 	}
 
-	// The log stores metadata as text. Give booleans and numbers their types back.
+	// The log stores metadata as text.
 	for _, field := range order.Free {
 		if b.Metadata == nil {
 			b.Metadata = make(map[string]any)
@@ -141,7 +135,7 @@ func addOrder(b *Booking, c *catalog.Catalog, order *boxoffice.OrderInfo) {
 			b.Metadata[field.Key] = field.Value
 		case field.Value == "true", field.Value == "false":
 			b.Metadata[field.Key] = field.Value == "true"
-		case billing.OrderOverflows(field.Value): // The number is too large for a float64. Only an earlier release could store it.
+		case billing.OrderOverflows(field.Value): // Only an earlier release could store a number too large for a float64.
 			b.Metadata[field.Key] = field.Value
 			c.Logger.Warn("usher: a booking's metadata has a number beyond ±1.8e308, which is shown as a string: change or remove it", "booking", b.BookingID, "key", field.Key)
 		default:

@@ -18,8 +18,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking of several events has one record in each of them, possibly in different groups. Packages records and bookings scan these.
-
 // BookingQuery selects bookings. All fields that are set must match, and at least one besides Status and Owed is required. Order
 // details are matched regardless of letter case and white space.
 type BookingQuery struct {
@@ -82,10 +80,9 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 		return BookingPage{}, err
 	}
 
-	// Wait for each group's replica at most once, however many bookings are read.
+	// Wait for each group's replica at most once.
 	ctx = replicas.OneRead(ctx)
 
-	// The scan calls read for each record that it finds. read loads the whole booking, and checks it against the query again.
 	read := func(record records.Ref) (b Booking, ok bool, err error) {
 		b, err = readBookingOfRecord(ctx, record)
 		if errors.Is(err, ErrUnknownBooking) {
@@ -95,11 +92,10 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 			return b, false, err
 		}
 
-		// Report the booking's memory to the server, which may limit what one read uses.
+		// The server may limit the memory of one read.
 		return b, true, replicas.Use(ctx, bookingBytes+ticketBytes*len(b.Tickets))
 	}
 
-	// Free text and the newest-first order need a search. Every other query walks the bookings event by event.
 	var page records.Page[Booking]
 	if q.searches() {
 		page, err = bookings.Search(ctx, e.catalog, e.access, bookings.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed, Scan: (*bookings.Scan)(q.Scan)}, read)
@@ -112,16 +108,16 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 	return BookingPage(page), nil
 }
 
-// readBookingOfRecord returns the whole booking to which a record belongs. The scan has already waited until this node's replica of
-// the record's group is as recent as the caller requires.
+// readBookingOfRecord returns a record's whole booking. The scan has already waited for the freshness of the record's group, but
+// not for that of other groups.
 func readBookingOfRecord(ctx context.Context, record records.Ref) (Booking, error) {
 	whole, err := records.WholeBooking(ctx, record)
 	if err != nil {
 		return Booking{}, err
 	}
-	reader := txn.AsIs // Do not wait again.
+	reader := txn.AsIs
 	if whole.Event.Group != record.Event.Group {
-		reader = txn.Fresh // The booking begins in another group, so wait for that replica too.
+		reader = txn.Fresh
 	}
 	return readBooking(ctx, whole.Event, whole.Number, reader, currentState)
 }
@@ -129,13 +125,11 @@ func readBookingOfRecord(ctx context.Context, record records.Ref) (Booking, erro
 // bookingBytes and ticketBytes estimate the memory that a Booking and each of its tickets take.
 const bookingBytes, ticketBytes = 1 << 10, 400
 
-// maxSearch is the most bytes of BookingQuery.Search. A signed ticket fits.
+// maxSearch is in bytes. A signed ticket fits.
 const maxSearch = 2048
 
-// searches reports whether the query needs package bookings' search, and not just a walk through the events in order.
 func (q *BookingQuery) searches() bool { return q.Search != "" || q.Newest }
 
-// check validates the query, and converts it for the scan.
 func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	if err := cmp.Or(input.PageLimit(&q.Limit), input.OneOf("status", q.Status, BookingBooked, BookingCancelled)); err != nil {
 		return out, err
@@ -144,7 +138,6 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 		return out, err
 	}
 
-	// Normalize what the caller has typed.
 	if q.HolderID != "" {
 		q.HolderID, err = input.Holder(q.HolderID)
 		if err != nil {
@@ -161,7 +154,7 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	}
 	out.Order, err = billing.OrderQuery(q.OrderReference, q.Email, q.Name, q.Metadata)
 
-	// List identifies the query, so that a page's cursor is not accepted for another query.
+	// List keeps a page's cursor from being accepted for another query.
 	out.List = func(epoch string) []string {
 		list := []string{"bookings", q.EventID, q.HolderID, string(q.Status), epoch}
 		if !out.Order.IsZero() {
@@ -178,7 +171,6 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	return out, err
 }
 
-// checkFilters rejects fields that cannot be combined, a search text that is too long, and a query that selects too much.
 func (q *BookingQuery) checkFilters() error {
 	hasCodeOrDetails := q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != ""
 	if q.SeatID != "" {
@@ -187,7 +179,6 @@ func (q *BookingQuery) checkFilters() error {
 		}
 	}
 
-	// A search may cover all bookings.
 	if q.searches() {
 		switch {
 		case len(q.Search) > maxSearch:
@@ -198,7 +189,6 @@ func (q *BookingQuery) checkFilters() error {
 		return nil
 	}
 
-	// Any other query must narrow them down.
 	if q.EventID == "" && q.HolderID == "" && !hasCodeOrDetails {
 		return input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
 	}
@@ -207,8 +197,8 @@ func (q *BookingQuery) checkFilters() error {
 
 var bookingStates = map[BookingStatus]inventory.BookingState{BookingBooked: inventory.BookingBooked, BookingCancelled: inventory.BookingCancelled}
 
-// selects checks the whole booking against the query. The scan has seen only one record, and the booking may have been cancelled
-// since, or cover events outside the caller's scope.
+// selects checks the whole booking. The scan has seen only one record, and the booking may have been cancelled since, or cover
+// events outside the caller's scope.
 func (q *BookingQuery) selects(b *Booking) bool {
 	if !InScope(q.Scope, b.HolderID, b.EventID, b.Items) {
 		return false

@@ -18,15 +18,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Package billing loads all records of a booking as one account.Booking, whose statement sums up the payments and refunds.
-
-// readBooking builds the Booking that callers see from the log's records. n is the booking's number in the event ref. The log
-// stores one record for each event, or night, of a booking; the first record also holds the order details.
-//
-// It returns the booking's current state, unless asSold is true. Then it returns the booking as it was sold: with its tickets even
-// if it was cancelled since, and with the sale's amount in place of the ledger.
-//
-// reader says whether to wait until this replica is as recent as the caller requires (txn.Fresh), or not to wait (txn.AsIs).
+// readBooking builds booking n from its records, one for each event. With asSold, it has its tickets even if it was cancelled
+// since, and the sale's amount in place of the ledger.
 func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, asSold bool) (Booking, error) {
 	var b Booking
 	var order boxoffice.OrderInfo
@@ -34,12 +27,12 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	var units []unitsOfNight
 	caller := identityFrom(ctx)
 
-	// Visit the nights in order. The first gives the booking's own fields, and each adds its tickets. The booking keeps its series
-	// and package only if all its nights are in that series.
+	// The first night gives the booking's own fields, and each adds its tickets. The series and package apply only if all nights
+	// are in that series.
 	whole, err := billing.Read(ctx, ref, n, reader, func(v txn.View, money *account.Booking, i int) error {
 		night := &money.Nights[i]
 		if i == 0 {
-			// The link that is mailed for a season ticket's renewal gives access only to the booking of that renewal.
+			// A renewal's mailed link gives access only to the booking of that renewal.
 			if records.HidesBooking(caller, v, night.Record) {
 				return ErrUnknownBooking
 			}
@@ -64,21 +57,19 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		return Booking{}, err
 	}
 
-	// A night may belong to another Raft group in which the booking was never completed. That night has no Detail, and the loop above
-	// has not checked its series. So report no series and no package.
+	// A night in a group where the booking was never completed has no Detail, so its series is unchecked.
 	if slices.ContainsFunc(whole.Nights, func(n account.Night) bool { return n.Detail == nil }) {
 		b.Series = ""
 		b.Package = ""
 	}
 
-	// Add the order details. Buyers are not told who sold the booking.
+	// Buyers are not told who sold the booking.
 	addOrder(&b, ref.Catalog, &order)
 	sale := whole.Sale()
 	if caller == nil || caller.Role != access.Buyer {
 		b.Seller = sale.Entry.Seller
 	}
 
-	// A booking as it was sold shows only the items and the amount of the sale.
 	if asSold {
 		addItems(&b, whole.Booking, whole.ItemsAsSold)
 		b.Amount = billing.Money(sale.Entry.Amount, sale.Currency)
@@ -86,9 +77,8 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		return b, nil
 	}
 
-	// The current state shows today's items, the ledger and the disputes.
 	if whole.IsStay() && b.Series != "" {
-		b.Through = first.ID // This marks a stay, even one that was sold as a single night. addItems finds its last event.
+		b.Through = first.ID // This marks a stay, even one sold as a single night. addItems finds its last event.
 	}
 	addItems(&b, whole.Booking, whole.Items)
 	b.Units = assignedUnits(units)
@@ -100,10 +90,9 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	return b, nil
 }
 
-// currentState is the value of readBooking's asSold that asks for the booking as it is now.
+// currentState is a value of readBooking's asSold.
 const currentState = false
 
-// bookingAfter returns a function for txn.Op.ReadBack, which reads booking n once a change of it has been committed.
 func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Result) (Booking, error) {
 	return func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 		b, err := readBooking(ctx, ref, n, txn.AsIs, currentState)
@@ -112,24 +101,21 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 	}
 }
 
-// setVersion sets b.Version, which must be the version of the event b.EventID after a change. The parameter first is the version of
-// the event that holds the booking's first record. If b.EventID may be another event, its version is taken from b.Items.
+// setVersion sets b.Version to that of the event b.EventID. first is the version of the event with the booking's first record.
 func setVersion(b *Booking, first uint64) {
 	b.Version = first
 	i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID })
-	if i < 0 { // The booking has a single event.
+	if i < 0 {
 		return
 	}
 
-	// The first item is the event of the first record, except in a stay. A stay is sorted by date, so its first item may be a night
-	// that was added later.
+	// A stay is sorted by date, so its first item may be a night that was added later.
 	isStay := b.Through != ""
 	if i > 0 || isStay {
 		b.Version = b.Items[i].Version
 	}
 }
 
-// setMoney copies the payment status and the sums from a booking's statement to b.
 func setMoney(b *Booking, s *account.Statement) {
 	b.PaymentStatus = paymentStatus[s.State]
 	if s.Ledger == nil {
@@ -149,7 +135,6 @@ func setMoney(b *Booking, s *account.Statement) {
 	b.ToReturn = unlessZero(s.ToReturn)
 }
 
-// addDisputes adds the disputes of booking n, and shows them in its payment status.
 func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []dispute.Record) {
 	for _, r := range all {
 		b.Disputes = append(b.Disputes, checkout.DescribeDispute(ref, n, &r))
@@ -197,7 +182,6 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 
 var itemStatus = map[shard.NightEnd]ItemStatus{shard.NightCancelled: ItemCancelled, shard.NightCalledOff: ItemCancelled, shard.NightExchanged: ItemExchanged}
 
-// addItems lists the events of a booking that has several, and chooses which of them the booking's own fields describe.
 func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 	for i, part := range parts {
 		item := holdItem(part)
@@ -209,7 +193,7 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 		b.Through = lastEventOf(b.Through, b.Items)
 	}
 
-	// The booking's own event is the first that has not ended (its status is empty), or else the first that was cancelled.
+	// The booking's own event is the first that has not ended, or else the first that was cancelled.
 	for _, status := range []ItemStatus{"", ItemCancelled} {
 		i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.Status == status })
 		if i >= 0 {

@@ -14,11 +14,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// An operation on an event first finds the event, and then either reads it from this node's replica or commits a command to its log.
-// Package txn does the work; find, read and commit connect it to the engine's callers and errors.
-
-// find is the first step of an operation on an event. It fails if the engine is closed, or with the first non-nil validation error
-// in invalid. Otherwise it resolves the request's id to an event and the number of a record in it.
+// find begins an operation on an event. It fails if the engine is closed, or with the first non-nil error in invalid. Otherwise
+// it resolves target to an event and a record's number.
 func (e *instance) find(ctx context.Context, target catalog.Target, invalid ...error) (*catalog.Event, uint32, error) {
 	if err := cmp.Or(e.check(ctx), cmp.Or(invalid...)); err != nil {
 		return nil, 0, err
@@ -26,36 +23,31 @@ func (e *instance) find(ctx context.Context, target catalog.Target, invalid ...e
 	return target(ctx, e.catalog)
 }
 
-// checkReady is the first step of an operation on all events. It fails if the engine is closed, with the first non-nil validation
-// error in invalid, or if this node has not caught up yet.
+// checkReady begins an operation on all events, for which this node must have caught up.
 func (e *instance) checkReady(ctx context.Context, invalid ...error) error {
 	return cmp.Or(e.check(ctx), cmp.Or(invalid...), e.caughtUp())
 }
 
-// read runs an operation that reads an event. It finds the target, and calls fn with a view of the event and the number of the
-// record that the target names. invalid are the request's validation errors, of which the first non-nil one is returned.
 func read[T any](ctx context.Context, e *instance, target catalog.Target, fn func(v txn.View, n uint32) (T, error), invalid ...error) (T, error) {
 	return backstage.Read(ctx, e.find, target, fn, invalid...)
 }
 
-// commit runs an operation that changes an event: it builds the command, commits it, and converts the log's rejection to one of the
-// engine's errors. txn.Op describes the steps.
+// commit runs an operation that changes an event: see txn.Op.
 func commit[T any](ctx context.Context, op txn.Op[T]) (T, error) {
 	return txn.Commit(ctx, op, commitRejection)
 }
 
 func commitRejection(ref *catalog.Event, res *shard.Result) error { return rejection(ref, res, nil) }
 
-// idempotencyKey returns the caller's key for an operation. The operation's name is hashed into the log, so it never changes.
+// idempotencyKey hashes the operation's name into the log, so that name must never change.
 func idempotencyKey(ctx context.Context, operation, key string) txn.Key {
 	c := CallerFrom(ctx)
 	return txn.Key{Caller: c.Name, Operation: operation, Value: key, MayRetryAnonymous: c.MayRepeatKeyless, Buyer: buyerOf(c.Identity), From: c.Address}
 }
 
-// unixMilli converts a time of the log, in unix ms.
 func unixMilli(ms int64) time.Time { return localtime.FromLog(ms) }
 
-// convert applies as to each element, and returns the results. It returns nil for nil.
+// convert returns nil for nil.
 func convert[From, To any](all []From, as func(From) To) []To {
 	if all == nil {
 		return nil

@@ -93,14 +93,13 @@ func CallerFrom(ctx context.Context) Caller {
 	return Caller{}
 }
 
-// identityFrom returns the authenticated identity of the caller in the context, or nil if the caller has none.
 func identityFrom(ctx context.Context) *access.Identity { return CallerFrom(ctx).Identity }
 
 // callerValue is a context with a Caller. It takes one allocation, where context.WithValue would take two.
 type callerValue struct {
 	context.Context
 	Caller
-	key apikey.ID // the API key of the caller's Identity, if it has one
+	key apikey.ID
 }
 
 func (v *callerValue) Value(key any) any {
@@ -122,7 +121,7 @@ func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) boo
 	return i.ActsFor(holderID) && i.Reaches(eventID) && !slices.ContainsFunc(items, func(it HoldItem) bool { return !i.Reaches(it.EventID) })
 }
 
-// buyerOf returns the holder that a buyer's token is for. It is empty for all other callers.
+// buyerOf returns the holder of a buyer's token, or "" for other callers.
 func buyerOf(i *access.Identity) string {
 	if i == nil || i.Role != access.Buyer {
 		return ""
@@ -130,22 +129,17 @@ func buyerOf(i *access.Identity) string {
 	return i.Holder
 }
 
-// limitsCaller reports whether the caller is a buyer, to whose holds stricter limits on size and duration apply.
 func limitsCaller(ctx context.Context) bool { return buyerOf(CallerFrom(ctx).Identity) != "" }
 
-// markOf returns the mark of a guest, a buyer without an account: a number that stands for the guest's IP network. The guest's
-// commands carry it, so that the log can limit what one network takes. It is 0 for all other callers.
+// markOf returns the mark of a guest's network, or 0 for other callers.
 func markOf(ctx context.Context, set *replicas.Set) network.Mark {
 	c := CallerFrom(ctx)
 	return guests.Mark(set, buyerOf(c.Identity), c.Address)
 }
 
-// callerVenues returns the venues that share the quotas of the caller in the context, which are those of its API key. It returns nil
-// if the caller has all venues.
-//
-// Identity.Venues is normally that list. But for a request from a web page (Identity.Page), it is narrowed to the venues that allow
-// the page's origin. That subset must not get a quota of its own, so callerVenues then uses Identity.Organizer, which has the API
-// key's full list, separated by commas.
+// callerVenues returns the venues that share the caller's quotas, or nil for all. For a web page, Identity.Venues is narrowed to
+// those that allow its origin. That subset must not get a quota of its own, so the API key's full list in Identity.Organizer
+// applies.
 func callerVenues(ctx context.Context) []string {
 	switch i := CallerFrom(ctx).Identity; {
 	case i == nil:
@@ -157,7 +151,6 @@ func callerVenues(ctx context.Context) []string {
 	}
 }
 
-// needWholeVenues rejects a caller that is limited to some events. action is for the message, e.g. "list charts".
 func needWholeVenues(ctx context.Context, action string) error {
 	if ctx == nil {
 		return errNoContext

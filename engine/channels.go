@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A request either contains a channel's key, or names channels that its caller may use, whose keys this node then looks up
-// (claimPart.byChannel). An item stores the hash of the key in Channel, which is all zeros without a key.
-
 // ChannelRequest names a channel by its key, or else by the channels that a buyer belongs to.
 type ChannelRequest struct {
 	EventID, ChannelKey string
@@ -46,14 +43,12 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
 
-		// List the candidates: the channel that the key opens, or else the buyer's channels, beginning with the one whose presale
-		// is next.
 		names := append([]string{v.Settings.NextPresale(r.Channels, v.Now)}, r.Channels...)
 		if r.ChannelKey != "" {
 			names = []string{ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))}
 		}
 
-		// Take the first candidate that exists. An unknown channel has a key of zeros.
+		// An unknown channel has a key of zeros.
 		i := slices.IndexFunc(names, func(name string) bool { return ev.KeyOf(name) != [16]byte{} })
 		if i < 0 {
 			return ErrUnknownChannel
@@ -66,7 +61,6 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 		return ChannelAccess{}, err
 	}
 
-	// Add the presale, and convert the seats' numbers to ids. ref is now the version of the event that the seats were read from.
 	if p, has := ref.Settings.Presales[a.Channel]; has {
 		a.Presale = &p
 	}
@@ -83,8 +77,7 @@ func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequ
 		}
 	}
 
-	// Count only the channel's own free places in each area, without those on general sale. A Reach says which places a claim may
-	// take, and the one for the channel's key provides the channel's number.
+	// Count only the channel's own places, without those on general sale.
 	const fromOwnLine = true // as if the channel's own queue had admitted the buyer
 	reach, _ := ev.ReachOf(v.Now, ev.KeyOf(channel), fromOwnLine)
 	ownPlaces := inventory.Reach{Channel: reach.Channel, Only: true}
@@ -96,8 +89,8 @@ func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequ
 	return seats, areas
 }
 
-// openChannels gives each part the key that it needs from among the caller's channels. If a channel's line has admitted the holder,
-// it also rejects a part that is not for that channel.
+// openChannels looks up each part's key among the caller's channels. If a channel's line has admitted the holder, it rejects a
+// part that is not for that channel.
 func (c *claim) openChannels(ctx context.Context, channels []string) error {
 	line := c.admission.line()
 	for i := range c.parts {
@@ -114,13 +107,11 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 		if err := txn.Group(c.e.replicas, part.ref.Group, func(s *shard.State) {
 			event := s.Event(part.ref.No)
 
-			// Without a channel's line, any of the caller's channels that is on sale will do.
 			if line == "" {
 				part.item.Channel = event.KeyAt(now, &part.item, channels)
 				return
 			}
 
-			// Otherwise the part needs the key of the line's channel.
 			if part.byChannel && slices.Contains(channels, line) {
 				part.item.Channel = event.KeyOf(line)
 			}
@@ -141,9 +132,8 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 	return nil
 }
 
-// reach returns the seats among which the log would search for an item, given the item's channel. If the result's Only is set, the
-// search is limited to the channel's own seats. Before the sale has begun, reach clears Only, so that a price quote sees the seats that
-// will be on sale.
+// reach returns the seats among which the log would search for an item. It clears Only before the sale has begun, so that a quote
+// sees the seats that will be on sale.
 func (c *claim) reach(v txn.View, it *inventory.Item) inventory.Reach {
 	r, begun := v.Inventory().ReachOf(v.Now, it.Channel, c.admission.line() != "")
 	r.Only = r.Only && begun

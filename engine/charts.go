@@ -14,9 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Storing a chart under an existing id adds a version, identified by the SHA-256 of its canonical JSON. Events keep the version that they
-// are on.
-
 // ChartInfo describes a stored chart.
 type ChartInfo struct {
 	ChartID    string `json:"chart_id"`
@@ -25,8 +22,8 @@ type ChartInfo struct {
 	Categories int    `json:"categories"`
 	Areas      int    `json:"areas"`
 	SHA256     string `json:"sha256"` // hex, of the canonical JSON
-	// Private means that the response depends on the caller. A version of the chart is used only by unpublished events, and is hidden
-	// from callers who may not see those events. They may get another version, or none. Only Chart sets it.
+	// Private means that the response depends on the caller: a version that only unpublished events use is hidden from those who
+	// may not see them. Only Chart sets it.
 	Private bool `json:"-"`
 }
 
@@ -41,15 +38,14 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		return ChartInfo{}, false, err
 	}
 
-	// The caller may have used WithChartCondition to name the version that the upload is to replace. Copy that checksum to the
-	// command. For NoChart, the checksum stays all zeros.
+	// For NoChart, cmd.If stays all zeros.
 	ifSHA256, _ := ctx.Value(chartConditionKey{}).(string)
 	cmd := &directory.NameChart{ChartID: chartID, By: e.events.Venues(ctx), Dated: true, Conditional: ifSHA256 != ""}
 	if ifSHA256 != NoChart {
 		if err := input.CheckOptionalSum("if_sha256", ifSHA256); err != nil {
 			return info, false, err
 		}
-		_, _ = hex.Decode(cmd.If[:], []byte(ifSHA256)) // it was checked
+		_, _ = hex.Decode(cmd.If[:], []byte(ifSHA256))
 	}
 
 	canonical, sum, err := prepareChart(chartID, c)
@@ -57,8 +53,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		return info, false, err
 	}
 
-	// Check that the caller may store the chart, and store it. CheckPage rejects a call from a web page unless the caller's venues own
-	// the chart id. The log rejects the id of another venue's chart, and ForeignChart converts that error to ErrForbidden.
+	// A web page may store only a chart that the caller's venues own. The log rejects the id of another venue's chart.
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
 	}
@@ -121,7 +116,6 @@ func CheckChart(chartID string, c *chart.Chart) (ChartInfo, error) {
 	return chartInfo(chartID, c, sum), nil
 }
 
-// prepareChart validates and arranges a chart, and returns its canonical JSON and the SHA-256 of that JSON.
 func prepareChart(chartID string, c *chart.Chart) (canonical []byte, sum [32]byte, err error) {
 	if err := arrangeChart(chartID, c); err != nil {
 		return nil, sum, err
@@ -130,7 +124,6 @@ func prepareChart(chartID string, c *chart.Chart) (canonical []byte, sum [32]byt
 	return canonical, chart.Sum(canonical), nil
 }
 
-// arrangeChart validates a chart, adds a layout, and sorts its rows.
 func arrangeChart(chartID string, c *chart.Chart) error {
 	if err := input.CheckID("chart_id", chartID); err != nil {
 		return err

@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// A claim has one part for each event that it asks for; most have a single one. The request uses names, such as seat "A-10", and the log
-// uses numbers. So a claim takes these steps:
+// A claim has one part for each event that it asks for; most have a single one. The request uses names, such as seat "A-10", and
+// the log uses numbers. So a claim takes these steps:
 //
 //  1. findEvents (claim_prepare.go) looks up the events, and creates the parts.
 //  2. prepare checks the request, and converts its names to numbers.
@@ -21,62 +21,57 @@ import (
 //  4. The event's group grants or refuses the seats. Only it can tell whether a seat is free.
 //  5. respond (claim_result.go) converts the result to a Hold or an error.
 //
-// Engine.Hold takes one claim through these steps, and Engine.HoldMany a batch. Claims are reused, so that a rush causes few allocations.
+// Engine.Hold takes one claim through these steps, and Engine.HoldMany a batch. Claims are reused, to save allocations in a rush.
 
-// claim is the state of one request for seats, from the request to the response.
-//
-// Thousands of claims are in flight at once, and each has left the CPU cache by the time its result arrives. So the struct is
-// kept small, and contains all the memory that a simple claim needs.
+// claim is one request for seats. Thousands are in flight at once, and each has left the CPU cache by the time its result
+// arrives. So the struct is kept small, and contains all the memory that a simple claim needs.
 type claim struct {
-	e    *instance  // the engine that runs the claim
-	slab *claimSlab // the memory that a batched claim shares with its neighbors; nil if the claim is not batched
+	e    *instance
+	slab *claimSlab // shared with its neighbors in a batch; nil if not batched
 
-	// These fields describe what is claimed.
-	holder       string           // who will own the hold, in Unicode normal form C
-	mode         Mode             // how the claim competes for seats, such as whether it takes substitutes
+	holder       string // in Unicode normal form C
+	mode         Mode
 	routing      *Routing         // why the engine chose the mode; nil if the request or the event named it
-	pkg          *catalog.Package // the nights of a season package or a stay, which are then the parts; otherwise nil
-	ttl          time.Duration    // how long the hold will last
-	parts        []claimPart      // one for each event; the group of the first event decides the claim
-	seatsAsAsked []string         // the seat ids in the request's order; nil if the response lists them in the chart's order
+	pkg          *catalog.Package // the package or span whose nights are the parts, or nil
+	ttl          time.Duration
+	parts        []claimPart // the first event's group decides the claim
+	seatsAsAsked []string    // in the request's order; nil if the response has the chart's order
 
-	// These fields identify the request and its sender.
-	admission    claimAdmission // the holder's permission from a waiting room
-	key          inventory.Key  // the hashed idempotency key; zero if the request has none
-	formerKey    *[16]byte      // the key's other hash, if the request may first have been sent without an API key
-	mark         network.Mark   // the network from which a guest claims; zero for all other callers
-	requestIndex int32          // the index of a batched claim among the requests of its call
+	admission    claimAdmission
+	key          inventory.Key // zero if the request has none
+	formerKey    *[16]byte     // the key's other hash, if the request may first have been sent without an API key
+	mark         network.Mark  // zero unless the caller is a guest
+	requestIndex int32         // in its batch
 
 	claimOptions
 	claimProgress
-	claimBuffers // inline memory, which saves allocations
+	claimBuffers
 }
 
 // claimPart is what a claim asks of one event.
 type claimPart struct {
-	ref       *catalog.Event        // this node's copy of the event's settings and chart
-	item      inventory.Item        // the seats or the search, in the log's numbers
+	ref       *catalog.Event
+	item      inventory.Item        // the seats or the search; its Channel is the hash of a channel's key, or zeros
 	terms     *boxoffice.EventTerms // the ticket types and the voucher; nil if the list prices apply
-	people    int32                 // the number of seats and standing places
+	people    int32                 // seats and standing places
 	repeats   bool                  // the part is a copy of the one before it, for a night of a span that sells alike
-	byChannel bool                  // the key to a presale channel comes from the caller's channels, and not from the request
+	byChannel bool                  // the channel's key comes from the caller's channels, not from the request
 }
 
-// claimOptions are the switches that change how a claim is decided. The simplest claim has none of them.
+// claimOptions are all false in the simplest claim.
 type claimOptions struct {
 	anyOf         bool // the parts are alternatives, and the first that is available is granted
 	sameSeats     bool // the claim searches for seats that are free in all its events
 	seatsSearched bool // this node has done that search, and the parts name the seats that it found
 	buyer         bool // the caller has a buyer's token, so the limits for buyers apply
 	override      bool // staff may take places that a waiting room has promised to others
-	renewal       bool // the claim changes the hold that keeps a subscriber's seats for the next season
+	renewal       bool // the claim changes a renewal's hold
 }
 
-// claimProgress records how far a claim has come. A claim starts over if it was checked against outdated settings, and only
-// approved and caughtUp survive that.
+// claimProgress is cleared when a claim starts over because of outdated settings. Only approved and caughtUp survive that.
 type claimProgress struct {
 	stage          claimStage
-	approved       bool // an earlier attempt was admitted, so Config.Admission, which may accept a token only once, is not asked again
+	approved       bool // an earlier attempt was admitted; Config.Admission may accept a token only once
 	caughtUp       bool // this node has caught up with the leader since the request arrived
 	hasSpanCommand bool // extra.command is the command for this plain span
 	memoryShared   bool // other code may still read the claim's memory, so the claim must not be reused
@@ -92,37 +87,35 @@ const (
 	claimAdmitted                      // The holder is admitted to all events, or needs no admission.
 )
 
-// group returns the number of the group that decides the claim, which is the group of its first event.
 func (c *claim) group() int { return c.parts[0].ref.Group }
 
-// isBatched reports whether the claim is one of many in a call such as HoldMany. Preparing a batched claim must never block.
+// isBatched reports whether the claim is part of a call such as HoldMany. Preparing a batched claim must never block.
 func (c *claim) isBatched() bool { return c.slab != nil }
 
-// claimBuffers is the memory inside a claim to which its slices point. A request that does not fit gets its memory from the heap.
+// claimBuffers back a claim's slices, to save allocations. A request that does not fit uses the heap.
 type claimBuffers struct {
 	firstPart   [1]claimPart // backs claim.parts
 	fewSeats    [4]uint32    // backs the seat numbers of firstPart
 	fewIDs      [2]string    // backs claim.seatsAsAsked
 	holderBuf   [36]byte     // holds the command's holder, for which a UUID fits, and later the id of the new hold
-	prefetchSum uint8        // written but never read; the store keeps the compiler from dropping the loads in prefetch
+	prefetchSum uint8        // never read; the store keeps the compiler from dropping the loads in prefetch
 	extra       *claimExtra  // nil until claim.memory allocates it
 }
 
-// claimExtra is the memory that only some claims need. Once allocated, it is kept when the claim is reused.
+// claimExtra is the memory that only some claims need. It is kept when the claim is reused.
 type claimExtra struct {
-	terms      boxoffice.EventTerms    // the terms of the first part
+	terms      boxoffice.EventTerms    // of the first part
 	fewTypes   [2]boxoffice.TicketType // backs terms.Types
 	allTerms   boxoffice.Terms         // the result of claim.termsIn
 	fewTerms   [1]boxoffice.EventTerms // backs allTerms.Events until that grows
 	command    shard.Claim             // the result of claim.claimOf
 	nights     []claimPart             // backs claim.parts for a package or a span
-	laterTerms []boxoffice.EventTerms  // the terms of the parts after the first
+	laterTerms []boxoffice.EventTerms  // of the parts after the first
 	settings   []uint32                // backs command.Settings
-	adjacent   []uint32                // the numbers of the events just before and after a span, which its search for seats considers
-	routedAt   time.Time               // when the router chose the mode of a ModeAuto claim, to measure the claim's latency
+	adjacent   []uint32                // the events just before and after a span, which its search for seats considers
+	routedAt   time.Time               // when the router chose the mode, to measure the claim's latency
 }
 
-// memory returns the claim's extra memory, which it allocates on first use.
 func (c *claim) memory() *claimExtra {
 	if c.extra == nil {
 		c.extra = new(claimExtra)
@@ -130,7 +123,6 @@ func (c *claim) memory() *claimExtra {
 	return c.extra
 }
 
-// reset empties the claim for another request, but keeps its extra memory.
 func (c *claim) reset(e *instance) {
 	extra := c.extra
 	*c = claim{}
@@ -138,10 +130,8 @@ func (c *claim) reset(e *instance) {
 	c.extra = extra
 }
 
-// holderBytes copies the holder's id into the claim's buffer, and returns the copy.
 func (c *claim) holderBytes() []byte { return append(c.holderBuf[:0], c.holder...) }
 
-// rememberSeatOrder makes the response list the seats in the order of ids. It copies a short list into the claim.
 func (c *claim) rememberSeatOrder(ids []string) {
 	c.seatsAsAsked = ids
 	if len(ids) <= len(c.fewIDs) {
@@ -150,8 +140,7 @@ func (c *claim) rememberSeatOrder(ids []string) {
 	}
 }
 
-// prefetch loads a claim into the CPU cache once its result has arrived. It reads fields from all over the struct at once, so that
-// the cache misses overlap. The sum of the fields means nothing.
+// prefetch reads fields from all over the struct once the result has arrived, so that the cache misses overlap.
 func (c *claim) prefetch() {
 	first := &c.firstPart[0]
 	c.prefetchSum = uint8(len(c.holder)+len(c.parts)+int(c.admission.ticket)+int(c.requestIndex)+

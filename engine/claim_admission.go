@@ -15,7 +15,6 @@ import (
 // The first claim with an admission token begins the buyer's session, a limited time for shopping. The admissions of a channel's line
 // are valid only for that channel's seats.
 
-// admitParts checks the claim's admission to each of its events.
 func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
 	for i := range c.parts {
 		if err := c.admit(ctx, c.parts[i].ref, r); err != nil {
@@ -27,20 +26,18 @@ func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
 	return c.checkOneRoom()
 }
 
-// claimAdmission is the admission that a claim has, with the waiting room that gave it.
 type claimAdmission struct {
 	room   *queue.Room // nil if the event has no waiting room, or if Config.Admission decided
-	ticket uint32      // the number of the queue ticket
-	event  uint32      // the number of one of the room's events
-	ok     bool        // the claim's admission was checked and accepted
-	shown  bool        // the request had a token
-	begun  bool        // the session has begun, as far as this replica knows
+	ticket uint32
+	event  uint32 // the number of one of the room's events
+	ok     bool   // the claim's admission was checked and accepted
+	shown  bool   // the request had a token
+	begun  bool   // the session has begun, as far as this replica knows
 }
 
-// admit checks the claim's admission token for an event, if the event sells only to admitted buyers or the claim asks for ModeQueue.
-// It does not begin the session: the log does, when it decides the claim.
+// admit checks the claim's admission to an event. It does not begin the session: the log does, when it decides the claim.
 func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) error {
-	if !ref.Gated && c.mode != ModeQueue { // An event is gated if it sells only to admitted buyers.
+	if !ref.Gated && c.mode != ModeQueue {
 		return nil
 	}
 	admission, err := c.decideAdmission(ctx, ref, r)
@@ -58,14 +55,14 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) e
 	return nil
 }
 
-// decideAdmission returns the claim's admission to an event, or why it has none. Staff at the counter need no token. For all others,
-// the application's Config.Admission decides if it is set, and otherwise the event's waiting room.
+// decideAdmission needs no token from staff at the counter. For others, Config.Admission decides if it is set, and otherwise the
+// event's waiting room.
 func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *HoldRequest) (_ claimAdmission, err error) {
 	if r.AtCounter && c.isBatched() {
 		return claimAdmission{}, errMustWait // Only the unbatched path knows sales at the counter.
 	}
 	if r.AtCounter {
-		if r.Override && ref.Settings.Guarantees() { // Staff may take places that the waiting room has promised to others.
+		if r.Override && ref.Settings.Guarantees() {
 			c.override = true
 		}
 		return claimAdmission{ok: true}, nil
@@ -78,7 +75,7 @@ func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *Hold
 		if c.isBatched() {
 			return claimAdmission{}, errMustWait // Calling the application may block.
 		}
-		if !c.approved { // Do not ask again if an earlier attempt of this claim was admitted, because that may have used the token up.
+		if !c.approved { // An earlier attempt may have used the token up.
 			err = custom.Admitted(ctx, ref.ID, c.holder, r.AdmissionToken)
 		}
 		return claimAdmission{ok: true, shown: true}, err
@@ -106,8 +103,8 @@ func (c *claim) willRunAgain(r *HoldRequest, err error) bool {
 	return forSeveralNights || mayBeRetry
 }
 
-// readAtAddedRoom checks a token for an event that has no waiting room as far as this node knows. The room may just have been added,
-// so the token is rejected only after the event's settings have been confirmed.
+// readAtAddedRoom checks a token for an event without a known waiting room. The room may just have been added, so the settings
+// are confirmed before the token is rejected.
 func (c *claim) readAtAddedRoom(ctx context.Context, ref *catalog.Event, r *HoldRequest) (a claimAdmission, _ error) {
 	err := txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
 		if ref.Settings.WaitingRoom == nil {
@@ -155,16 +152,16 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 	admission := claimAdmission{ok: true, shown: true, room: issuer, ticket: state.Ticket, event: ref.No, begun: state.InSession()}
 	sessionOver := err == ErrAdmissionExpired || err == ErrAdmissionReplayed
 	if sessionOver && r.IdempotencyKey != "" {
-		// The admission is over, but this may be the retry of a claim that was granted while it was valid. So let the claim through.
-		// The log replays a known idempotency key, and rejects any other claim.
+		// This may be the retry of a claim that was granted while the admission was valid. The log replays a known idempotency
+		// key, and rejects any other claim.
 		admission.begun = true
 		return admission, nil
 	}
 	return admission, err
 }
 
-// checkOneRoom rejects a claim on several events if its admission does not apply to one of them. The command for a group has room for
-// only one admission, so all events in the waiting room's group must share that room.
+// checkOneRoom requires all events in the waiting room's group to share that room, because a group's command carries only one
+// admission.
 func (c *claim) checkOneRoom() error {
 	room := c.admission.room
 	if room == nil || len(c.parts) == 1 {
@@ -175,7 +172,7 @@ func (c *claim) checkOneRoom() error {
 		var foreign bool
 		if ref.Group == room.Group {
 			eventRoom := ref.Room.Load()
-			foreign = eventRoom == nil || eventRoom.No != room.General // General is the number of the room's general line.
+			foreign = eventRoom == nil || eventRoom.No != room.General
 		} else {
 			foreign = room.Channel != "" // The admission from a channel's line is valid only in its own group.
 		}
@@ -186,7 +183,7 @@ func (c *claim) checkOneRoom() error {
 	return nil
 }
 
-// forGroup returns the admission in the form in which a claim sends it to a group. It is empty for all groups but the waiting room's.
+// forGroup is empty for all groups but the waiting room's.
 func (a *claimAdmission) forGroup(group int) waitroom.TicketRef {
 	if a.room == nil || a.room.Group != group {
 		return waitroom.TicketRef{}
@@ -194,14 +191,14 @@ func (a *claimAdmission) forGroup(group int) waitroom.TicketRef {
 	return a.room.TicketRef(a.ticket)
 }
 
-// covers reports whether the claim counts as admitted in a group. A waiting room's admission does not count in other groups,
-// because an event there may have a room of its own that this node does not know of yet.
+// covers reports whether the claim counts as admitted in a group. A room's admission does not count in other groups, where an
+// event may have a room that this node does not know of yet.
 func (a *claimAdmission) covers(group int) bool {
 	validHere := a.room == nil || a.room.Group == group
 	return a.ok && validHere
 }
 
-// line returns the name of the channel whose line has admitted the holder. It is empty for the general line, and without a room.
+// line returns the channel whose line has admitted the holder; "" for the general line, and without a room.
 func (a *claimAdmission) line() string {
 	if a.room == nil {
 		return ""
@@ -209,12 +206,10 @@ func (a *claimAdmission) line() string {
 	return a.room.Channel
 }
 
-// mayBeginSession reports whether the claim may be the first use of its admission.
 func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.begun }
 
-// beginSession makes sure that the holder's session has begun. The first use of a token begins the session, even if that claim gets no
-// seats or is a retry. Usually the log begins the session when it decides the claim. It does not if a rejected voucher or a known
-// idempotency key ends the claim earlier.
+// beginSession makes sure that a token's first use begins the session. The log usually does that when it decides the claim, but
+// not if a rejected voucher or a known idempotency key ends the claim earlier.
 func (c *claim) beginSession(ctx context.Context) error {
 	a := &c.admission
 	if !a.mayBeginSession() {

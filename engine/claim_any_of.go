@@ -41,14 +41,13 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	return &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 }
 
-// anyOfRounds is how many rounds of tries one idempotency key allows. After the last round, every retry with the key is refused.
+// anyOfRounds is how many rounds one idempotency key allows. After the last, every retry is refused.
 const anyOfRounds = 16
 
-// errRoundOver means that an earlier attempt of the request began this round, and that all its tries are now closed. The items may have
-// become available since, so the claim goes on to the next round.
+// errRoundOver means that an earlier attempt began this round, and all its tries are closed. The items may have become available since.
 var errRoundOver = errors.New("usher: the claim needs another round")
 
-// tryRound tries each item once, until one is granted. If none is, it returns the first item's refusal, or errRoundOver if another
+// tryRound tries each item until one is granted. Otherwise it returns the first item's refusal, or errRoundOver if another
 // attempt had closed that try.
 func (c *claim) tryRound(ctx context.Context, round int, h *Hold) error {
 	refusal := errRoundOver
@@ -83,8 +82,7 @@ func (c *claim) tryRound(ctx context.Context, round int, h *Hold) error {
 	return refusal
 }
 
-// replayAnyItem writes to h the hold that this node's replicas have for one of the claim's tries. It checks all rounds, because
-// closed tries are forgotten before the hold that followed them.
+// replayAnyItem checks all rounds, because closed tries are forgotten before the hold that followed them.
 func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error) {
 	var res shard.Result
 	for round := range anyOfRounds {
@@ -103,8 +101,7 @@ func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error
 	return false, nil
 }
 
-// mayGetLaterItem reports whether an item after the first may be granted or replayed. It writes nothing, so that a rush on events
-// that are sold out does not fill their idempotency tables with closed tries.
+// mayGetLaterItem writes nothing, so that a rush on sold-out events does not fill their idempotency tables with closed tries.
 func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 	var res shard.Result
 	for i := 1; i < len(c.parts); i++ {
@@ -131,8 +128,8 @@ func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 	return false, nil
 }
 
-// closeTry ensures that no attempt is granted the try of item i. If another attempt was granted it first, closeTry writes that hold
-// to h, and returns false with a nil error.
+// closeTry ensures that no attempt is granted the try of item i. If one already was, it writes that hold to h, and returns false
+// and nil.
 func (c *claim) closeTry(ctx context.Context, round, i int, h *Hold) (closed bool, _ error) {
 	const retryable = true
 	request := c.requestOfTry(round, i)
@@ -149,7 +146,6 @@ func (c *claim) closeTry(ctx context.Context, round, i int, h *Hold) (closed boo
 	return true, nil
 }
 
-// onlyItem returns a copy of the claim that asks only for item i, with the idempotency key of that try.
 func (c *claim) onlyItem(round, i int) *claim {
 	request := c.requestOfTry(round, i)
 	one := *c
@@ -158,11 +154,9 @@ func (c *claim) onlyItem(round, i int) *claim {
 	return &one
 }
 
-// requestOfTry returns the event and the idempotency key with which item i is tried in a round. Logs have these keys, so their
-// derivation never changes.
+// requestOfTry derives the idempotency key of a try. Logs have these keys, so the derivation must never change.
 func (c *claim) requestOfTry(round, i int) txn.Request {
-	// Mix the round and the item into the last two bytes of the key's hash. Items count from 1, so that no try has the caller's
-	// own key.
+	// Items count from 1, so that no try has the caller's own key.
 	derive := func(hash [16]byte) [16]byte {
 		hash[14] ^= byte(round)
 		hash[15] ^= byte(i + 1)
@@ -173,7 +167,6 @@ func (c *claim) requestOfTry(round, i int) txn.Request {
 		request.Key.Hash = derive(c.key.Hash)
 	}
 
-	// The key has a second hash if the request may first have been sent without an API key.
 	if c.formerKey != nil {
 		request.Former = new(derive(*c.formerKey))
 	}

@@ -23,10 +23,10 @@ import (
 // c.parts[i] is the claim's part for c.pkg.Nights[i]. Nights may have different charts, so a search over several works in the seat numbers of
 // the first.
 
-// addBest searches the event ref for the best seats, and adds them to wanted, which lists what the changed hold is to have. held
-// lists the numbers of the hold's present seats. The claim c only serves to validate the search, and is not sent to the log.
+// addBest adds the best seats to wanted, the request for a changed hold whose present seats are held. The claim only validates
+// the search, and is not sent to the log.
 func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, held []uint32, wanted *HoldRequest) error {
-	// Convert the named seats and the search to numbers, and find the key of the channel, such as a presale, to search in.
+	// Convert the named seats and the search to numbers, and find the channel's key.
 	named, err := resolvePlaces(ref, wanted.SeatIDs, nil)
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestReque
 		return err
 	}
 
-	// Search this node's replica. A key, whose hash is in item.Channel, must open one of the event's channels.
+	// Search this node's replica. A key must open one of the event's channels.
 	var found []string
 	err = txn.Local(ctx, ref, func(v txn.View) error {
 		if part.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(part.item.Channel) == "" {
@@ -58,8 +58,8 @@ func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestReque
 	return wanted.addSeats(found)
 }
 
-// addSeats adds the seats that a search has found to the request. Ticket types that name neither a seat nor an area were meant for
-// these seats, and are assigned to them from the last seat backwards.
+// addSeats adds the seats that a search has found. Ticket types without a seat or an area are assigned to them, from the last
+// seat backwards.
 func (r *HoldRequest) addSeats(ids []string) error {
 	var tickets []TicketRequest
 	left := len(ids)
@@ -81,10 +81,9 @@ func (r *HoldRequest) addSeats(ids []string) error {
 	return nil
 }
 
-// maxSearches is the most searches that one change makes, if other buyers keep taking the seats first.
 const maxSearches = 4
 
-// retrySearch calls change, and retries it if another buyer took the seats that its search found. With a nil best it never retries.
+// retrySearch retries change if another buyer took the seats that its search found.
 func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) {
 	for search := 1; ; search++ {
 		result, err := change()
@@ -96,8 +95,7 @@ func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) 
 	}
 }
 
-// addBestOfNights replaces a request's Best by the best seats that are free on all nights. held lists the nights of the hold that
-// is being changed, and is nil for a new hold.
+// addBestOfNights replaces r.Best by the best seats that are free on all nights. held is the hold being changed, or nil.
 func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []heldNight) error {
 	first := c.pkg.Nights[0]
 	named, err := resolvePlaces(first, r.SeatIDs, nil)
@@ -138,21 +136,20 @@ func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []held
 	return r.addSeats(first.SeatIDs(seats))
 }
 
-// nightsSearch holds the input of a search over several nights. Seats are numbered as on the first night.
+// nightsSearch numbers its seats as on the first night.
 type nightsSearch struct {
-	plan   *seating.Plan     // the layout of the first night's seats
-	best   *seating.Best     // the request's criteria
+	plan   *seating.Plan
+	best   *seating.Best
 	free   []seating.SeatSet // by night: the seats that the caller may have
 	nights []seating.Night   // by night: how it judges orphans
 }
 
-// rulesAmong returns the nights that have a policy on orphans.
 func rulesAmong(nights ...[]seating.Night) []seating.Night {
 	return slices.DeleteFunc(slices.Concat(nights...), func(n seating.Night) bool { return n.Orphans == seating.OrphansAllow })
 }
 
-// askForBest converts the request's criteria for the best seats, and returns them in the seat numbers of the first night. It also
-// fills the claim's parts with the criteria and the requested channel, because openChannels reads them from there.
+// askForBest returns the criteria in the first night's seat numbers. It also puts them and the requested channel into the parts,
+// where openChannels reads them.
 func (c *claim) askForBest(r *HoldRequest) (*seating.Best, error) {
 	first := c.pkg.Nights[0]
 	best, err := (&itemBuilder{ref: first, in: ItemRequest{Best: r.Best}}).best()
@@ -171,7 +168,7 @@ func (c *claim) askForBest(r *HoldRequest) (*seating.Best, error) {
 	return best, nil
 }
 
-// readSearch reads the free seats of each night for a request with Best. The seats in held count as free.
+// readSearch reads each night's free seats. The seats in held count as free.
 func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight) (*nightsSearch, error) {
 	best, err := c.askForBest(r)
 	if err != nil {
@@ -209,8 +206,8 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 	return search, nil
 }
 
-// nightOfSearch returns the seats of an event that a caller may have, and the stricter of its policy on orphans and the caller's. own
-// lists the seats of the hold that is being changed.
+// nightOfSearch counts the seats in own, of a hold being changed, as free. The stricter of the event's and the caller's orphan
+// policies applies.
 func nightOfSearch(ev *inventory.Event, reach inventory.Reach, asked seating.Orphans, own []uint32) seating.Night {
 	night := seating.Night{Free: ev.FreeIn(nil, reach)}
 	for _, seat := range own {
@@ -223,8 +220,8 @@ func nightOfSearch(ev *inventory.Event, reach inventory.Reach, asked seating.Orp
 	return night
 }
 
-// freeOnAdjacent returns the free seats of the events just before and just after a span. The search prefers seats that are taken
-// on these events, so that long gaps stay whole for long stays.
+// freeOnAdjacent returns the free seats of the events around a span. The search prefers seats that are taken there, so that long
+// gaps stay whole for long stays.
 func (c *claim) freeOnAdjacent(ctx context.Context) (sets []seating.SeatSet, _ error) {
 	adjacent, err := c.pkg.Adjacent(ctx)
 	if err != nil {
@@ -245,9 +242,8 @@ func (c *claim) freeOnAdjacent(ctx context.Context) (sets []seating.SeatSet, _ e
 
 // SpanUnavailableError says which events keep a span from being sold; no seat was taken.
 type SpanUnavailableError struct {
-	// EventIDs are the events that are in the way, by date. For named seats and areas, these are the events that lack any of them. For
-	// the best seats, they are the events that have no such seats left. It may be that every event has suitable seats, but never the
-	// same ones. The list is then a minimal set of events that have no suitable seats in common.
+	// EventIDs are the events in the way, by date: those that lack any of the named seats and areas, or that have no suitable
+	// seats left. If all have suitable seats, but never the same ones, it is a minimal set of events with none in common.
 	EventIDs []string
 	// Cause lists the seats and areas that one of these events lacks.
 	Cause *SeatsUnavailableError
@@ -267,7 +263,7 @@ func (e *SpanUnavailableError) Error() string {
 // Unwrap makes errors.Is(err, ErrSeatsUnavailable) true, and lets errors.As find the Cause.
 func (e *SpanUnavailableError) Unwrap() error { return e.Cause }
 
-// nameNightsInTheWay turns the refusal of a span's seats into a *SpanUnavailableError. It returns any other error unchanged.
+// nameNightsInTheWay turns the refusal of a span's seats into a *SpanUnavailableError.
 func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err error) error {
 	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
 	if !isRefusal || c.pkg == nil || !c.pkg.IsSpan() {
@@ -284,8 +280,7 @@ func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err erro
 		}
 	}
 
-	// List the nights by date. The event that the refusal names is known to be in the way only if the refusal lists seats or
-	// areas. It is also listed if no other night was found.
+	// List the nights by date. The refusal's own event counts only if the refusal lists seats or areas, or no other night was found.
 	refusal := &SpanUnavailableError{Cause: taken}
 	namesItsNight := len(taken.Conflicts)+len(taken.Areas) > 0 || len(inTheWay) == 0
 	for i, night := range c.pkg.Nights {
@@ -303,7 +298,6 @@ func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err erro
 	return refusal
 }
 
-// nightsLackingPlaces returns the indexes of the nights on which some seat or area that the request names is not available.
 func (c *claim) nightsLackingPlaces(ctx context.Context, r *HoldRequest) (nights []int) {
 	if len(r.SeatIDs)+len(r.Areas) == 0 {
 		return nil
@@ -318,8 +312,7 @@ func (c *claim) nightsLackingPlaces(ctx context.Context, r *HoldRequest) (nights
 	return nights
 }
 
-// nightsInTheWay returns the indexes of the nights that make the search fail, as SpanUnavailableError.EventIDs describes them. There
-// are none if the search succeeds.
+// nightsInTheWay returns the indexes for SpanUnavailableError.EventIDs, or none if the search succeeds.
 func (s *nightsSearch) nightsInTheWay() (nights []int) {
 	var buffers seating.Buffers
 	hasSeats := func(free seating.SeatSet, judges ...[]seating.Night) bool {
@@ -349,8 +342,8 @@ func (s *nightsSearch) nightsInTheWay() (nights []int) {
 		return nil
 	}
 
-	// Drop each night that is not needed to make the search fail. A night must stay in the list if the search would succeed on the
-	// other nights: those that are already listed, and all later ones.
+	// Drop each night that is not needed to make the search fail. A night stays if the search would succeed on the listed nights
+	// and all later ones.
 	freeOnListed := seating.AllSeats(s.plan.Count())
 	var listed []seating.Night
 	for i, free := range s.free {

@@ -13,8 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Most errors of claims are a pair: a sentinel for errors.Is, and a type with the details for errors.As. rejections.go builds them.
-
 // Errors of claims: no seat was taken.
 var (
 	ErrSeatsUnavailable = inventory.ErrSeatsUnavailable // *SeatsUnavailableError has the seats
@@ -277,7 +275,6 @@ func (e *ClaimSizeError) Error() string {
 // Is makes errors.Is(err, ErrClaimSize) true.
 func (e *ClaimSizeError) Is(target error) bool { return target == ErrClaimSize }
 
-// checkClaimSize returns a *ClaimSizeError unless the event allows a claim for this number of seats and places.
 func checkClaimSize(ref *catalog.Event, people int) error {
 	l := ref.Settings.Limits
 	if settings.AllowsClaim(l, people) {
@@ -332,7 +329,6 @@ func (e *TicketsMissingError) Is(target error) bool { return target == ErrTicket
 // ErrCompanionAlone means that an event with PairCompanions was asked for a companion seat without an accessible one.
 var ErrCompanionAlone = errors.New("usher: a companion seat is sold only together with a wheelchair space")
 
-// checkCompanions returns ErrCompanionAlone if the event does not allow a claim with these numbers of accessible and companion seats.
 func checkCompanions(ref *catalog.Event, accessible, companion int) error {
 	if ref.Settings.PairCompanions && companion > 0 && accessible == 0 {
 		return fmt.Errorf("%w: %s", ErrCompanionAlone, ref.ID)

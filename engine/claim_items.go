@@ -16,16 +16,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// If all parts of a claim are in one group, a single log entry decides it. Otherwise it needs a bundle: holds in several groups that are
-// committed or aborted together. If no single group can search for SameSeats, this node searches its own replicas, and claims the seats by
-// name.
+// If all parts of a claim are in one group, a single log entry decides it. Otherwise it needs a bundle. If no single group can
+// search for SameSeats, this node searches its own replicas, and claims the seats by name.
 
-// runItems chooses how a prepared claim with items is decided, runs it, and writes the granted hold to h.
+// runItems chooses how a prepared claim with items is decided, and runs it.
 func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	c.memoryShared = true // Copies of the claim, and claims.Coordinator, use its memory.
 
-	// A group can search for the same seats in all events only if they share one seating plan, the index by which it finds the best
-	// seats. Otherwise this node must search.
+	// A group can search for the same seats in all events only if they share one seating plan. Otherwise this node must search.
 	searchHere := c.sameSeats && !c.haveOnePlan()
 	if c.inOneGroup() && !searchHere {
 		return c.runInGroup(ctx, h)
@@ -48,7 +46,6 @@ func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	return c.claimInGroups(ctx, h)
 }
 
-// checkItems rejects a request with Items that has too many, sets a field that belongs in each item, or combines AnyOf and SameSeats.
 func (r *HoldRequest) checkItems() error {
 	for _, f := range []struct {
 		name  string
@@ -71,7 +68,7 @@ func (r *HoldRequest) checkItems() error {
 	return nil
 }
 
-// checkOneCurrency rejects parts in different currencies, since they would be paid together. Events without prices fit any currency.
+// checkOneCurrency lets events without prices fit any currency.
 func (c *claim) checkOneCurrency() error {
 	earlier := ""
 	for i := range c.parts {
@@ -91,13 +88,13 @@ func (c *claim) checkOneCurrency() error {
 	return nil
 }
 
-// checkChannelKeys rejects a wrong key to a channel, such as a presale, before any seat is looked at. Otherwise an error about
-// seats could tell a wrong key from a right one, and bypass the rate limit on wrong keys.
+// checkChannelKeys rejects a wrong key before any seat is looked at. Otherwise an error about seats could tell a wrong key from a
+// right one, and bypass the rate limit on wrong keys.
 func (c *claim) checkChannelKeys(ctx context.Context) error {
 	for i := range c.parts {
 		ref := c.parts[i].ref
 		key := c.parts[i].item.Channel
-		if key == [16]byte{} || c.parts[i].byChannel { // The request has no key for this event.
+		if key == [16]byte{} || c.parts[i].byChannel {
 			continue
 		}
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -112,17 +109,15 @@ func (c *claim) checkChannelKeys(ctx context.Context) error {
 	return nil
 }
 
-// inOneGroup reports whether all events of the claim share one log.
 func (c *claim) inOneGroup() bool {
 	return !slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Group != c.group() })
 }
 
-// claimInGroups claims seats of events in several groups, all or none.
 func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	bundle := c.reservation()
 
-	// Even a refused bundle leaves a record in the log. To limit how many records a buyer can cause, a request without an idempotency
-	// key gets a random one, which counts against the buyer's quota of keys.
+	// Even a refused bundle leaves a record in the log. A random idempotency key counts against the buyer's quota of keys, and so
+	// limits these records.
 	if c.buyer && bundle.Key.IsZero() {
 		key := idempotencyKey(ctx, "hold", "")
 		bundle.Key = key.Random(c.parts[0].ref)
@@ -138,8 +133,6 @@ func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	return c.grant(ctx, &res, bundle.Granted, h)
 }
 
-// reservation converts the claim to a bundle. The coordinator calls the bundle's functions once for each group: to get the group's
-// command, its terms (ticket types and voucher) and its admission, and to convert its result to an error.
 func (c *claim) reservation() *claims.Bundle {
 	bundle := &claims.Bundle{
 		TTL:       c.ttl,
@@ -161,9 +154,8 @@ func (c *claim) reservation() *claims.Bundle {
 		bundle.Items = append(bundle.Items, claims.BundleItem{Group: c.parts[i].ref.Group, Item: c.parts[i].item})
 	}
 
-	// The first event's group decides the bundle. It knows how long its own events allow a hold to last, but must be told the limits
-	// of the other groups. lifeOf returns the strictest limits of some parts. Its field Others is the limit for callers who are not
-	// buyers, and is 0 if no event sets a limit.
+	// The first event's group decides the bundle, and must be told the other groups' limits on a hold's life. Others, the limit
+	// for callers who are not buyers, is 0 if no event sets a limit.
 	if lifeOf(c.parts...).Others != 0 {
 		elsewhere := slices.DeleteFunc(slices.Clone(c.parts), func(p claimPart) bool { return p.ref.Group == c.group() })
 		bundle.Life = lifeOf(elsewhere...)
@@ -171,15 +163,15 @@ func (c *claim) reservation() *claims.Bundle {
 	return bundle
 }
 
-// replaysOtherSeats reports whether a group has returned the result of an earlier attempt, with other seats than this claim names.
-// That can happen because attempts with one idempotency key share a bundle, but each has searched for seats by itself.
+// replaysOtherSeats reports whether a group has replayed other seats than this claim names. Attempts with one idempotency key
+// share a bundle, but each searches by itself.
 func (c *claim) replaysOtherSeats(group int, res *shard.Result) bool {
 	return res.Replayed && slices.ContainsFunc(res.Granted, func(g inventory.Granted) bool {
 		return len(seatsWithout(c.partOf(group, g.Event).item.Seats, g.Seats)) > 0
 	})
 }
 
-// claimSameSeats finds the best seats that are free in all events, and claims exactly these. It searches again if another claim
+// claimSameSeats finds the best seats that are free in all events, and claims them by name. It searches again if another claim
 // takes them first.
 func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 	for range sameTries {
@@ -207,10 +199,9 @@ func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 	return err
 }
 
-// sameTries is the most searches that claimSameSeats makes.
 const sameTries = 3
 
-// searchMemory holds the seat sets of one findSameSeats. Allocating them would take longer than the search.
+// searchMemory is pooled, because allocating it would take longer than the search.
 type searchMemory struct {
 	nights    seating.Nights
 	freeInOne seating.SeatSet
@@ -219,7 +210,6 @@ type searchMemory struct {
 
 var searchMemories = sync.Pool{New: func() any { return new(searchMemory) }}
 
-// findSameSeats returns the best seats that this node's replicas show as free in all events of the claim.
 func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	m := searchMemories.Get().(*searchMemory)
 	defer searchMemories.Put(m)
@@ -235,7 +225,7 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 		}
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			event := v.Inventory()
-			reach := c.reach(v, item) // Seats that are reserved for others, as in a presale, do not count as free.
+			reach := c.reach(v, item)
 			plan = event.Plan()
 			m.freeInOne = event.FreeIn(m.freeInOne, reach)
 			m.nights.Add(m.freeInOne, max(event.Rules().Orphans, item.Orphans))
@@ -256,7 +246,6 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	return seats, nil
 }
 
-// asksForSameBest reports whether all parts have the same search for the best seats, in events that number their seats alike.
 func (c *claim) asksForSameBest() bool {
 	first := &c.parts[0]
 	return first.item.Best != nil && !slices.ContainsFunc(c.parts, func(p claimPart) bool {
@@ -264,8 +253,7 @@ func (c *claim) asksForSameBest() bool {
 	})
 }
 
-// haveOnePlan reports whether all events are in one group and share one seating plan there. The group
-// itself can then find seats that are free at all events. Events of one chart can have two plans if an
+// haveOnePlan reports whether all events share one seating plan in one group. Events of one chart can have two plans if an
 // earlier release created some of them.
 func (c *claim) haveOnePlan() bool {
 	if !c.inOneGroup() {
@@ -275,7 +263,7 @@ func (c *claim) haveOnePlan() bool {
 		return !slices.ContainsFunc(c.pkg.Nights, func(night *catalog.Event) bool { return night.PlanSum != c.pkg.Nights[0].PlanSum })
 	}
 	samePlan := true
-	// Skip the events that this replica does not know yet, and ignore a failed read. The group then checks the plans itself.
+	// Ignore unknown events and a failed read, since the group checks the plans itself.
 	_ = txn.Group(c.e.replicas, c.group(), func(s *shard.State) {
 		var plan *seating.Plan
 		for i := range c.parts {

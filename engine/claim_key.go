@@ -25,19 +25,16 @@ import (
 // The key of a package or a span is stored with its first night. A package loses its nights as they pass, so a retry may begin with another
 // night than the first attempt did.
 
-// makeKey sets the claim's idempotency key. Its fingerprint covers the whole request except Channels, which describe the caller:
-// when they change, a retry is still the same request.
+// makeKey sets the idempotency key. The fingerprint leaves out Channels, which describe the caller and may change between retries.
 func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
-	// Hash the key together with the caller's name. formerHash is the hash that the key would have had without an API key, if an
-	// earlier attempt may have been sent that way.
+	// Hash the key together with the caller's name.
 	key := idempotencyKey(ctx, "hold", r.IdempotencyKey)
 	hash, formerHash, err := key.Hash(c.parts[0].ref)
 	if err != nil {
 		return err
 	}
 
-	// Encode the request as fields that each begin with their length. A simple request has a field for each value, and any other
-	// request is a single field of JSON.
+	// Encode the request as length-prefixed fields: one for each value of a simple request, or else a single one of JSON.
 	encoded := make([]byte, 0, 512)
 	if r.namesOnlySeats(c.mode) {
 		encoded = input.AppendFingerprint(encoded, c.holder, strconv.FormatInt(int64(r.TTL), 10))
@@ -58,8 +55,7 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 		encoded = input.AppendFingerprint(encoded, r.WaiveFees...)
 	}
 
-	// Store the key with its fingerprint. The log limits how many idempotency keys one buyer may use, so NameBuyer records the buyer
-	// in the key.
+	// Store the key with its fingerprint and its buyer, because the log limits the keys of one buyer.
 	c.key.Hash = hash
 	c.key.Print = sha256.Sum256(encoded)
 	c.formerKey = formerHash
@@ -67,8 +63,6 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 	return nil
 }
 
-// namesOnlySeats reports whether the request is simply for the seats that it names. Such a request is for one event, neither searches
-// for seats nor takes substitutes, sets no condition on the seats, and has no presale key, ticket type, voucher or unusually long TTL.
 func (r *HoldRequest) namesOnlySeats(mode Mode) bool {
 	plainMode := mode == ModeDirect || mode == ModeLease || mode == ModeQueue
 	onlySeats := len(r.Items) == 0 && r.Best == nil && len(r.Areas) == 0
@@ -98,8 +92,8 @@ func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Ev
 		}
 	}
 
-	// Ask each night for a stored result. Replay reports whether the night has one for the key.
-	var keyed uint32 // the night's number in its group
+	// Ask each night for a stored result.
+	var keyed uint32
 	found := false
 	now := c.e.replicas.Reader(group).Now()
 	err = txn.Group(c.e.replicas, group, func(state *shard.State) {
@@ -122,8 +116,8 @@ func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Ev
 	return c.e.catalog.ByNumber(ctx, group, keyed)
 }
 
-// possibleFirstNights returns the ids of the events that may have been the first night at an earlier attempt of a claim, and their
-// Raft group. For a span, which has Through, that is only the event that the request names. For a package, it is the whole series.
+// possibleFirstNights returns the events that may have been an earlier attempt's first night: the named event for a span, and the
+// whole series for a package.
 func (c *claim) possibleFirstNights(ctx context.Context, r *HoldRequest) (group int, ids []string, _ error) {
 	if r.Through != "" {
 		first, err := c.e.catalog.Visible(ctx, r.EventID)
@@ -139,14 +133,13 @@ func (c *claim) possibleFirstNights(ctx context.Context, r *HoldRequest) (group 
 	return s.Group, convert(s.Listings, func(l *catalog.Listing) string { return l.ID }), nil
 }
 
-// nightsKey returns the idempotency key of the claim for a package or a span. It does not depend on which night stores it.
+// nightsKey returns the idempotency key for a package or a span. It does not depend on which night stores it.
 func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key, error) {
 	if r.IdempotencyKey == "" {
 		return inventory.Key{}, nil
 	}
 
-	// Encode the request for the fingerprint, which tells a retry from another request with the same key. Encoding can fail only
-	// for a coordinate that is not finite.
+	// Encode the request for the fingerprint. Only a coordinate that is not finite can fail.
 	exact := *r
 	exact.Accept = AcceptExact // these claims ignore the field
 	text, err := appendRequest(make([]byte, 0, 512), &exact, r.items(), input.NFC(r.HolderID))
@@ -164,7 +157,6 @@ func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key,
 	return key, err
 }
 
-// appendRequest appends a request as a JSON array: the list of its items, followed by the fields that apply to all items.
 func appendRequest(b jsonText, r *HoldRequest, items []ItemRequest, holder string) (_ []byte, err error) {
 	b = b.raw("[[")
 	for i := range items {
@@ -185,11 +177,9 @@ func appendRequest(b jsonText, r *HoldRequest, items []ItemRequest, holder strin
 	return b.raw("]"), nil
 }
 
-// jsonText is JSON that is being written. Like append, its methods return the longer text. Most of them take the punctuation and
-// the name that come before a value, and then the value.
+// jsonText is JSON that is being written. Like append, its methods return the longer text.
 type jsonText []byte
 
-// item appends what a request asks of one event as a JSON object, followed by a comma.
 func (b jsonText) item(it *ItemRequest) (_ jsonText, err error) {
 	b = b.text(`{"EventID":`, it.EventID)
 	b = b.raw(`,"SeatIDs":`)
@@ -256,14 +246,13 @@ func (b jsonText) endList() jsonText { return append(bytes.TrimSuffix(b, []byte(
 func (b jsonText) text(before, s string) jsonText {
 	for i := range len(s) {
 		if !verbatim[s[i]] {
-			escaped, _ := json.Marshal(s) // it cannot fail for a string
+			escaped, _ := json.Marshal(s)
 			return append(b.raw(before), escaped...)
 		}
 	}
 	return append(append(append(b.raw(before), '"'), s...), '"')
 }
 
-// verbatim marks the bytes that package json never escapes.
 var verbatim = func() (is [256]bool) {
 	for c := ' '; c <= '~'; c++ {
 		is[c] = !strings.ContainsRune(`"\<>&`, c)
@@ -271,8 +260,7 @@ var verbatim = func() (is [256]bool) {
 	return is
 }()
 
-// rare appends a value that few requests have, or null if it is not set. value is a function so that an unset value is not
-// converted to an interface. If encoding fails, rare stores the error in firstErr, unless that holds an error already.
+// rare appends a value that few requests have, or null. value is a function so that an unset value is not converted to an interface.
 func (b jsonText) rare(before string, set bool, firstErr *error, value func() any) jsonText {
 	if !set {
 		return b.raw(before).raw("null")

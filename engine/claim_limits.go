@@ -17,13 +17,11 @@ import (
 )
 
 const (
-	// defaultLease is the TTL of a lease whose request names none. A lease is a hold that its holder keeps renewing.
 	defaultLease = 30 * time.Second
 	// longestHold is the longest TTL that needs no special permission.
 	longestHold = time.Hour
 )
 
-// chooseTTL sets how long the claim's hold will last.
 func (c *claim) chooseTTL(r *HoldRequest) error {
 	switch {
 	case r.TTL != 0:
@@ -31,8 +29,8 @@ func (c *claim) chooseTTL(r *HoldRequest) error {
 	case r.Mode == ModeLease:
 		c.ttl = defaultLease
 	default:
-		// This also covers a claim that became a lease through the event's default mode or through ModeAuto. A caller that did not
-		// ask for a lease will not renew it, so it lasts as long as a normal hold.
+		// This includes a lease that the event's default mode or ModeAuto chose. A caller that did not ask for a lease will not
+		// renew it.
 		c.ttl = time.Duration(c.parts[0].ref.Settings.HoldSeconds) * time.Second
 	}
 	if err := checkTTL("ttl_seconds", c.ttl); err != nil {
@@ -48,7 +46,7 @@ func (c *claim) chooseTTL(r *HoldRequest) error {
 	return nil
 }
 
-// checkTTL rejects a TTL that no caller may have. field is its name in the error.
+// checkTTL rejects a TTL that no caller may have.
 func checkTTL(field string, d time.Duration) error {
 	if d < time.Second || d > MaxLongHold || d%time.Millisecond != 0 {
 		return input.Invalid(field, "%v is not between 1 second and 1 hour, or 45 days with the permission to run sales, in whole milliseconds", d)
@@ -56,7 +54,6 @@ func checkTTL(field string, d time.Duration) error {
 	return nil
 }
 
-// checkLongHold rejects a TTL beyond longestHold, unless the caller may run sales.
 func checkLongHold(ctx context.Context, d time.Duration) error {
 	if d <= longestHold {
 		return nil
@@ -67,12 +64,11 @@ func checkLongHold(ctx context.Context, d time.Duration) error {
 	return checkTTL("ttl_seconds", d)
 }
 
-// buyerTTL returns the longest TTL that a buyer gets in an event.
 func buyerTTL(ref *catalog.Event) time.Duration {
 	return time.Duration(ref.Settings.HoldSeconds) * time.Second
 }
 
-// lifeOf returns the maximum lifetime of a hold with these parts, including extensions: the strictest limit of their events.
+// lifeOf returns the strictest of the parts' limits on a hold's life, including extensions.
 func lifeOf(parts ...claimPart) (life inventory.Life) {
 	for i := range parts {
 		life = life.And(parts[i].ref.Settings.HoldLife())
@@ -91,13 +87,12 @@ func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
 		return err
 	}
 	if c.isBatched() {
-		return errMustWait // A commit would block the batch, so the claim is run again on its own.
+		return errMustWait
 	}
 	return storeBuyerSeats(ctx, ref)
 }
 
-// lacksBuyerSeats reports whether an event's settings raise the limit of buyers, but the log does not know that. Once the log does, it
-// takes no lock.
+// lacksBuyerSeats reports whether the log lacks an event's raised limit for buyers. Once the log has it, no lock is taken.
 func lacksBuyerSeats(ref *catalog.Event) (lacks bool, err error) {
 	if ref.Settings.HoldLimits().BuyerSeats == 0 || ref.BuyerSeatsStored.Load() {
 		return false, nil
@@ -116,14 +111,14 @@ func storeBuyerSeats(ctx context.Context, ref *catalog.Event) error {
 	return err
 }
 
-// pairCompanions rejects an item, the seats that a claim asks of one event, if it has companion seats but no accessible seat.
-// If a hold is being changed, replaced lists its old seats, and the item may keep as many lone companion seats as the hold had.
+// pairCompanions rejects companion seats without an accessible seat. A changed hold, whose old seats are replaced, may keep as
+// many lone companion seats as it had.
 func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inventory.Item, replaced []uint32, atCounter bool) error {
 	switch {
 	case !ref.Settings.PairCompanions:
 		return nil
 	case atCounter && c.isBatched():
-		return errMustWait // The claim is run again outside its batch, where the permissions of staff are checked.
+		return errMustWait
 	case atCounter && identityFrom(ctx).May(access.Run): // Staff at the counter are exempt.
 		return nil
 	case it.Best != nil:
@@ -131,16 +126,16 @@ func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inve
 	}
 
 	// The seats are named. Reject the item if it has more companion seats without a wheelchair space than the old hold had.
-	const noAccessibleSeats = 0 // loneCompanions has already taken them into account.
+	const noAccessibleSeats = 0
 	added := loneCompanions(ref, it.Seats) - loneCompanions(ref, replaced)
 	return checkCompanions(ref, noAccessibleSeats, added)
 }
 
-// loneCompanions counts the companion seats in a list, but returns 0 if the list has an accessible seat. The seats of a table that
-// is sold whole do not count, since nobody could leave them out.
+// loneCompanions counts the companion seats in a list without an accessible seat. Those of a table that is sold whole do not
+// count, since nobody could leave them out.
 func loneCompanions(ref *catalog.Event, seats []uint32) (n int) {
 	for _, code := range seats {
-		if code >= uint32(ref.Chart.Len()) { // Higher codes stand for places in standing areas, and come last in the list.
+		if code >= uint32(ref.Chart.Len()) { // Places in areas have higher codes, and come last.
 			break
 		}
 		switch seat := ref.Chart.Seat(code); {

@@ -28,9 +28,8 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	}
 	nights, err := c.e.nightsToSell(ctx, r.EventID, r.Package, r.Through)
 
-	// The request may be a retry. The log looks for the idempotency key only at the claim's first night. This node must search for the
-	// key itself in two cases. A package drops the nights that have passed, so the earlier attempt may have had another first night.
-	// And after an error, the claim does not reach the log at all.
+	// The log looks for a retry's idempotency key only at the claim's first night. So this node must search for the key if a
+	// package may have dropped that night, or if an error keeps the claim from the log.
 	logMayMissKey := r.Package != "" || err != nil
 	if !c.key.IsZero() && logMayMissKey {
 		keyed, keyedErr := c.findKeyedNight(ctx, r)
@@ -38,8 +37,8 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 			return keyedErr
 		}
 		if keyed != nil {
-			// Return an error on purpose. The caller, claim.hold, then looks the key up at this night and returns the earlier hold.
-			// If the key has just expired, ErrSettingsChanged makes it start over.
+			// The error makes claim.hold look the key up at this night, and return the earlier hold. If the key has just expired,
+			// ErrSettingsChanged makes it start over.
 			c.parts = []claimPart{{ref: keyed}}
 			c.stage = claimChecked
 			c.caughtUp = true
@@ -54,7 +53,6 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	return nil
 }
 
-// checkNights rejects fields that cannot be combined with a package or a span.
 func (r *HoldRequest) checkNights() error {
 	field := "package"
 	if r.Through != "" {
@@ -71,14 +69,13 @@ func (r *HoldRequest) checkNights() error {
 	return nil
 }
 
-// setNights gives the claim an empty part for each night.
 func (c *claim) setNights(p *catalog.Package) {
 	c.pkg = p
 	c.parts = slices.Grow(c.memory().nights[:0], len(p.Nights))
 	for _, ref := range p.Nights {
 		c.parts = append(c.parts, claimPart{ref: ref})
 	}
-	c.extra.nights = c.parts // Keep the slice's memory for the claim's next use.
+	c.extra.nights = c.parts
 }
 
 // prepareNights completes claim.prepare for a package or a span. The admission comes first, because this node may have to search
@@ -96,9 +93,8 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 		}
 	}
 
-	// The log can search for the best seats if all nights number their seats alike, the package sells the whole category (IsUniform),
-	// and the nights share one search index (haveOnePlan). Otherwise runNights searches on this node, and plans the parts once it has
-	// the seats.
+	// The log can search for the best seats only if the package is uniform and its nights share one plan. Otherwise runNights
+	// searches on this node, and plans the parts once it has the seats.
 	c.sameSeats = r.Best != nil && c.pkg.IsUniform(r.Best.Category) && c.haveOnePlan()
 	if r.Best != nil && !c.sameSeats {
 		_, err := c.askForBest(r) // This validates the search, and gives each part its channel.
@@ -107,8 +103,8 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 	return c.planNights(ctx, r, nil)
 }
 
-// planNights gives each part the request's seats, and its terms. If a hold is being changed, old lists what it has on each night;
-// otherwise old is nil. For a span, shareSpanPrice must follow once the parts have their channels.
+// planNights gives each part its seats and terms. old is the hold being changed, or nil. For a span, shareSpanPrice must follow
+// once the parts have their channels.
 func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight) error {
 	in := r.items()[0]
 
@@ -156,7 +152,6 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 	return nil
 }
 
-// repeatNight gives part i the places and terms of the part before it.
 func (c *claim) repeatNight(i int) {
 	part := &c.parts[i]
 	before := &c.parts[i-1]
@@ -184,7 +179,6 @@ func (c *claim) isPlainSpan() bool {
 	return true
 }
 
-// isPlainNight reports whether a part of a package or a span is a night of a span at its usual prices.
 func (p *claimPart) isPlainNight() bool {
 	return p.terms.IsPlainNight() && p.item.Channel == [16]byte{}
 }
@@ -193,10 +187,9 @@ func (p *claimPart) isPlainNight() bool {
 type voucherDiscount struct {
 	percent int64
 	amount  int64 // in minor units
-	series  int64 // identifies the series if the voucher's limits apply to all its events; otherwise 0
+	series  int64 // 0 unless the voucher's limits apply to a whole series
 }
 
-// discount returns the discount of the voucher in a part's terms.
 func (p *claimPart) discount() voucherDiscount {
 	voucher := billing.VoucherOf(p.ref.Prices.Settings, &p.terms.HoldTerms)
 	discount := voucherDiscount{percent: int64(voucher.Percent), series: int64(p.terms.Limits.Series)}
@@ -206,7 +199,6 @@ func (p *claimPart) discount() voucherDiscount {
 	return discount
 }
 
-// checkInPackage rejects more places than one hold can have on all its nights, and places that a named package does not sell.
 func checkInPackage(p *catalog.Package, r *HoldRequest, people int) error {
 	if most := MaxSeatsPerHold / len(p.Nights); people > most {
 		return &ClaimSizeError{EventID: p.Nights[0].ID, Quantity: people, Min: 1, Max: most}
@@ -222,11 +214,11 @@ func checkInPackage(p *catalog.Package, r *HoldRequest, people int) error {
 	return nil
 }
 
-// runNights sends a prepared claim for a package or a span to the log, and writes the granted hold to h. The log searches for the best
-// seats if it can, since nobody can then take them first. That also requires terms that can be completed before the seats are known
-// (canPriceBest). Otherwise this node searches, and does so again if another claim takes the seats first.
+// runNights decides a prepared claim for a package or a span. The log searches for the best seats if it can, since nobody can
+// then take them first, but that needs terms that do not depend on the seats. Otherwise this node searches, and retries if it
+// loses the seats.
 func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
-	if r.Best == nil { // The request names its seats.
+	if r.Best == nil {
 		return c.claimNights(ctx, h)
 	}
 	logCanSearch := c.sameSeats && c.canPriceBest(r.Best)
@@ -239,8 +231,7 @@ func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
 	return err
 }
 
-// claimNights sends the planned parts to the log, and writes the granted hold to h. It first divides the amounts that apply to a whole
-// span, such as a voucher of a fixed amount, among the nights.
+// claimNights divides the amounts of a whole span, such as a fixed voucher, among the nights, and sends the parts to the log.
 func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
@@ -257,7 +248,6 @@ func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	return c.runInGroup(ctx, h)
 }
 
-// setAdjacent notes the events just before and after a span, which the log's search for the best seats takes into account.
 func (c *claim) setAdjacent(events []*catalog.Event) {
 	m := c.memory()
 	m.adjacent = m.adjacent[:0]
@@ -266,8 +256,8 @@ func (c *claim) setAdjacent(events []*catalog.Event) {
 	}
 }
 
-// searchAndClaimNights finds the best seats on this replica, and claims exactly these. It holds the series' search lock until the
-// claim is decided, because the concurrent searches of this node would otherwise all find the same seats.
+// searchAndClaimNights holds the series' search lock until the claim is decided, because this node's concurrent searches would
+// otherwise all find the same seats.
 func (c *claim) searchAndClaimNights(ctx context.Context, r HoldRequest, h *Hold) error {
 	unlock, err := c.pkg.LockSearch(ctx)
 	if err != nil {
@@ -282,7 +272,6 @@ func (c *claim) searchAndClaimNights(ctx context.Context, r HoldRequest, h *Hold
 	return c.claimNights(ctx, h)
 }
 
-// planBestByName replaces the request's Best by the seats that this replica finds, and plans the parts for them.
 func (c *claim) planBestByName(ctx context.Context, r *HoldRequest) error {
 	if err := c.e.replicas.AwaitWrites(ctx, c.group()); err != nil {
 		return err
@@ -296,9 +285,8 @@ func (c *claim) planBestByName(ctx context.Context, r *HoldRequest) error {
 	return c.openChannels(ctx, r.Channels)
 }
 
-// prepareBatchedSpan finds the nights of a span, and prepares the claim, without blocking its batch. It returns errMustWait for
-// everything but a claim that is ready for the log. Engine.Hold then deals with all errors, and with the searches and prices that
-// need this replica's seats.
+// prepareBatchedSpan prepares a span without blocking its batch. Unless the claim is ready for the log, it returns errMustWait,
+// and leaves errors, searches and prices to Engine.Hold.
 func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err error) {
 	// Find the nights, which must be cached.
 	if r.checkNights() != nil {

@@ -16,48 +16,45 @@ import (
 // A request names its events in one of three ways: a single EventID, a list of Items with one event each, or the nights of a package or
 // span.
 
-// prepare checks the request r, and fills in the claim c, which is the request in the log's form. Each step sets its own fields.
-//
-// One claim must not hold up its batch. So if a step of a batched claim would block, prepare returns errMustWait, and the claim is
-// run again on its own.
+// prepare checks r, and converts it to the log's form in c. If a step of a batched claim would block, prepare returns
+// errMustWait, and the claim is run again on its own.
 func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
-	// Set what applies to the whole claim: c.holder, who will own the seats; c.ttl, for how long; and c.mode, which says what
-	// happens if the seats are taken.
+	// Set what applies to the whole claim: its holder, TTL and mode.
 	if err := c.prepareCommon(ctx, r); err != nil {
 		return err
 	}
 
-	// Note that the request itself is valid. All later checks read this node's copy of the events, which may be outdated, so if one
-	// of them fails, Engine.Hold lets the node catch up with the leader and prepares the claim again.
+	// The request itself is valid. The later checks read this node's copy of the events, so if one fails, Engine.Hold catches up
+	// with the leader and prepares the claim again.
 	c.stage = claimChecked
 
 	// Check that the events can be sold together, and to this caller.
-	paidTogether := len(c.parts) > 1 && !r.AnyOf // With AnyOf, the events are alternatives, and only one is granted.
+	paidTogether := len(c.parts) > 1 && !r.AnyOf
 	if paidTogether {
 		if err := cmp.Or(c.checkOneCurrency(), c.checkStocksFollow()); err != nil {
 			return err
 		}
 	}
-	if guests.IsHolder(c.holder) { // A guest is a buyer without an account, to whom not every event sells.
+	if guests.IsHolder(c.holder) {
 		if err := c.prepareGuest(ctx); err != nil {
 			return err
 		}
 	}
 
-	// A season package or a hotel stay has the same seats in many events. This node may have to search for such seats before it
-	// can convert any names, so these claims have their own version of the remaining steps.
+	// A package or a span has its own version of the remaining steps, because this node may have to search for its seats before
+	// it can convert any names.
 	isPackageOrStay := c.pkg != nil
 	if isPackageOrStay {
 		return c.prepareNights(ctx, r)
 	}
 
-	// Convert the names to numbers. An item is what the request asks of one event, and items[i] becomes c.parts[i].item.
+	// Convert the names to numbers.
 	items := r.items()
 	if err := c.resolveItems(r, items); err != nil {
 		return err
 	}
 
-	// If an event has a waiting room, verify the token with which the room has admitted the holder. This sets c.admission.
+	// If an event has a waiting room, verify the holder's admission token.
 	if err := c.admitParts(ctx, r); err != nil {
 		return err
 	}
@@ -67,14 +64,14 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		return input.Invalid("same_seats", "needs the same best in every item, and events on the same chart")
 	}
 
-	// Set c.key to the hashes of the idempotency key and of the request, by which the log recognizes a retry.
+	// Hash the idempotency key and the request, by which the log recognizes a retry.
 	if r.IdempotencyKey != "" {
 		if err := c.makeKey(ctx, r, items); err != nil {
 			return err
 		}
 	}
 
-	// Check each event's rules of sale, and store in its part what determines the price: the ticket types and the voucher.
+	// Check each event's rules of sale, and store the terms in its part.
 	if err := c.applySaleRules(ctx, r, items); err != nil {
 		return err
 	}
@@ -145,10 +142,8 @@ func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error
 	return ref, err
 }
 
-// setEvent gives the claim a single part, for the event ref. It returns the part's list of seat numbers, which has an element for
-// each id of r.seatsToFind, and which the caller must fill in.
+// setEvent gives the claim a single part. The caller must fill the returned slice with the numbers of r.seatsToFind.
 func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
-	// The claim has room for one part and a few seats inside its own struct, which saves two allocations.
 	part := &c.firstPart[0]
 	n := len(r.seatsToFind())
 	c.parts = c.firstPart[:]
@@ -157,14 +152,13 @@ func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
 	return part.item.Seats
 }
 
-// prepareCommon sets what all parts have in common: the holder, the mode and the TTL.
 func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 	c.anyOf = r.AnyOf
 	c.sameSeats = r.SameSeats
 	c.holder = input.NFC(r.HolderID)
 
-	// A few requests may have to wait. A long TTL needs a permission, which is checked only on the unbatched path. The caller's channels
-	// must be read from an up-to-date replica.
+	// These requests may have to wait: a long TTL's permission is checked only on the unbatched path, and channels must be read
+	// from an up-to-date replica.
 	if r.TTL > longestHold || len(r.Channels) > 0 {
 		if c.isBatched() {
 			return errMustWait
@@ -186,7 +180,7 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 	if err := input.CheckClaimant(c.holder); err != nil {
 		return err
 	}
-	if r.Orphans != "" { // This policy says whether the claim may leave a single free seat isolated.
+	if r.Orphans != "" {
 		if err := settings.CheckOrphans(r.Orphans); err != nil {
 			return err
 		}
@@ -195,8 +189,7 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 	return c.chooseTTL(r)
 }
 
-// prepareGuest checks that a guest, who is a buyer without an account, may claim in each event. It also notes the guest's network,
-// because all guests of one network share a limit.
+// prepareGuest checks that each event sells to guests, and notes the guest's network.
 func (c *claim) prepareGuest(ctx context.Context) error {
 	for i := range c.parts {
 		if err := c.parts[i].ref.CheckGuest(identityFrom(ctx)); err != nil {
@@ -207,8 +200,7 @@ func (c *claim) prepareGuest(ctx context.Context) error {
 	return nil
 }
 
-// resolveItems converts each item of the request to the log's numbers, and stores the result in the item's part. It rejects a
-// claim that is too large for one hold.
+// resolveItems converts each item to the log's numbers, and rejects a claim that is too large for one hold.
 func (c *claim) resolveItems(r *HoldRequest, items []ItemRequest) error {
 	total := 0
 	for i := range items {
@@ -240,10 +232,8 @@ func (c *claim) resolveItems(r *HoldRequest, items []ItemRequest) error {
 	return nil
 }
 
-// applySaleRules checks each part against the settings of its event, and gives the part its terms: the ticket types, the voucher
-// and the fees that determine its price.
+// applySaleRules checks each part against its event's settings, and gives it its terms.
 func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
-	// A new hold replaces nothing. Only a change of a hold has an old bill and old seats.
 	var (
 		noOldBill  *pricing.Bill
 		noOldSeats []uint32
@@ -253,11 +243,9 @@ func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []Item
 		if err := c.makeTerms(ctx, i, &items[i], r, noOldBill); err != nil {
 			return err
 		}
-		// An event may sell a companion's seat only together with a wheelchair space.
 		if err := c.pairCompanions(ctx, part.ref, &part.item, noOldSeats, r.AtCounter); err != nil {
 			return err
 		}
-		// The log may lack the limits of an event that an older release has created.
 		if err := c.upgradeLimits(ctx, part.ref); err != nil {
 			return err
 		}
@@ -265,15 +253,14 @@ func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []Item
 	return nil
 }
 
-// isSimple reports whether a claim only names seats of the public sale, at list prices.
 func (c *claim) isSimple(r *HoldRequest) bool {
 	first := &c.parts[0]
 	atListPrices := first.terms == nil
 	return atListPrices && !first.byChannel && r.namesOnlySeats(c.mode)
 }
 
-// resolveOne gives the claim a single part, for the event ref, and converts the request's names into it. It serves requests that use
-// the checks of a claim but are not sent as one: a quote, or a change of a hold.
+// resolveOne gives the claim a single, resolved part. It serves quotes and changes of holds, which use a claim's checks but are
+// not sent as one.
 func (c *claim) resolveOne(ref *catalog.Event, r *HoldRequest) (*claimPart, error) {
 	c.firstPart[0] = claimPart{ref: ref, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
 	c.parts = c.firstPart[:]

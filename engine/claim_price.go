@@ -15,14 +15,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A part's terms are its ticket types, voucher and fees. They name the version of the event's settings against which this node has checked
-// them, so that the log can reject them if the settings have changed. A part without terms pays the list prices; a package or a span always
-// has terms.
+// A part's terms name the version of the event's settings against which this node has checked them, so that the log can reject
+// them if the settings have changed. A part without terms pays the list prices; a package or a span always has terms.
 //
 // A granted hold is priced without reading the log's state where possible, because this node's replica may not have the hold yet.
 
-// makeTerms makes the terms of part i from its item in the request, if the part needs any. It rejects what the event's current
-// settings do not allow. oldBill is the bill of the hold that is being changed, or nil.
+// makeTerms checks part i against its event's settings, and makes its terms if it needs any. oldBill is that of the hold being
+// changed, or nil.
 func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
 	part := &c.parts[i]
 	if err := checkClaimSize(part.ref, int(part.people)); err != nil {
@@ -62,7 +61,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 	return builder.build(int(part.people))
 }
 
-// termsMemory returns the claim's reusable memory for the terms of part i, which may hold old data.
+// termsMemory returns reusable memory, which may hold old data.
 func (c *claim) termsMemory(i int) *boxoffice.EventTerms {
 	extra := c.memory()
 	if i == 0 {
@@ -89,12 +88,11 @@ func (c *claim) refuseUnpriced(part *claimPart, best *BestRequest) error {
 	return prices.RefuseUnpriced(part.item.Seats...)
 }
 
-// countOtherNights handles vouchers whose limits apply to a whole series of events. It tells each part with such a voucher how many
-// tickets the other parts buy with the same voucher.
+// countOtherNights tells each part whose voucher has limits for a whole series how many tickets the other parts buy with it.
 func (c *claim) countOtherNights() {
 	for _, part := range c.parts {
 		terms := part.terms
-		if terms == nil || terms.Limits.Series == 0 { // The part has no voucher with limits for a series.
+		if terms == nil || terms.Limits.Series == 0 {
 			continue
 		}
 		for _, other := range c.parts {
@@ -108,8 +106,7 @@ func (c *claim) countOtherNights() {
 	}
 }
 
-// termsIn returns the terms of the parts in one Raft group, or nil if none of them has terms. The result lives in the claim's
-// memory, so the next call overwrites it.
+// termsIn returns the terms of the parts in a group, or nil. The next call overwrites the result.
 func (c *claim) termsIn(group int) *boxoffice.Terms {
 	var all *boxoffice.Terms
 	for i := range c.parts {
@@ -118,7 +115,6 @@ func (c *claim) termsIn(group int) *boxoffice.Terms {
 			continue
 		}
 
-		// At the first match, empty the reusable list. It begins in a small array inside the claim's memory.
 		if all == nil {
 			all = &c.memory().allTerms
 			if all.Events == nil {
@@ -131,10 +127,9 @@ func (c *claim) termsIn(group int) *boxoffice.Terms {
 	return all
 }
 
-// setCounterFees gives a part the fees of a sale at the counter, where staff may waive fees.
 func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequest) error {
 	if c.isBatched() {
-		return errMustWait // Only the unbatched path knows sales at the counter.
+		return errMustWait
 	}
 	if !r.AtCounter {
 		if len(r.WaiveFees) > 0 {
@@ -164,8 +159,8 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 		}
 	}
 
-	// If the fees are those of an online sale, the terms need not say that the sale was at the counter. The terms of a span always say
-	// it: the stay may be extended later by a night whose fees differ at the counter.
+	// The terms mention the counter only if its fees differ. Those of a span always do, because the stay may be extended by a
+	// night whose fees differ.
 	isSpan := c.pkg != nil && c.pkg.IsSpan()
 	if differs || isSpan {
 		part.terms.Counter = sale
@@ -173,7 +168,6 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 	return nil
 }
 
-// termsOrUsual returns a copy of the part's terms. For a part without terms, the result names only the event and its settings.
 func (p *claimPart) termsOrUsual() boxoffice.EventTerms {
 	if p.terms == nil {
 		return boxoffice.EventTerms{Event: p.ref.No, Settings: p.ref.Version}
@@ -188,7 +182,6 @@ func hasFee(ref *catalog.Event, name string) bool {
 	return has
 }
 
-// waivedFees returns the fees that a hold's terms waive, and that its event still has, ascending.
 func waivedFees(ref *catalog.Event, t *boxoffice.HoldTerms) []string {
 	if t.Counter == nil {
 		return nil
@@ -209,10 +202,10 @@ func (c *claim) setPrice(ctx context.Context, part *claimPart, res *shard.Result
 			h.Amount.Amount += list.Seats[seat]
 		}
 		h.Amount.Currency = list.Currency
-		h.price.usual = part.ref // the event whose price list gives the breakdown
+		h.price.usual = part.ref
 		return nil
 	}
-	if atListPrices && list.Currency == "" { // The event has no prices.
+	if atListPrices && list.Currency == "" {
 		return nil
 	}
 
@@ -244,9 +237,9 @@ func (c *claim) spanHasListPrices() bool {
 	return true
 }
 
-// setListPriceOfSpan sets the price of a new hold for which spanHasListPrices is true. Hold.Price computes the breakdown.
+// setListPriceOfSpan requires spanHasListPrices. Hold.Price computes the breakdown.
 func (c *claim) setListPriceOfSpan(granted []inventory.Granted, h *Hold) {
-	var prices []int64 // by seat
+	var prices []int64
 	for i := range granted {
 		if part := &c.parts[i]; !part.repeats {
 			prices = part.ref.Prices.Seats
@@ -291,11 +284,11 @@ func (c *claim) equalNights(granted []inventory.Granted, first int) int {
 	return end - first
 }
 
-// bill returns the price of what a part was granted. atListPrices means that the part has no terms, and was granted with its
-// event's current settings. Errors are marked as applied, since the hold exists.
+// bill prices what a part was granted. atListPrices means that the part has no terms, and was granted with its event's current
+// settings. Errors are marked as applied, since the hold exists.
 func (c *claim) bill(ctx context.Context, p *claimPart, atListPrices bool, g *inventory.Granted) (sale billing.Sale, err error) {
-	// If the terms name a version of the settings, the log has granted the hold at exactly that version, so this node can compute
-	// the price. That does not hold for a claim with the key of a channel, such as a presale, which may have prices of its own.
+	// The log has granted the hold at exactly the settings that the terms name, so this node can compute the price, unless a
+	// channel may have prices of its own.
 	termsGivePrice := p.terms != nil && p.terms.Settings != 0 && p.item.Channel == [16]byte{}
 	switch {
 	case atListPrices:

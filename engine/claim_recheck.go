@@ -10,8 +10,8 @@ import (
 // changed since an earlier attempt of the same request was granted. So before a node rejects a claim, it catches up with the leader,
 // checks the claim again, and looks for the result of an earlier attempt. A granted claim takes none of these steps.
 
-// reject ends a claim that this node has rejected without asking the log. If the claim's idempotency key was granted a hold before,
-// reject writes that hold to h. Otherwise it returns cause, or errCaughtUp if the claim must be checked again.
+// reject ends a claim that this node has rejected without asking the log. It writes an earlier attempt's hold to h, or else
+// returns cause, or errCaughtUp if the claim must be checked again.
 func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
 	if !c.isCurrentEnough(cause) && c.e.replicas.MayBeBehind(ctx, cause) {
 		err := c.catchUp(ctx)
@@ -26,7 +26,6 @@ func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
 	return c.replayOr(ctx, cause, h)
 }
 
-// isCurrentEnough reports whether this node can reject the claim for cause without catching up with the leader.
 func (c *claim) isCurrentEnough(cause error) bool {
 	if c.caughtUp {
 		return true
@@ -36,16 +35,16 @@ func (c *claim) isCurrentEnough(cause error) bool {
 	return len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
 }
 
-// errCaughtUp means that a claim must start over, because this node has caught up with the leader since it checked the claim.
+// errCaughtUp makes a claim start over.
 var errCaughtUp = errors.New("usher: the claim must be checked again")
 
-// rejectUnprepared ends a claim for which prepare has returned cause. Unless that error is final, it makes the idempotency key,
-// which prepare may not have reached, and looks for an earlier attempt.
+// rejectUnprepared ends a claim for which prepare has failed. To find an earlier attempt, it makes the idempotency key, which
+// prepare may not have reached.
 func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause error, h *Hold) error {
 	if c.isFinal(ctx, r, cause) {
 		return cause
 	}
-	if r.IdempotencyKey != "" && !r.hasNights() { // For a package or a span, findNights has made the key.
+	if r.IdempotencyKey != "" && !r.hasNights() { // findNights has made the key of a package or a span.
 		if err := c.makeKey(ctx, r, r.items()); err != nil {
 			return err
 		}
@@ -57,11 +56,9 @@ func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause erro
 	return c.reject(ctx, cause, h)
 }
 
-// isFinal reports whether an error of prepare can be returned as it is, because neither a newer replica nor an earlier attempt can
-// change the response. A request with an idempotency key may have had an earlier attempt, so most of its errors are not final. Without
-// such a key, an error is final if the admission has failed, or if a lagging replica cannot have caused it (MayBeBehind).
+// isFinal reports whether neither a newer replica nor an earlier attempt can change an error of prepare.
 func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
-	if c.stage == claimUnchecked { // The request failed before the checks that depend on this node's copy of the events.
+	if c.stage == claimUnchecked {
 		return true
 	}
 	mayBeRetry := r.IdempotencyKey != ""
@@ -76,11 +73,10 @@ func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
 	return c.stage == claimNotAdmitted || !c.e.replicas.MayBeBehind(ctx, err)
 }
 
-// catchUpIfStale catches up and returns errCaughtUp if the log may have rejected the claim because this node built it from
-// outdated state. Otherwise it returns err.
+// catchUpIfStale returns errCaughtUp in place of err if the log may have rejected the claim because it was built from outdated state.
 func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
-	// For a request with Channels, this node looks up each channel's key in its own replica. If the channel has got a new key since,
-	// the log treats the channel's seats as blocked, or the channel as unknown.
+	// This node looks up the keys of Channels in its own replica. With an outdated key, the log treats the channel's seats as
+	// blocked, or the channel as unknown.
 	keyMayBeOld := len(r.Channels) > 0 && !c.caughtUp
 	mayBeAdmitted := r.AdmissionToken != "" || r.AtCounter
 	_, seatsUnavailable := err.(*SeatsUnavailableError)
@@ -103,7 +99,7 @@ func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) e
 	return err
 }
 
-// catchUp waits until this node has all that the leaders of the claim's groups have. It returns errCaughtUp if that succeeds.
+// catchUp returns errCaughtUp once this node has all that the leaders of the claim's groups have.
 func (c *claim) catchUp(ctx context.Context) error {
 	for i := range c.parts {
 		ref := c.parts[i].ref
@@ -126,8 +122,8 @@ func (c *claim) catchUp(ctx context.Context) error {
 	return errCaughtUp
 }
 
-// mayHaveLostNight reports whether err may be about a night that is no longer in the claim's package or span. Both lose a night that
-// is deleted. Only a package also loses one whose sale ends.
+// mayHaveLostNight reports whether err may be about a night that has left the package or span. Both lose a deleted night, but
+// only a package loses one whose sale ends.
 func (c *claim) mayHaveLostNight(err error) bool {
 	if OutcomeOf(err) != OutcomeNotApplied {
 		return false
@@ -136,8 +132,8 @@ func (c *claim) mayHaveLostNight(err error) bool {
 	return hasEnded || errors.Is(err, ErrUnknownEvent)
 }
 
-// isLost reports whether the log has refused the claim because a seat is held or booked. Catching up and trying again would not help
-// then. It might help with a blocked seat, which may belong to a channel whose newest key this node lacks.
+// isLost reports whether a seat is held or booked, so that catching up would not help. A blocked seat may instead belong to a
+// channel whose newest key this node lacks.
 func isLost(err error) bool {
 	taken, ok := err.(*SeatsUnavailableError)
 	return ok && slices.ContainsFunc(taken.Conflicts, func(k SeatConflict) bool { return k.Status != SeatBlocked })
