@@ -16,13 +16,12 @@ import (
 // The log's result for a claim is one of three things: a new hold, a rejection, or the replay of a hold that an earlier attempt with
 // the same idempotency key was granted.
 
-// respond converts the result of a claim that one group has decided. It writes the hold to h, or returns the claim's error.
+// respond converts the result of a claim that one group has decided.
 func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	granted := c.granted(res)
 	c.countAttempts(c.group(), res, granted)
 
-	// A holder who was admitted by a waiting room has a limited time for shopping, the session. It begins with their first claim, even
-	// if that claim is rejected or replayed.
+	// The holder's session begins with their first claim, even if that claim is rejected or replayed.
 	switch {
 	case res.Err != nil:
 		if err := c.beginSession(ctx); err != nil {
@@ -36,8 +35,7 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	return c.grant(ctx, res, granted, h)
 }
 
-// granted returns what a result has granted in each event. For the simplest claims the log omits that list, since they get the
-// seats that were requested. The function is inlined, so the slice needs no allocation.
+// granted supplies the list that the log omits for the simplest claims. It is inlined, so the slice needs no allocation.
 func (c *claim) granted(res *shard.Result) []inventory.Granted {
 	if res.Granted != nil || res.Err != nil {
 		return res.Granted
@@ -45,8 +43,7 @@ func (c *claim) granted(res *shard.Result) []inventory.Granted {
 	return []inventory.Granted{{Event: res.Event, Hold: res.Number, Token: res.Token, Version: res.Version, Seats: c.parts[0].item.Seats}}
 }
 
-// grant writes a new hold to h. granted has one element for each part or, if the parts are alternatives, only one for the part
-// that was chosen.
+// grant writes a new hold to h. granted has one element for each part, or only the chosen one of alternatives.
 func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventory.Granted, h *Hold) error {
 	// The top-level fields of a Hold describe its first event.
 	first := &granted[0]
@@ -56,8 +53,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	}
 	ref := primary.ref
 
-	// Set the hold's id, and its seats if they are to be in the request's order. For a batch of claims, namedHolds has usually
-	// done that already.
+	// Set the hold's id and seats. For a batch, namedHolds has usually done that already.
 	if !c.isBatched() || h.HoldID == "" {
 		h.HoldID = string(c.holdID(ref, res.Number))
 		h.SeatIDs = nil
@@ -94,7 +90,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	return c.setPriceOfItems(ctx, granted, h)
 }
 
-// addItems lists each event of a new hold in h.Items. h already has the warnings of the primary part.
+// addItems fills h.Items. h already has the warnings of the primary part.
 func (c *claim) addItems(res *shard.Result, granted []inventory.Granted, primary *claimPart, h *Hold) {
 	h.Items = make([]HoldItem, len(granted))
 	places := 0
@@ -132,7 +128,7 @@ func (c *claim) holdID(ref *catalog.Event, number uint32) []byte {
 	return id[:]
 }
 
-// partOf returns the part for the event with this number in a group. It returns the first part if none matches.
+// partOf returns the first part if none matches.
 func (c *claim) partOf(group int, event uint32) *claimPart {
 	for i := range c.parts {
 		if p := &c.parts[i]; p.ref.Group == group && p.ref.No == event {
@@ -142,7 +138,6 @@ func (c *claim) partOf(group int, event uint32) *claimPart {
 	return &c.parts[0]
 }
 
-// replay writes to h the hold that the claim's idempotency key was granted before.
 func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	part := &c.parts[0]
 	if c.anyOf && res.GrantedItem() < len(c.parts) {
@@ -177,7 +172,7 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	return nil
 }
 
-// replayOr writes to h the hold that this replica has for the claim's idempotency key. If there is no such hold, it returns cause.
+// replayOr replays the hold of the claim's idempotency key, or else returns cause.
 func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 	if c.key.IsZero() {
 		return cause
@@ -189,7 +184,6 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 		return cause
 	}
 
-	// AgreeOnResult returns the stored result of an earlier attempt if there is one, and otherwise an error.
 	request := txn.Request{Event: c.parts[0].ref, Key: c.key, Former: c.formerKey}
 	res, err := request.AgreeOnResult(ctx, cause)
 	if err != nil {
@@ -198,7 +192,7 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 	return c.replay(ctx, &res, h)
 }
 
-// rejection converts a group's rejection to an error with seat ids and suggested seats. It returns nil for a grant.
+// rejection returns nil for a grant.
 func (c *claim) rejection(group int, res *shard.Result) error {
 	part := c.partOf(group, res.Event)
 	if res.Err == ErrNotOnSale && c.pkg != nil && c.pkg.IsSpan() {
@@ -215,7 +209,6 @@ func (c *claim) rejection(group int, res *shard.Result) error {
 	return taken
 }
 
-// substituted returns the substitutes among the seats that the part got. It returns nil if the part accepts no substitutes.
 func (p *claimPart) substituted(got []uint32) []Substitution {
 	if p.item.IfGone != inventory.GoneReplace {
 		return nil
@@ -226,7 +219,7 @@ func (p *claimPart) substituted(got []uint32) []Substitution {
 // substitutions pairs the wanted seats that were not granted with the granted seats that were not wanted,
 // both in chart order.
 func substitutions(ref *catalog.Event, wanted, got []uint32) (out []Substitution) {
-	// The event may have moved to another chart since ref was read. Covering returns a copy whose chart has the granted seats.
+	// The event may have moved to another chart since ref was read.
 	ref, got = ref.Covering(got)
 	gone, others := seatsWithout(wanted, got), seatsWithout(got, wanted)
 	for i := range min(len(gone), len(others)) {
@@ -235,7 +228,7 @@ func substitutions(ref *catalog.Event, wanted, got []uint32) (out []Substitution
 	return out
 }
 
-// seatsWithout returns the seats of a that are not in b, and skips the codes of standing areas. Both lists must be ascending.
+// seatsWithout returns the seats of a that are not in b, without standing places. Both lists must be ascending.
 func seatsWithout(a, b []uint32) (out []uint32) {
 	for _, code := range a {
 		_, inB := slices.BinarySearch(b, code)

@@ -29,9 +29,9 @@ type Cluster struct {
 	API string
 	// Join are the addresses of the cluster's nodes; this node's own may be among them.
 	Join []string
-	// BootstrapExpect is the number of nodes that bootstrap a new cluster. With 3, these are the nodes at the first three addresses of
-	// Join in alphabetical order. They wait until all of them are reachable, and bootstrap only if none belongs to a cluster already. 0
-	// means that this node only joins or, if Join is empty too, bootstraps a cluster alone (a read replica never does).
+	// BootstrapExpect is the number of nodes that bootstrap a new cluster: those at the alphabetically first addresses of Join.
+	// They wait until all of them are reachable, and bootstrap only if none belongs to a cluster already. 0 means that this node
+	// only joins or, if Join is empty too, bootstraps a cluster alone (a read replica never does).
 	BootstrapExpect int
 	// Zone names a failure domain, e.g. a data centre. A group's voters are in different zones if possible.
 	Zone string
@@ -46,10 +46,9 @@ type Cluster struct {
 	// ReplaceAfter is how long a voter may be unreachable before another node takes its place; 0 means 10
 	// min.
 	ReplaceAfter time.Duration
-	// ReplaceLost says how to treat an empty data directory under a NodeID that the cluster knows. If false, the node is
-	// rejected with ErrNodeWiped. If true, the old node's data counts as lost: the cluster removes the old node
-	// permanently, and this node joins under a new name, n1.2 after n1, then n1.3. It is rejected anyway while the old
-	// node still responds.
+	// ReplaceLost allows an empty data directory under a NodeID that the cluster knows, which is otherwise rejected with
+	// ErrNodeWiped. The cluster removes the old node permanently, and this node joins under a new name: n1.2 after n1, then n1.3.
+	// It is rejected anyway while the old node still responds.
 	ReplaceLost bool
 
 	beforeLogs func() // set by tests: called once the port is open, before the logs are opened
@@ -59,7 +58,6 @@ type Cluster struct {
 // PeerTLS names PEM files. They are read again when they change.
 type PeerTLS struct{ CertFile, KeyFile, CAFile string }
 
-// check returns an error for the first setting that is invalid.
 func (c *Cluster) check() error {
 	switch {
 	case c.NodeID != "" && !chart.IsID(c.NodeID):
@@ -82,7 +80,6 @@ func (c *Cluster) check() error {
 	return cmp.Or(c.checkAdvertise(), c.checkJoin())
 }
 
-// checkTLS requires either Insecure or all three PEM files.
 func (c *Cluster) checkTLS() error {
 	hasAnyFile := c.TLS != PeerTLS{}
 	hasAllFiles := c.TLS.CertFile != "" && c.TLS.KeyFile != "" && c.TLS.CAFile != ""
@@ -95,7 +92,6 @@ func (c *Cluster) checkTLS() error {
 	return nil
 }
 
-// checkAdvertise requires that the node advertises an address which other nodes can dial.
 func (c *Cluster) checkAdvertise() error {
 	if c.Advertise != "" {
 		if port, ok := portOfPeer(c.Advertise); !ok || port == "0" {
@@ -116,7 +112,6 @@ func (c *Cluster) checkAdvertise() error {
 	return nil
 }
 
-// checkJoin requires a host and a port in each address of Join.
 func (c *Cluster) checkJoin() error {
 	for _, addr := range c.Join {
 		if _, ok := portOfPeer(addr); !ok {
@@ -126,7 +121,6 @@ func (c *Cluster) checkJoin() error {
 	return nil
 }
 
-// portOfPeer returns the port of a node's address. ok is false unless the address has both a host and a port.
 func portOfPeer(addr string) (port string, ok bool) {
 	host, port, err := net.SplitHostPort(addr)
 	return port, err == nil && host != "" && port != ""

@@ -33,12 +33,10 @@ const (
 	LogStoreBolt LogStore = "bolt" // two fsyncs for each append
 )
 
-// Clock provides the machine's time. Config.Clock replaces the system's with another one, for example in tests. Its methods
-// must be safe for concurrent use.
+// Clock provides the machine's time: see Config.Clock. Its methods must be safe for concurrent use.
 //
-// A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
-// that was set back. Even then nothing is sold twice and no acknowledged write is lost, because both depend on
-// a majority and not on clocks. Two things do depend on the machine's clocks:
+// The clocks of a virtual machine may miss a pause, or its boot clock may be set back. Even then nothing is sold twice and no
+// acknowledged write is lost, because both depend on a majority. Two things do depend on clocks:
 //
 //   - How long the machine keeps serving from memory as if it still led its groups (rejected claims, linearizable
 //     reads, Fence). If none of the three clocks counted the pause, these results may be stale by the length of the
@@ -65,11 +63,9 @@ type Config struct {
 	Replicas int
 	// Cluster, if not nil, makes the engine one node of a cluster. Each node has its own Dir.
 	Cluster *Cluster
-	// Assembling is called while a new node waits to form or join its cluster. Its argument says what the node is waiting for. If it
-	// is nil, that text goes to Logger. It must not block.
+	// Assembling is told what a new node is waiting for while it forms or joins its cluster; nil means Logger. It must not block.
 	Assembling func(string)
-	// Groups is the number of groups over which the events are spread, 1…64; 0 means 8. Each group has its own Raft log and leader,
-	// and a replica is one copy of a group. Fixed when Dir is first used.
+	// Groups is the number of Raft groups over which the events are spread, 1…64; 0 means 8. Fixed when Dir is first used.
 	Groups int
 	// LogStore is the storage of the log; empty means LogStoreWAL. Fixed when Dir is first used.
 	LogStore LogStore
@@ -149,7 +145,6 @@ func (c Config) Validate() error {
 	return fixed.Check()
 }
 
-// fill checks the configuration, and fills in the defaults.
 func (c *Config) fill() error {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -169,7 +164,6 @@ func (c *Config) fill() error {
 		return input.Invalid("Router", "%v", err)
 	}
 
-	// Check the limits and durations.
 	lowestMailLimit := min(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork)
 	highestMailLimit := max(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork)
 	switch {
@@ -184,9 +178,8 @@ func (c *Config) fill() error {
 	case c.PaymentGrace > maxGrace:
 		return input.Invalid("PaymentGrace", "%v is more than the maximum, %v", c.PaymentGrace, maxGrace)
 	}
-	c.PaymentGrace = max(cmp.Or(c.PaymentGrace, defaultGrace), 0) // a negative grace means none
+	c.PaymentGrace = max(cmp.Or(c.PaymentGrace, defaultGrace), 0)
 
-	// A node of a cluster has settings of its own, and only one replica.
 	if c.Cluster == nil {
 		return nil
 	}
@@ -213,7 +206,6 @@ func (c *Config) checkDir() error {
 	return nil
 }
 
-// The default and the maximum of Config.PaymentGrace.
 const (
 	defaultGrace = 30 * time.Second
 	maxGrace     = time.Hour
@@ -235,14 +227,13 @@ func (c *Config) fillPayments() error {
 	return nil
 }
 
-// guarded wraps the embedder's code, except the Registerer (see metrics.Registry), so that its panics do not end
-// the process. It replaces fields of c, but does not modify the embedder's own maps and structs.
+// guarded wraps the embedder's code, except the Registerer (see metrics.Registry), so that its panics do not end the process. It
+// does not modify the embedder's own maps and structs.
 func (c *Config) guarded(alarm func(), barrier *isolation.Barrier) *guard.Guard {
 	c.Logger = guard.Logger(c.Logger)
 	g := guard.New(c.Logger, alarm)
 
-	// Each provider also gets a gate, which stops its calls if the engine runs on an isolated copy of the data, as for a
-	// rehearsal.
+	// The gate stops a provider's calls if the engine runs on an isolated copy of the data.
 	c.stateless = checkout.StatelessMethods(c.Payments)
 	providers := make(map[string]payment.Provider, len(c.Payments))
 	for method, p := range c.Payments {
@@ -287,5 +278,4 @@ type Admission interface {
 	Admitted(ctx context.Context, eventID, holderID, token string) error
 }
 
-// sandboxMethod is the payment method that Config.LocalSandbox restricts.
 const sandboxMethod = "sandbox"

@@ -52,10 +52,9 @@ func (b *bookingsTogether) BeginConfirm(ctx context.Context, r ConfirmRequest) (
 	return c.proposal.Decided(), func() (Booking, error) { return c.finish(ctx) }
 }
 
-// confirmation is one call of Confirm.
 type confirmation struct {
 	e         *instance
-	ref       *catalog.Event // the hold's event, or its first event
+	ref       *catalog.Event
 	reference string
 	cmd       boxoffice.Confirm
 
@@ -63,11 +62,11 @@ type confirmation struct {
 	holder string
 	seats  []uint32
 
-	err      error // why there is no proposal
+	err      error
 	proposal replicas.Proposal
 }
 
-// beginConfirmation checks a request, and hands its command to with, which may be nil.
+// beginConfirmation hands the request's command to with, which may be nil.
 func (e *instance) beginConfirmation(ctx context.Context, with *replicas.Together, r *ConfirmRequest) *confirmation {
 	c := &confirmation{e: e, reference: r.Reference}
 	if ctx != nil && replicas.LevelOf(ctx) == replicas.Local { // a lagging replica must not call a hold unknown
@@ -91,7 +90,6 @@ func (e *instance) beginConfirmation(ctx context.Context, with *replicas.Togethe
 	return c
 }
 
-// maxReference is the limit of Receipt.Reference, in bytes.
 const maxReference = 64
 
 func checkReference(reference string) error {
@@ -169,7 +167,6 @@ func (c *confirmation) prepare(ctx context.Context, details *billing.OrderDetail
 	return err
 }
 
-// finish waits for the log, and returns the result of Confirm.
 func (c *confirmation) finish(ctx context.Context) (Booking, error) {
 	if c.err != nil {
 		return c.rejected(ctx, c.err)
@@ -215,7 +212,7 @@ func (c *confirmation) confirmAnew(ctx context.Context) (shard.Result, error) {
 	return (&txn.Request{Event: c.ref}).Propose(ctx, &again, retryable)
 }
 
-// rejected returns the booking if an earlier call with the same reference has made one, and otherwise the error for cause.
+// rejected returns the booking of an earlier call with the same reference, or else the error for cause.
 func (c *confirmation) rejected(ctx context.Context, cause error) (Booking, error) {
 	if c.ref != nil && (errors.Is(cause, ErrAlreadyBooked) || errors.Is(cause, ErrUnknownHold)) {
 		const search = true
@@ -245,7 +242,7 @@ func (c *confirmation) sold(res *shard.Result) Booking {
 	return b
 }
 
-// read returns the response for booking n, which the hold has become: the fields that sold sets, and those of several events.
+// read returns booking n with the fields that sold sets, and those of several events.
 func (c *confirmation) read(ctx context.Context, n uint32) (Booking, error) {
 	c.e.bundles.TellOfBooking(ctx, c.ref.Group, c.ref.No, n)
 	b, err := readBooking(ctx, c.ref, n, txn.AsIs, currentState)

@@ -17,26 +17,22 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Each claim's result is counted in its event's statistics (package heat), which identify a seat by its position in the chart, and leave out
-// standing places. With ModeAuto, package router chooses a claim's mode from them and from the shape of the request.
+// The contention statistics identify a seat by its position in the chart, and leave out standing places. The router chooses the
+// mode of a ModeAuto claim from them and from the request's shape.
 
-// chooseMode sets the claim's mode to the request's, or else to the default of its first event. If that is ModeAuto, it asks
-// the router.
 func (c *claim) chooseMode(r *HoldRequest) error {
 	mode := cmp.Or(r.Mode, c.parts[0].ref.Settings.Strategy)
 	if mode == ModeAuto {
 		return c.route(r)
 	}
-	if settings.ModeNumber(mode) < 0 { // The mode is unknown, and CheckMode builds the error.
+	if settings.ModeNumber(mode) < 0 {
 		return settings.CheckMode("mode", mode)
 	}
 	c.mode = mode
 	return nil
 }
 
-// route lets the router choose the claim's mode, and records the reason for the response.
 func (c *claim) route(r *HoldRequest) error {
-	// events iterates over the claim's events, of which it has one in each part.
 	events := func(yield func(*catalog.Event) bool) {
 		for i := range c.parts {
 			if !yield(c.parts[i].ref) {
@@ -45,8 +41,7 @@ func (c *claim) route(r *HoldRequest) error {
 		}
 	}
 
-	// Describe the request to the router. A claim takes no substitutes by default. It never takes them if it requires unchanged
-	// seats, or is for the same seats on several nights, as in a season package or a hotel stay.
+	// A claim takes no substitutes by default, and never if it requires unchanged seats or is for a package or a span.
 	request := router.Inputs{Tier: r.Tier, Accept: string(r.Accept)}
 	if request.Accept == "" || r.hasVersions() || r.hasNights() {
 		request.Accept = string(AcceptExact)
@@ -58,21 +53,18 @@ func (c *claim) route(r *HoldRequest) error {
 		return err
 	}
 
-	// Keep the decision. The time serves to measure how long the claim takes from here.
 	c.mode = Mode(decision.Pattern)
 	c.memory().routedAt = time.Now()
 	c.routing = &Routing{Pattern: c.mode, Because: decision.Because}
 	return nil
 }
 
-// hasVersions reports whether the request is valid only if its seats have not changed since the caller read them.
 func (r *HoldRequest) hasVersions() bool {
 	return r.Expected != nil || r.IfVersion != nil ||
 		slices.ContainsFunc(r.Items, func(it ItemRequest) bool { return it.Expected != nil || it.IfVersion != nil })
 }
 
-// shape describes the request to the router: the number of events that it would hold, the most people in one event, and whether it
-// names all its seats instead of searching for the best.
+// shape returns the number of events that the request would hold, the most people in one of them, and whether it names all its seats.
 func (r *HoldRequest) shape() (nights, party int, named bool) {
 	countSeats := func(seats []string, areas []AreaRequest, best *BestRequest) int {
 		n := len(seats)
@@ -93,34 +85,33 @@ func (r *HoldRequest) shape() (nights, party int, named bool) {
 		party = max(party, countSeats(it.SeatIDs, it.Areas, it.Best))
 		named = named && it.Best == nil
 	}
-	if r.AnyOf { // The items are alternatives, of which only one is held.
+	if r.AnyOf {
 		return 1, party, named
 	}
 	return len(r.Items), party, named
 }
 
-// count records in the metrics that a claim has ended with err, which may be nil. It returns err.
+// count records the claim's end in the metrics, and returns err.
 func (c *claim) count(err error) error {
 	c.e.metrics.Claim(settings.ModeNumber(c.mode), err)
-	if c.admission.shown { // The request had the token of a waiting room.
+	if c.admission.shown {
 		c.e.metrics.AdmissionOfClaim(err, c.admission.mayBeginSession())
 	}
-	if c.routing != nil { // The router chose the claim's mode, and wants to know how long the claim took.
+	if c.routing != nil {
 		c.e.metrics.Route(settings.ModeNumber(c.mode))
 		c.e.router.Observe(time.Since(c.extra.routedAt))
 	}
 	return err
 }
 
-// countAttempts records one group's result in the contention statistics. A wanted seat counts as lost if it was taken, and also if
-// it has changed since the caller read it, because another claim was first. Other errors say nothing about contention.
+// countAttempts records a group's result in the contention statistics. A seat counts as lost if it was taken, or has changed
+// since the caller read it. Other errors say nothing about contention.
 func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.Granted) {
 	const won, lost = true, false
 	if c.e.cfg.HeatOff || res.Replayed { // A replayed result was counted the first time.
 		return
 	}
 
-	// A granted claim has won its seats.
 	if res.Err == nil {
 		for i := range granted {
 			part := &c.parts[i]
@@ -141,7 +132,6 @@ func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.
 		return
 	}
 
-	// A refused claim has lost the seats that were in its way.
 	if res.Err == ErrSeatsUnavailable || res.Err == ErrVersionConflict {
 		seats := make([]uint32, 0, 8)
 		for _, conflict := range res.Conflicts {
@@ -170,7 +160,6 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (heat.Re
 		return heat.Report{}, err
 	}
 
-	// The report identifies sections and seats by their index in the chart. Add their names.
 	r := e.heat.Report(ref.HeatKey(), ref.Shape, seats, available)
 	r.EventID = ref.ID
 	sections := ref.Chart.Shown().Chart().Sections

@@ -24,8 +24,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Each scan is a command in the event's log, which numbers the event's check-ins from 1.
-
 // Errors at the door.
 var (
 	ErrAlreadyCheckedIn = boxoffice.ErrAlreadyCheckedIn // *CheckedInError says when and where
@@ -62,9 +60,8 @@ type CheckinRequest struct {
 	// EventID is the event that the door admits to. Tickets for other events are rejected. If it is empty and the caller's scope has a
 	// single event, that event is used. Otherwise a ticket admits only around its event's day, and a pass to its night on that day.
 	EventID string
-	// ScannedAt is the time of an earlier offline scan. The zero time means now. An offline scanner's list may be outdated, so the
-	// ticket may have a newer id than the one that was scanned. The scan then counts for the newer id. It does not count if the ticket
-	// had already been reissued at the time of the scan.
+	// ScannedAt is the time of an earlier offline scan; zero means now. If the ticket has got a newer id, the scan counts for
+	// that id, unless the ticket had already been reissued at the time of the scan.
 	ScannedAt time.Time
 	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
 	// checked in.
@@ -117,13 +114,11 @@ func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, erro
 	return e.checkIn(ctx, ref, &r, cmd)
 }
 
-// checkIn completes and commits a command that has its ticket and its door.
 func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
 	if !identityFrom(ctx).Reaches(ref.ID) {
 		return Checkin{}, ErrTicketForeign
 	}
 
-	// An offline scan brings its own time, which must be recent.
 	if !r.ScannedAt.IsZero() {
 		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
 			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), ref.Settings.Format(r.ScannedAt))
@@ -138,14 +133,13 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 		return Checkin{}, tickets.Foreign(ref, "")
 	}
 
-	// Commit the scan. An offline scan is stored even if the ticket is already checked in, because another offline scanner may yet
-	// report an exit between the two scans. The commit then succeeds, but the caller must still learn of the conflict. So ReadBack,
-	// which builds the response after the commit, leaves that error in duplicate.
+	// An offline scan is stored even if the ticket is already checked in, because another offline scanner may yet report an exit
+	// between the two scans. The commit then succeeds, so ReadBack leaves the conflict in duplicate.
 	var duplicate error
 	in, err := commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd.Once = key.Hash // The check-in stores the hash of the idempotency key, by which the log recognizes a retry.
+			cmd.Once = key.Hash // The log recognizes a retry by this hash.
 			if r.Exit {
 				return &boxoffice.CheckOut{CheckIn: *cmd}, nil
 			}
@@ -163,11 +157,11 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 			if !errors.Is(res.Err, ErrTicketEnded) {
 				return checkedInError(ctx, ref, res)
 			}
-			// Explain adds ErrTicketLost if the ticket comes from a move or a reissue that a restore has lost.
+			// Explain adds ErrTicketLost if a restore has lost the ticket's move or reissue.
 			return txn.Local(ctx, ref, func(v txn.View) error { return tickets.Explain(v, cmd.Ticket, res.Err) })
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
-			if conflicting := res.Count; conflicting != 0 { // The log reports the number of the conflicting check-in in Count.
+			if conflicting := res.Count; conflicting != 0 { // Count is the number of the conflicting check-in.
 				other, err := localCheckin(ctx, ref, conflicting)
 				other.CheckedInAt = ref.Settings.Local(other.CheckedInAt)
 				duplicate = &CheckedInError{other}
@@ -189,8 +183,8 @@ func (e *instance) timeOfScan(r *CheckinRequest) time.Time {
 	return r.ScannedAt
 }
 
-// checkOtherEvents returns ErrTicketEnded for a ticket that its own event still considers valid, although its multi-event booking
-// is cancelled. The retry of an earlier check-in is not rejected; keyHash is the hash of its idempotency key.
+// checkOtherEvents returns ErrTicketEnded if the ticket's booking was cancelled through another event, unless keyHash shows the
+// retry of an earlier check-in.
 func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.TicketRef, keyHash [16]byte) error {
 	if cancelled, err := records.CancelledElsewhere(ctx, records.Ref{Event: ref, Number: t.Booking}); !cancelled {
 		return err
@@ -203,7 +197,7 @@ func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.Ticke
 	})
 }
 
-// checkedInError returns the *CheckedInError for a command that was rejected because of a check-in, and otherwise nil.
+// checkedInError returns nil unless a check-in has caused the rejection.
 func checkedInError(ctx context.Context, ref *catalog.Event, res *shard.Result) error {
 	if !errors.Is(res.Err, ErrAlreadyCheckedIn) {
 		return nil
@@ -238,13 +232,10 @@ func (eng *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, 
 	return read(ctx, instanceOf(eng), tickets.CheckinID(checkinID, new(uint32)), checkinOf)
 }
 
-// localCheckin reads check-in n from this node's replica.
 func localCheckin(ctx context.Context, ref *catalog.Event, n uint32) (Checkin, error) {
 	return txn.Get(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, n) })
 }
 
-// checkinOf converts the record of check-in n. The ticket's earlier scans show whether it is a re-entry, or an exit without an
-// entry.
 func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 	c, known := v.Office.Checkin(v.No, n)
 	if !known {
@@ -296,8 +287,7 @@ func (eng *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts,
 	})
 }
 
-// checkInPass finds the ticket that a season pass stands for on the night of the scan, and checks it in. cmd has its door, but no
-// ticket yet.
+// checkInPass checks in the ticket that a pass stands for on the night of the scan. cmd has no ticket yet.
 func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
 	var pass boxoffice.TicketRef
 	first, _, err := e.find(ctx, tickets.PassTarget(e.access, r.Ticket, &pass), checkDoor(cmd.Door))
@@ -305,13 +295,12 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 		return Checkin{}, err
 	}
 
-	// Find the night that the scan is for.
 	night, err := tickets.NightAt(ctx, first, pass, r.EventID, e.timeOfScan(r))
 	if err != nil {
 		return Checkin{}, err
 	}
 
-	// Find the pass's ticket on that night. resolve puts the ticket into cmd, and sets refusal if the pass does not admit.
+	// refusal is set if the pass does not admit.
 	var refusal string
 	resolve := func(v txn.View) (err error) {
 		cmd.Ticket, refusal, err = tickets.ResolvePass(v, pass)
@@ -321,8 +310,8 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 		return Checkin{}, err
 	}
 
-	// Check the ticket in. Moving a booking to other seats gives its tickets new codes, and this replica may still have had the old
-	// code. So if the ticket has ended, look it up again in the leader's current state, and retry.
+	// A move gives a booking's tickets new codes, which this replica may lack. So if the ticket has ended, look it up again
+	// linearizably.
 	for range txn.MaxTries {
 		in, err := e.checkIn(ctx, night, r, cmd)
 		if !errors.Is(err, ErrTicketEnded) {

@@ -166,7 +166,7 @@ var errorKinds = []errcode.Entry{
 	permanent(ErrNotOnSale, 409, "not_on_sale", "The event is not on sale yet"),
 	permanent(ErrTooManyHolds, 409, "holds_exhausted", "The event has reached its hold limit"),
 	permanent(ErrHoldExpired, 410, "hold_expired", "The hold has expired"),
-	// A released hold gets the same code as an expired one, because in both cases the buyer has lost the seats.
+	// The code is that of an expired hold, because the buyer has lost the seats either way.
 	permanent(ErrHoldReleased, 410, "hold_expired", "The hold was released"),
 	permanent(ErrPaymentRequired, 402, "payment_required", "The new seats cost more"),
 	permanent(ErrPaymentDeclined, 402, "payment_declined", "The payment was declined"),

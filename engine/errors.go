@@ -171,7 +171,7 @@ func (e *DirInUseError) Error() string { return (*disk.DirInUseError)(e).Error()
 
 // ownError lets errors.As find this package's type instead of a lower layer's. The text stays the same.
 func ownError(err error) error {
-	var own, below error // this package's error, and the lower layer's error that it replaces
+	var own, below error
 	var inUse *disk.DirInUseError
 	var other *raftfsm.OtherClusterError
 	switch {
@@ -185,14 +185,13 @@ func ownError(err error) error {
 		return err
 	}
 
-	// If err only wraps the lower layer's error, keep err for its text and its other causes.
 	if err == below {
 		return own
 	}
 	return &wrappedOwn{err, own}
 }
 
-// wrappedOwn is an error with its original text, in which errors.As also finds own, an error of this package.
+// wrappedOwn keeps an error's text and causes, and lets errors.As find own too.
 type wrappedOwn struct {
 	error
 	own error

@@ -23,9 +23,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// What a caller sees of an event depends on who they are: unpublished events are only for staff, and the prices and presales of a
-// channel only for staff and that channel's buyers.
-
 // AreaCount counts an area's places: Free + Held + Booked + Blocked == Capacity.
 type AreaCount struct {
 	AreaID   string `json:"area_id"`
@@ -105,8 +102,8 @@ type Event struct {
 	// Warnings lists likely configuration errors, e.g. no prices at all, or a date in the past. Only CreateEvent,
 	// ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
-	// Audience is a key for caches. It is empty for the public view of the event's settings. Otherwise it names the callers who get
-	// this view, such as "staff", and a cached copy must go only to them.
+	// Audience is a key for caches: empty for the public view of the settings, and otherwise the callers who get this view, such
+	// as "staff". A cached copy must go only to them.
 	Audience string `json:"-"`
 	// Uniform means that no caller gets other settings, so a cache need not tell callers apart.
 	Uniform bool `json:"-"`
@@ -122,23 +119,20 @@ func (eng *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 	return e.describe(ctx, ref, txn.Fresh, omitChannelCounts)
 }
 
-// The values of describe's withChannels.
 const (
 	addChannelCounts  = true
 	omitChannelCounts = false
 )
 
-// describe returns an event with its current state. withChannels adds the counts of its channels, and is only for callers who may
-// change the event.
+// describe returns an event's current state. withChannels is only for callers who may change the event.
 func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
 	if withChannels || ref.OverridesVouchers {
-		// An evicted event keeps only a summary in memory, its head, which lacks channels and vouchers. Pin keeps it loaded.
+		// An evicted event's head lacks channels and vouchers.
 		defer e.replicas.Reader(ref.Group).Pin(ref.No)()
 	}
 
-	// Read the settings and the counts, as far as the caller may see them.
 	if err := reader.ViewHead(ctx, ref, func(v txn.View) error {
 		ev = eventOf(v, now)
 		cancelled = v.Office.Cancellation(v.No)
@@ -155,7 +149,6 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		return Event{}, err
 	}
 
-	// A cancelled event also shows when and why it was cancelled, and the progress of its refunds.
 	ev.Stale = e.replicas.StaleFor(ref.Group) > 0
 	if cancelled.At != 0 {
 		ev.Status = EventCancelled
@@ -172,7 +165,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 	return ev, nil
 }
 
-// eventOf returns an event's settings and counts. The caller gets copies, since the settings are shared.
+// eventOf returns copies, since the settings are shared.
 func eventOf(v txn.View, now time.Time) Event {
 	seats := v.Head()
 	s := &v.Settings
@@ -189,7 +182,6 @@ func eventOf(v txn.View, now time.Time) Event {
 		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(counts.Available), Held: int(counts.Held), Booked: int(counts.Booked), Blocked: int(counts.Blocked - removed)},
 	}
 
-	// Copy the settings that are pointers.
 	if s.Limits != nil {
 		ev.Limits = new(*s.Limits)
 		ev.Limits.PerProduct = maps.Clone(s.Limits.PerProduct)
@@ -206,14 +198,11 @@ func eventOf(v txn.View, now time.Time) Event {
 	return ev
 }
 
-// isUniform reports whether every caller sees the same settings of an event.
 func isUniform(ref *catalog.Event) bool {
 	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices() && len(ref.Settings.Presales) == 0
 }
 
-// pricesFor returns the price settings that a caller may see, and the Event.Audience. If the event hides nothing, everybody gets the
-// full settings, which are those of staff. Otherwise a buyer gets the public prices, and those of the buyer's own channels if the
-// event is in the buyer's scope (Reaches).
+// pricesFor returns the price settings that a caller may see, and the Event.Audience.
 func pricesFor(caller *access.Identity, ref *catalog.Event) (PriceSettings, string) {
 	switch s := &ref.Settings; {
 	case isUniform(ref):
@@ -227,7 +216,7 @@ func pricesFor(caller *access.Identity, ref *catalog.Event) (PriceSettings, stri
 	}
 }
 
-// presalesFor returns the presales that a caller may see. All callers of one Event.Audience see the same presales.
+// presalesFor returns the same presales to all callers of one Event.Audience.
 func presalesFor(caller *access.Identity, ref *catalog.Event) map[string]Presale {
 	all := maps.Clone(ref.Settings.Presales)
 	maps.DeleteFunc(all, func(channel string, _ Presale) bool {
@@ -248,7 +237,6 @@ func statusAt(start time.Time, offsale int64, now time.Time) EventStatus {
 	return EventOpen
 }
 
-// channelCounts returns the event's channels by name; nil if it has none.
 func channelCounts(ev *inventory.Event) (counts map[string]ChannelCount) {
 	for name, c := range ev.ChannelSeats() {
 		if counts == nil {

@@ -20,15 +20,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Package events plans each change. The methods here commit its command, and describe the event afterwards. The response to a creation must
-// be the same for a retry, even if seats have been sold since.
-
-// CreateEvent creates an event on a chart, in three steps: the directory places it, which makes its id unique; its
-// group creates it; the directory marks it active. The next call that needs the event completes an interrupted
-// creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists, ErrEventDeleted, ErrIdempotencyMismatch, *quota.Error,
-// and consensus errors.
-// OutcomeApplied means that the event is placed. A retry gets the first response or, if the event has been changed or
-// cancelled since, the event as it is.
+// CreateEvent creates an event on a chart. The directory first places the event, which makes its id unique, and the next call
+// that needs the event completes an interrupted creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists,
+// ErrEventDeleted, ErrIdempotencyMismatch, *quota.Error, and consensus errors. OutcomeApplied means that the event is placed. A
+// retry gets the first response or, if the event has been changed or cancelled since, the event as it is.
 func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
@@ -39,7 +34,6 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 		return Event{}, err
 	}
 
-	// Read the event back. Unless it has been changed or cancelled since, show it as it was created, even to a retry.
 	var ev Event
 	ref, err := e.catalog.Event(ctx, created.EventID())
 	if errors.Is(err, ErrUnknownEvent) {
@@ -59,7 +53,7 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 	return ev, nil
 }
 
-// undoSales resets the counts and the status in ev to those at creation, so that a retry of CreateEvent gets the same response.
+// undoSales resets the counts and the status to those at creation, so that a retry of CreateEvent gets the same response.
 func (ev *Event) undoSales(set *settings.Settings) error {
 	channels, err := set.InitialChannels()
 	channelSeats := 0
@@ -81,13 +75,12 @@ func (ev *Event) undoSales(set *settings.Settings) error {
 	return err
 }
 
-// initialChannelCounts returns the counts that an event's first channels had when it was created, and the number of their seats.
 func initialChannelCounts(first inventory.ChannelChanges) (counts map[string]ChannelCount, seats int) {
 	if len(first) == 0 {
 		return nil, 0
 	}
 
-	// Find the channel that owns each seat. IfFree holds the seats that a channel gets through whole sections.
+	// IfFree holds the seats that a channel gets through whole sections.
 	owner := make(map[uint32]string)
 	counts = make(map[string]ChannelCount)
 	for _, c := range first {
@@ -102,7 +95,6 @@ func initialChannelCounts(first inventory.ChannelChanges) (counts map[string]Cha
 		}
 	}
 
-	// Count each channel's seats, which are all available at first.
 	for _, name := range owner {
 		n := counts[name].Total + 1
 		counts[name] = ChannelCount{Total: n, Available: n}
@@ -146,16 +138,13 @@ func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error
 	return instanceOf(eng).changeEvent(ctx, r, nil)
 }
 
-// changeEvent does the work of ChangeEvent. If the change adds a waiting room to a series, nights are the events that get the room.
-// With none, these are all events whose sale has not ended.
+// changeEvent takes the nights that get a waiting room which is added to a series. With none, these are all whose sale has not ended.
 func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []string) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {
 		return Event{}, err
 	}
 
-	// Command plans the change, and is called again if somebody else changes the settings first. It leaves its warnings for
-	// ReadBack.
 	var warnings []chart.Problem
 	return commit(ctx, txn.Op[Event]{
 		Event: ref, Key: idempotencyKey(ctx, "change", r.IdempotencyKey), Fields: []string{r.Fingerprint, fmt.Sprint(r.IfVersion)},
@@ -177,14 +166,11 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 	})
 }
 
-// settingsChange returns the request as package events takes it. nights are as in changeEvent.
 func settingsChange(r *EventChange, nights []string) events.Change {
 	apply := func(spec *settings.Spec) error { return r.Change((*EventSpec)(spec)) }
 	return events.Change{Apply: apply, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}
 }
 
-// changeRejected converts the log's rejection of the new channels to an error about that field. It returns nil for other
-// rejections.
 func changeRejected(_ *catalog.Event, res *shard.Result) error {
 	if errors.Is(res.Err, inventory.ErrChannelsClash) {
 		return input.Invalid("channels", "a key is that of another channel of the event, or there would be more than %d channels", inventory.MaxChannels)
