@@ -100,7 +100,6 @@ func (a *Admin) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	return erasure(e.erasures.Begin(ctx, request))
 }
 
-// convert validates the request. For an event, Erase sets the subject.
 func (r *EraseRequest) convert() (to erasures.Request, err error) {
 	switch given := countIf(r.HolderID != "") + countIf(r.Email != "") + countIf(r.EventID != ""); {
 	case given == 0:

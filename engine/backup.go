@@ -101,7 +101,6 @@ func manifest(m backup.Manifest) Manifest {
 	return Manifest{m.ClusterID, m.MadeAt, m.Usher, convert(m.Groups, func(g machine.GroupManifest) GroupManifest { return GroupManifest(g) })}
 }
 
-// backupReport may return a report together with an error.
 func backupReport(r *backup.Report, err error) (*BackupReport, error) {
 	if r == nil {
 		return nil, ownError(err)

@@ -105,7 +105,6 @@ func (a *attempt) outcome(ctx context.Context) (Booking, error) {
 	err = cmp.Or(err, res.Err)
 	switch {
 	case err != nil && OutcomeOf(err) == OutcomeUnknown && ctx.Err() != nil:
-		// The caller left before the log had a result.
 		return Booking{}, pendingError(&checkout.Pending{Cause: ctx.Err()})
 	case err != nil:
 		return a.rejected(ctx, err)

@@ -163,7 +163,6 @@ func (a *attempt) setAmount(ctx context.Context, parts []records.Part) error {
 	return err
 }
 
-// amountToPay returns the price of a hold, and the shares for shard.Pay.Parts.
 func amountToPay(ctx context.Context, parts []records.Part) (amount Money, shares []int64, err error) {
 	amount, _, shares, err = billing.OfParts(ctx, parts)
 	for _, part := range parts {

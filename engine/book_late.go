@@ -112,7 +112,6 @@ func (e *instance) rereadLateHold(ctx context.Context, ref *catalog.Event, holdI
 	return number, h, err
 }
 
-// cannotClaimAgain reports whether the failure is not worth waiting out.
 func cannotClaimAgain(err error) bool {
 	if errors.Is(err, ErrIdempotencyFull) { // A full store of idempotency keys may stay full for a day.
 		return true

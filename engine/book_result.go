@@ -65,7 +65,7 @@ func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, er
 
 func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, error) {
 	switch {
-	case res.Err == ErrRemembered: // The log has stored a rejection under the idempotency key.
+	case res.Err == ErrRemembered:
 		return a.rejected(ctx, res.Err)
 	case res.Err != nil:
 		return Booking{}, res.Err

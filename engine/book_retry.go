@@ -17,7 +17,6 @@ import (
 // A retry of Book is also recognized by its payment, because an idempotency key may be missing, and lasts only a day. A shop
 // refunds a prepaid payment after a rejection, so a payment that has bought the seats must never be rejected.
 
-// bookedBefore returns the booking that an earlier request has made with the same prepaid payment, or else the rejection.
 func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection error) (Booking, error) {
 	paid := e.payments.Receipt(r.PaymentMethod, r.PaymentOptions)
 	prepaid := paid.Reference != ""
@@ -26,7 +25,7 @@ func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection e
 	}
 
 	ref, number, sold, err := e.settledBooking(ctx, r.HoldID, &paid)
-	if replicas.IsRejection(err) { // There is no booking that the caller may see.
+	if replicas.IsRejection(err) {
 		return Booking{}, rejection
 	}
 	if err != nil {

@@ -79,7 +79,6 @@ func withFallbackToIDs(
 	}
 }
 
-// planChange returns a change's command, once its payment is known to be possible.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
 	// If a payment is missing or needless, predict whether the log would reject the change anyway.
 	var plan *bookings.PlannedChange
@@ -175,7 +174,6 @@ func previewChange(ctx context.Context, ref *catalog.Event, change *bookings.Cha
 	return p, nil
 }
 
-// afterChange returns a booking once the change's refunds have completed or timed out.
 func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, version uint64) (Booking, error) {
 	if err := e.payments.AwaitRefund(ctx, ref, change.Booking); err != nil {
 		return Booking{}, err
@@ -249,7 +247,6 @@ func resolver(s *bookings.Selection) func(*catalog.Event) error {
 	}
 }
 
-// keyFields returns a change's Fields and NumberedFields for txn.Op.
 func keyFields(bookingID string, change *bookings.Change) ([]string, func(*catalog.Event) ([]string, error)) {
 	const withIDs, withNumbers = false, true
 	return change.KeyFields(bookingID, withIDs), func(ref *catalog.Event) ([]string, error) {

@@ -122,7 +122,7 @@ func readBookingOfRecord(ctx context.Context, record records.Ref) (Booking, erro
 	return readBooking(ctx, whole.Event, whole.Number, reader, currentState)
 }
 
-// bookingBytes and ticketBytes estimate the memory that a Booking and each of its tickets take.
+// bookingBytes and ticketBytes are estimates of memory use.
 const bookingBytes, ticketBytes = 1 << 10, 400
 
 // maxSearch is in bytes. A signed ticket fits.

@@ -148,7 +148,6 @@ func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []dispute.Record)
 	}
 }
 
-// bookingOf converts the first record of a booking, without its money and its other events.
 func bookingOf(v txn.View, n uint32) Booking {
 	ref := v.Event
 	info, _ := v.Inventory().BookingInfo(n)
@@ -206,7 +205,7 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 	}
 }
 
-// sortByDate orders the items and the tickets of a stay, which may have gained earlier nights than it was sold with.
+// sortByDate is needed because a stay may have gained earlier nights than it was sold with.
 func sortByDate(b *Booking, parts []records.Part) {
 	events := make(map[string]*catalog.Event, len(parts))
 	for _, part := range parts {

@@ -32,7 +32,6 @@ func read[T any](ctx context.Context, e *instance, target catalog.Target, fn fun
 	return backstage.Read(ctx, e.find, target, fn, invalid...)
 }
 
-// commit runs an operation that changes an event: see txn.Op.
 func commit[T any](ctx context.Context, op txn.Op[T]) (T, error) {
 	return txn.Commit(ctx, op, commitRejection)
 }

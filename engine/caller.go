@@ -95,7 +95,7 @@ func CallerFrom(ctx context.Context) Caller {
 
 func identityFrom(ctx context.Context) *access.Identity { return CallerFrom(ctx).Identity }
 
-// callerValue is a context with a Caller. It takes one allocation, where context.WithValue would take two.
+// callerValue takes one allocation, where context.WithValue would take two.
 type callerValue struct {
 	context.Context
 	Caller
@@ -109,7 +109,6 @@ func (v *callerValue) Value(key any) any {
 	return v.Context.Value(key)
 }
 
-// APIKey lets package replicas read the caller's API key without knowing this type.
 func (v *callerValue) APIKey() apikey.ID { return v.key }
 
 // InScope reports whether a caller may see a hold, a booking or an entry of a waiting list: it acts for the holder, and
@@ -121,7 +120,6 @@ func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) boo
 	return i.ActsFor(holderID) && i.Reaches(eventID) && !slices.ContainsFunc(items, func(it HoldItem) bool { return !i.Reaches(it.EventID) })
 }
 
-// buyerOf returns the holder of a buyer's token, or "" for other callers.
 func buyerOf(i *access.Identity) string {
 	if i == nil || i.Role != access.Buyer {
 		return ""

@@ -68,7 +68,6 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 	return a, nil
 }
 
-// placesKeptFor returns a channel's seats in chart order, and its free places.
 func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequest) {
 	ev := v.Inventory()
 	for position := range uint32(v.Chart.Shown().Len()) {

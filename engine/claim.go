@@ -48,7 +48,6 @@ type claim struct {
 	claimBuffers
 }
 
-// claimPart is what a claim asks of one event.
 type claimPart struct {
 	ref       *catalog.Event
 	item      inventory.Item        // the seats or the search; its Channel is the hash of a channel's key, or zeros

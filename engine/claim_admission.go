@@ -90,7 +90,6 @@ func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *Hold
 	return c.readAdmission(ctx, ref, r)
 }
 
-// willRunAgain reports whether a claim whose admission has failed with err will be run again on its own.
 func (c *claim) willRunAgain(r *HoldRequest, err error) bool {
 	if err == errMustWait {
 		return true
@@ -116,7 +115,7 @@ func (c *claim) readAtAddedRoom(ctx context.Context, ref *catalog.Event, r *Hold
 	return a, err
 }
 
-// readAdmission checks a token of the event's own waiting room. The log checks the ticket again when it decides the claim.
+// readAdmission checks a token of the event's own room. The log checks the ticket again.
 func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRequest) (claimAdmission, error) {
 	room, err := c.e.events.Room(ctx, ref)
 	if err != nil {

@@ -19,7 +19,6 @@ import (
 // either granted or closed for all attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes another
 // round of them, with new keys.
 
-// claimFirstPossible holds the first item that is available, or replays the hold of an earlier attempt.
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	// A request without an idempotency key has no other attempts, so it needs one round, and closes no tries.
 	if c.key.IsZero() {
@@ -89,7 +88,7 @@ func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error
 		for i := range c.parts {
 			request := c.requestOfTry(round, i)
 			hasResult := request.Recall(&res)
-			if !hasResult || res.Err == ErrRemembered { // The try has not been made, or is closed.
+			if !hasResult || res.Err == ErrRemembered {
 				continue
 			}
 			if res.Err != nil {

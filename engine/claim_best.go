@@ -23,8 +23,8 @@ import (
 // c.parts[i] is the claim's part for c.pkg.Nights[i]. Nights may have different charts, so a search over several works in the seat numbers of
 // the first.
 
-// addBest adds the best seats to wanted, the request for a changed hold whose present seats are held. The claim only validates
-// the search, and is not sent to the log.
+// addBest adds the best seats to wanted, the request for a changed hold. held lists the hold's present seats. The claim only
+// validates the search, and is not sent to the log.
 func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, held []uint32, wanted *HoldRequest) error {
 	// Convert the named seats and the search to numbers, and find the channel's key.
 	named, err := resolvePlaces(ref, wanted.SeatIDs, nil)
@@ -263,7 +263,6 @@ func (e *SpanUnavailableError) Error() string {
 // Unwrap makes errors.Is(err, ErrSeatsUnavailable) true, and lets errors.As find the Cause.
 func (e *SpanUnavailableError) Unwrap() error { return e.Cause }
 
-// nameNightsInTheWay turns the refusal of a span's seats into a *SpanUnavailableError.
 func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err error) error {
 	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
 	if !isRefusal || c.pkg == nil || !c.pkg.IsSpan() {

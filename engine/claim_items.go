@@ -19,7 +19,6 @@ import (
 // If all parts of a claim are in one group, a single log entry decides it. Otherwise it needs a bundle. If no single group can
 // search for SameSeats, this node searches its own replicas, and claims the seats by name.
 
-// runItems chooses how a prepared claim with items is decided, and runs it.
 func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	c.memoryShared = true // Copies of the claim, and claims.Coordinator, use its memory.
 

@@ -43,7 +43,7 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 			encoded = input.AppendFingerprint(encoded, string(r.Mode))
 		}
 	} else {
-		const lengthSize = 4 // The length is filled in once it is known.
+		const lengthSize = 4
 		encoded, err = appendRequest(encoded[:lengthSize], r, items, c.holder)
 		if err != nil {
 			return err
@@ -78,7 +78,6 @@ func (r *HoldRequest) namesOnlySeats(mode Mode) bool {
 	return unconditional && ordinarySale
 }
 
-// findKeyedNight returns the night that remembers the claim's idempotency key, or nil if no night does.
 func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Event, error) {
 	group, ids, err := c.possibleFirstNights(ctx, r)
 	if err != nil {
@@ -239,7 +238,6 @@ func (b jsonText) number(before string, v int64) jsonText {
 	return strconv.AppendInt(b.raw(before), v, 10)
 }
 
-// endList ends a list whose elements each end with a comma.
 func (b jsonText) endList() jsonText { return append(bytes.TrimSuffix(b, []byte(",")), ']') }
 
 // text appends a string in quotes, escaped exactly as package json would.

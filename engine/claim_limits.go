@@ -46,7 +46,6 @@ func (c *claim) chooseTTL(r *HoldRequest) error {
 	return nil
 }
 
-// checkTTL rejects a TTL that no caller may have.
 func checkTTL(field string, d time.Duration) error {
 	if d < time.Second || d > MaxLongHold || d%time.Millisecond != 0 {
 		return input.Invalid(field, "%v is not between 1 second and 1 hour, or 45 days with the permission to run sales, in whole milliseconds", d)
@@ -111,8 +110,8 @@ func storeBuyerSeats(ctx context.Context, ref *catalog.Event) error {
 	return err
 }
 
-// pairCompanions rejects companion seats without an accessible seat. A changed hold, whose old seats are replaced, may keep as
-// many lone companion seats as it had.
+// pairCompanions rejects companion seats without an accessible seat. A changed hold may keep as many lone companion seats as it
+// had in replaced, its old seats.
 func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inventory.Item, replaced []uint32, atCounter bool) error {
 	switch {
 	case !ref.Settings.PairCompanions:

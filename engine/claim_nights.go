@@ -16,8 +16,8 @@ import (
 // version of its night's settings, so the log rejects the claim if any night has changed. The steps are findNights, prepareNights and
 // runNights. With Best, c.sameSeats means that the log can do the search.
 
-// findNights gives the claim an empty part for each night of the package or span, and sets the idempotency key. If it returns an
-// error and leaves a part, that part is the night that remembers an earlier attempt of the request.
+// findNights gives the claim an empty part for each night, and sets the idempotency key. A part that is left after an error is
+// the night that remembers an earlier attempt.
 func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	if err := r.checkNights(); err != nil {
 		return err
@@ -78,8 +78,7 @@ func (c *claim) setNights(p *catalog.Package) {
 	c.extra.nights = c.parts
 }
 
-// prepareNights completes claim.prepare for a package or a span. The admission comes first, because this node may have to search
-// for the seats before it can resolve the request.
+// prepareNights checks the admission first, because this node may have to search for the seats before it can resolve the request.
 func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 	if err := checkSpanIsOpen(c.pkg); err != nil {
 		return err
@@ -183,7 +182,6 @@ func (p *claimPart) isPlainNight() bool {
 	return p.terms.IsPlainNight() && p.item.Channel == [16]byte{}
 }
 
-// voucherDiscount is what must be equal about a voucher on all nights of a claim.
 type voucherDiscount struct {
 	percent int64
 	amount  int64 // in minor units

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// A request names its events in one of three ways: a single EventID, a list of Items with one event each, or the nights of a package or
-// span.
-
 // prepare checks r, and converts it to the log's form in c. If a step of a batched claim would block, prepare returns
 // errMustWait, and the claim is run again on its own.
 func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
@@ -88,7 +85,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	return nil
 }
 
-// checkStocksFollow rejects a claim for tickets that begins with a stock. A booking's first event has its order, and mails its tickets.
+// checkStocksFollow rejects a claim for tickets that begins with a stock, because a booking's first event has its order and mails
+// its tickets.
 func (c *claim) checkStocksFollow() error {
 	event := slices.IndexFunc(c.parts, func(p claimPart) bool { return !p.ref.Settings.IsStock() })
 	if event > 0 {
@@ -131,9 +129,8 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	return nil
 }
 
-// findEvent returns the event with this id. An event whose sale is long over may have been evicted from memory. The log would have to
-// load that event just to reject the claim, and other sales would wait meanwhile. So findEvent loads it in advance, on this node and on
-// the leader.
+// findEvent preloads an evicted event, here and on the leader. Otherwise other sales would wait while the log loads it just to
+// reject the claim.
 func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
 	ref, err := c.e.catalog.Event(ctx, id)
 	if err == nil && ref.Evicted {
@@ -189,7 +186,6 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 	return c.chooseTTL(r)
 }
 
-// prepareGuest checks that each event sells to guests, and notes the guest's network.
 func (c *claim) prepareGuest(ctx context.Context) error {
 	for i := range c.parts {
 		if err := c.parts[i].ref.CheckGuest(identityFrom(ctx)); err != nil {
@@ -200,7 +196,6 @@ func (c *claim) prepareGuest(ctx context.Context) error {
 	return nil
 }
 
-// resolveItems converts each item to the log's numbers, and rejects a claim that is too large for one hold.
 func (c *claim) resolveItems(r *HoldRequest, items []ItemRequest) error {
 	total := 0
 	for i := range items {
@@ -232,7 +227,6 @@ func (c *claim) resolveItems(r *HoldRequest, items []ItemRequest) error {
 	return nil
 }
 
-// applySaleRules checks each part against its event's settings, and gives it its terms.
 func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
 	var (
 		noOldBill  *pricing.Bill

@@ -218,8 +218,7 @@ func temporary(err error, status int, code, title string) errcode.Entry {
 	return entry
 }
 
-// init lists the error types that the log can store with all their fields, when it remembers a rejection under an idempotency key
-// (see ErrRemembered).
+// init registers the error types that the log can store with all their fields: see ErrRemembered.
 func init() {
 	txn.RegisterRejections(
 		new(SpanUnavailableError), // It wraps another error of this list, and must come first, because the first match is stored.

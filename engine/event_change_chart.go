@@ -18,9 +18,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Package events plans a change of chart. Its command is optimistic: if the settings change before it is committed, it is planned
-// again.
-
 // ChartChange moves an event to another chart, or to another version of its chart.
 type ChartChange struct {
 	EventID string
@@ -41,7 +38,7 @@ type ChartChange struct {
 	Override bool
 }
 
-// fingerprint returns the text that a retry must repeat. The optional fields add nothing to it unless they are set.
+// fingerprint leaves out the optional fields that are not set.
 func (r *ChartChange) fingerprint() (string, error) {
 	fields := []any{r.ChartID, r.Renamed, r.Prices, r.IfVersion}
 	if len(r.RenamedCategories) > 0 {
@@ -140,8 +137,7 @@ func (eng *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.C
 	return moves, nil
 }
 
-// previewMove previews the move of an event to another chart. If the log would reject the move, it returns the preview together
-// with that error.
+// previewMove returns the preview even with the error of a move that the log would reject.
 func (e *instance) previewMove(ctx context.Context, eventID string, ifVersion uint32, to events.Move) (preview.ChartChange, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID), input.CheckOptionalSum("chart_sha256", to.SHA256))
 	if err == nil {

@@ -23,11 +23,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A copy takes several writes: it is created unpublished, gets the source's blocks and vouchers, and is then published. Each write has
-// an idempotency key that is derived from the request, so a retry continues where an earlier attempt stopped.
+// A copy takes several writes: it is created unpublished, gets the source's blocks and vouchers, and is then published. Each
+// write has an idempotency key that is derived from the request, so a retry continues where an earlier attempt stopped.
 //
-// A server may limit how many calls run at once (see serving.Pauser). A call gives up its turn while it waits for a commit, so after
-// each write the copier calls replicas.Resume, which waits for a new turn.
+// A call gives up its turn (see serving.Pauser) while it waits for a commit, so the copier calls replicas.Resume after each write.
 
 // EventCopy creates an event from another one.
 type EventCopy struct {
@@ -63,7 +62,7 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 		return Event{}, ErrSettingsChanged
 	}
 
-	// Work out the settings, create the copy, and complete it. The steps need a key even if the caller gave none.
+	// The steps need a key even if the caller gave none.
 	c := eventCopier{EventCopy: r, eng: eng, source: source}
 	c.IdempotencyKey = cmp.Or(r.IdempotencyKey, rand.Text())
 	if err := c.prepare(ctx); err != nil {
@@ -81,26 +80,23 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 	return ev, nil
 }
 
-// eventCopier holds the state that the steps of CopyEvent share.
 type eventCopier struct {
 	EventCopy
 	eng    *Engine
 	source *catalog.Event
 
 	// prepare sets these fields.
-	spec      settings.Spec      // the settings of the copy
-	inSpec    map[string]Voucher // the vouchers that the caller's Change was given; copyVouchers copies the source's other vouchers
-	leftOut   int                // how many vouchers for a single use the copy does not get
+	spec      settings.Spec
+	inSpec    map[string]Voucher // the vouchers that Change was given; copyVouchers copies the others
+	leftOut   int                // single-use vouchers that the copy does not get
 	sameSeats []string           // the channels that get the seats and places that they have in the source
 
-	// These fields collect the outcome of the steps.
 	warnings   []chart.Problem
 	incomplete bool // a block or the vouchers were rejected, so the copy stays unpublished
 }
 
-// key returns the idempotency key of a step, which is one write of the copy. step holds the values that tell it from other steps of
-// its kind. The key also hashes the whole request, so different requests never share a key. If a step gets ErrIdempotencyMismatch,
-// the source must therefore have changed since an earlier attempt.
+// key returns the idempotency key of one write. It hashes the whole request, so ErrIdempotencyMismatch can only mean that the
+// source has changed since an earlier attempt.
 func (c *eventCopier) key(step ...any) string {
 	return fmt.Sprintf("%x", input.HalfFingerprint(c.IdempotencyKey, c.EventID, c.Fingerprint, fmt.Sprint(c.WithoutBlocks, c.WithoutVouchers), fmt.Sprintf("%#v", step)))
 }
@@ -109,7 +105,6 @@ func (c *eventCopier) warn(where, format string, args ...any) {
 	c.warnings = append(c.warnings, chart.Problem{Where: where, Problem: fmt.Sprintf(format, args...)})
 }
 
-// prepare works out the settings of the copy.
 func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	original := &c.source.Settings
 	spec := &c.spec
@@ -130,7 +125,6 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 		spec.WithoutWaitingRoom = true
 	}
 
-	// Adapt the vouchers, the limits and the end of the sale to the copy.
 	for code, v := range spec.Vouchers {
 		spec.Vouchers[code] = c.scoped(v)
 		_, isInherited := c.inSpec[code]
@@ -152,7 +146,7 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	return nil
 }
 
-// applyChange sets c.spec to what the caller's Change makes of the source's settings in a time zone. It returns the source's channels.
+// applyChange sets c.spec to the source's settings in zone, as changed by the caller. It returns the source's channels.
 func (c *eventCopier) applyChange(zone string) (channels []string, err error) {
 	c.spec, err = events.SpecOf(c.source)
 	if err != nil {
@@ -192,7 +186,6 @@ func (c *eventCopier) adaptZone(ctx context.Context) error {
 	return events.RequireOneZone(zones)
 }
 
-// adaptChannels adapts the keys, the seats and the presales of those of the source's channels that the caller has kept.
 func (c *eventCopier) adaptChannels(sourceChannels []string) {
 	original := &c.source.Settings
 	spec := &c.spec
@@ -220,7 +213,7 @@ func (c *eventCopier) adaptChannels(sourceChannels []string) {
 	}
 }
 
-// create creates the copy unpublished, or finds the copy that an earlier attempt has created, and returns its id.
+// create creates the copy unpublished, or finds that of an earlier attempt.
 func (c *eventCopier) create(ctx context.Context) (string, error) {
 	spec := c.spec
 	spec.Unpublished = true
@@ -236,10 +229,10 @@ func (c *eventCopier) create(ctx context.Context) (string, error) {
 	return ev.EventID, err
 }
 
-// complete copies the blocks and the vouchers, and ends with a change of the copy's settings, which raises their version above 1. That
-// version marks the copy as complete. A retry leaves such a copy alone, even after the idempotency keys of the steps have expired.
+// complete copies the contents, and ends by raising the settings' version above 1. A retry leaves a copy of such a version alone,
+// even after the steps' idempotency keys have expired.
 func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
-	if err := replicas.Resume(ctx); err != nil { // CreateEvent gave up the call's turn for its commit
+	if err := replicas.Resume(ctx); err != nil {
 		return Event{}, err
 	}
 	e := instanceOf(c.eng)
@@ -251,14 +244,12 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 		return Event{}, err
 	}
 
-	// A copy whose settings are still of version 1 has not been completed yet.
 	if ref.Version == 1 {
 		if err := c.copyContents(ctx, ref); err != nil {
 			return Event{}, err
 		}
 	}
 
-	// Give the copy the visibility that was asked for, unless that was done before or something is missing.
 	if ref.Version > 1 || c.incomplete {
 		return e.describe(ctx, ref, txn.Fresh, addChannelCounts)
 	}
@@ -268,7 +259,6 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 	}})
 }
 
-// copyContents adds the source's blocks and vouchers to the copy ref, unless the request leaves them out.
 func (c *eventCopier) copyContents(ctx context.Context, ref *catalog.Event) error {
 	if !c.WithoutBlocks {
 		if err := c.copyBlocks(ctx, ref); err != nil {
@@ -281,8 +271,7 @@ func (c *eventCopier) copyContents(ctx context.Context, ref *catalog.Event) erro
 	return c.copyVouchers(ctx, ref)
 }
 
-// afterStep turns the rejection of a step into a warning. It then waits until the call may run again, since it gave up its turn for
-// the step's commit.
+// afterStep turns a step's rejection into a warning, and resumes the call.
 func (c *eventCopier) afterStep(ctx context.Context, where string, err error) error {
 	if replicas.IsRejection(err) {
 		c.warn(where, "not all were copied, so the event stays unpublished: %s", strings.TrimPrefix(err.Error(), "usher: "))
@@ -292,8 +281,6 @@ func (c *eventCopier) afterStep(ctx context.Context, where string, err error) er
 	return cmp.Or(err, replicas.Resume(ctx))
 }
 
-// copyBlocks repeats the source's blocks and channel seats in the copy ref. It warns about seats and areas that the copy's chart
-// lacks.
 func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
 	list, err := c.eng.Blocks(ctx, c.EventID)
 	newIDs := c.source.Chart.Successors(ref.Chart)
@@ -303,7 +290,6 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 			continue
 		}
 
-		// The block's end moves with the start of the event. A block that would already have ended is left out.
 		request := BlockRequest{EventID: ref.ID, Reason: block.Reason, Channel: block.Channel}
 		if block.Until != nil {
 			end := movedWithStart(*block.Until, &c.source.Settings.Spec, &c.spec)
@@ -326,8 +312,7 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 	return err
 }
 
-// blockedOnChart returns the seats and areas of a block that the chart of the copy ref has, and the ids of those that it lacks.
-// newIDs maps ids of the source to those of the copy, where they differ.
+// blockedOnChart maps a block to the chart of ref. newIDs has the ids that differ from the source's.
 func blockedOnChart(block *BlockGroup, ref *catalog.Event, newIDs map[string]string) (seats []string, areas []AreaRequest, missing []string) {
 	for _, id := range block.SeatIDs {
 		id = cmp.Or(newIDs[id], id)
@@ -348,8 +333,7 @@ func blockedOnChart(block *BlockGroup, ref *catalog.Event, newIDs map[string]str
 	return seats, areas, missing
 }
 
-// blockInChunks blocks the seats and the request's areas. One command can block only a limited number of seats, so it may take
-// several. The areas go with the first.
+// blockInChunks respects a command's limit on seats. The areas go with the first chunk.
 func (c *eventCopier) blockInChunks(ctx context.Context, request BlockRequest, seats []string) error {
 	for chunk := 0; len(seats)+len(request.Areas) > 0; chunk++ {
 		request.IdempotencyKey = c.key(request.Channel, request.Reason, request.Until, chunk)
@@ -364,8 +348,7 @@ func (c *eventCopier) blockInChunks(ctx context.Context, request BlockRequest, s
 	return nil
 }
 
-// scoped adapts a voucher's Scope to the copy. An event without a series rejects a voucher whose scope is the series. So if the copy
-// has no series, the voucher is changed to apply to the copy alone.
+// scoped drops the scope series if the copy has no series, because the copy would reject such a voucher.
 func (c *eventCopier) scoped(v Voucher) Voucher {
 	if c.spec.Series == "" && v.Scope == "series" {
 		v.Scope = ""
@@ -380,11 +363,10 @@ func (c *eventCopier) wouldServeTwice(v Voucher) bool {
 	return v.Uses == 1 && !sharesCounts
 }
 
-// copyVouchers adds the source's remaining vouchers to the copy ref: those that the caller's Change was not given. It warns if vouchers
-// have limits whose use is counted from zero again in the copy.
+// copyVouchers adds the source's vouchers that Change was not given.
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
 	var list []pricing.CodedVoucher
-	renewed := 0 // vouchers whose limits count from zero in the copy
+	renewed := 0
 	q := VoucherQuery{EventID: c.EventID}
 	for {
 		page, err := c.eng.ListVouchers(ctx, q)

@@ -17,8 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// The catalog keeps a listing for every event, with its id and dates, and a summary with its name and chart. A list filters by these
-// first, and loads only the events that it returns.
+// A list filters by the catalog's listings and summaries first, and loads only the events that it returns.
 
 // EventFilter selects events; the zero value selects all. Results are sorted by date, then by show time
 // (events without one first), then by event id.
@@ -49,8 +48,7 @@ type EventPage struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// Events lists events by date, then by show time, then by id. It leaves out those that the caller may not see. Errors:
-// *InvalidError, read errors.
+// Events lists the events that the caller may see, in the order that EventFilter describes. Errors: *InvalidError, read errors.
 func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, f.check()); err != nil {
@@ -66,8 +64,7 @@ func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error)
 	return e.firstMatching(ctx, list, &f)
 }
 
-// filterMatches reports whether an event has the filter's name, chart and status. folded is the filter's Query
-// without accents, as spelling.Fold returns it.
+// filterMatches takes the filter's Query after spelling.Fold as folded.
 func filterMatches(f *EventFilter, listing *catalog.Listing, summary *catalog.Summary, folded string, now time.Time) bool {
 	hasQuery := strings.Contains(listing.LowerID, f.Query) || strings.Contains(summary.LowerName, f.Query) ||
 		containsFolded(summary.FoldedName, folded)
@@ -91,7 +88,6 @@ func filterMatches(f *EventFilter, listing *catalog.Listing, summary *catalog.Su
 	return f.Status == "" || f.Status == statusAt(summary.StartsAt, listing.Offsale, now)
 }
 
-// firstMatching returns the first page of the listed events that the caller may see and that match the filter.
 func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
 	page := EventPage{Items: []Event{}}
 	room := paging.Room{Limit: f.Limit}
@@ -100,7 +96,6 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 	now := e.cfg.Clock.Wall()
 	folded := spelling.Fold(f.Query)
 	for listing := range list {
-		// Filter by the event's summary first, which does not load the event.
 		if f.Own && !caller.IsStaffOf(listing.ID) {
 			continue
 		}
@@ -121,7 +116,6 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 			continue
 		}
 
-		// There is another match, so a full page is not the last.
 		if room.Full() {
 			page.Next = catalog.Cursor(lastKey)
 			return page, nil
@@ -140,17 +134,15 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 	return page, nil
 }
 
-// finishListedEvent completes the creation of an event, if that was interrupted. It reports whether the event is complete now.
 func (e *instance) finishListedEvent(ctx context.Context, listing *catalog.Listing) bool {
 	if listing.Active {
 		return true
 	}
-	_, err := e.catalog.Event(ctx, listing.ID) // Looking the event up completes its creation.
+	_, err := e.catalog.Event(ctx, listing.ID) // Looking the event up completes an interrupted creation.
 	return err == nil
 }
 
-// readListedEvent reads an event for a list. shown is false if the event has been deleted, or hidden from the caller, since it was
-// listed.
+// readListedEvent does not show an event that has been deleted or hidden since it was listed.
 func (e *instance) readListedEvent(ctx context.Context, id string) (ev Event, shown bool, _ error) {
 	ref, err := e.catalog.Event(ctx, id)
 	if err == nil {
@@ -163,7 +155,7 @@ func (e *instance) readListedEvent(ctx context.Context, id string) (ev Event, sh
 	return ev, err == nil, err
 }
 
-// check validates the filter, fills in its Limit, decodes its After, and converts its Query to lower case.
+// check also fills in Limit, decodes After, and converts Query to lower case.
 func (f *EventFilter) check() error {
 	if err := cmp.Or(
 		input.PageLimit(&f.Limit), input.CheckOptionalDate("from", f.From), input.CheckOptionalDate("to", f.To),
@@ -182,16 +174,14 @@ func (f *EventFilter) check() error {
 	return nil
 }
 
-// catalogFilter returns the part of a checked filter that needs no settings.
 func catalogFilter(f *EventFilter) catalog.Filter {
 	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending, Stocks: f.Stocks}
 }
 
-// filterFinds reports whether an event has the filter's Query in its id or name.
 func filterFinds(f *EventFilter, ref *catalog.Event) bool {
 	containsQuery := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
 	return containsQuery(ref.ID) || containsQuery(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
 }
 
-// containsFolded reports whether a name contains a query, both after spelling.Fold. An empty query matches nothing.
+// containsFolded takes results of spelling.Fold.
 func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }

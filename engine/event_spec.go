@@ -50,7 +50,6 @@ type EventSpec struct {
 	// Prices are by category name of the chart. An event without any prices is free. Any other needs one, which may be 0, for each
 	// category that has a place without a price in SeatPrices.
 	Prices map[string]Money `json:"prices,omitempty"`
-	// PriceSettings has the ticket types, fees, taxes and vouchers.
 	PriceSettings
 	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
 	// releases them.
@@ -75,16 +74,15 @@ type EventSpec struct {
 	Limits  *Limits `json:"limits,omitempty"`
 	// PairCompanions sells companion seats only together with an accessible seat, except at the counter.
 	PairCompanions bool `json:"pair_companions,omitempty"`
-	// Channels are sets of seats that are reserved for buyers who know the channel's key. They are listed by name: 1–64 of A-Z a-z
-	// 0-9 . _ -. They are the same channels that Engine.Block creates and Engine.Blocks lists.
+	// Channels reserve seats for buyers who know a key, like those of Engine.Block. They are listed by name: 1–64 of A-Z a-z 0-9 . _ -.
 	Channels map[string]Channel `json:"channels,omitempty"`
 	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 	// WithoutWaitingRoom keeps a new event out of the waiting room of its series, which it joins otherwise if WaitingRoom is nil. It is not
 	// stored, so it does not keep out a room that is added later.
 	WithoutWaitingRoom bool `json:"-"`
-	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same idempotency key returns the event that the
-	// first request created. With another idempotency key the error is ErrEventExists.
+	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same key returns the event that the first
+	// request created. With another key the error is ErrEventExists.
 	IdempotencyKey string `json:"-"`
 }
 
@@ -162,7 +160,7 @@ const (
 	ScopeSeries = eventspec.ScopeSeries
 )
 
-// Settings of an event's prices; see the fields of EventSpec. A place is a seat, or room for one person in a standing area.
+// Settings of an event's prices; see the fields of EventSpec.
 type (
 	// PriceSettings holds all price settings besides EventSpec.Prices, which are the prices by category.
 	// [eventspec.PriceSettings] has the fields.
@@ -186,7 +184,7 @@ type (
 	Percent = pricing.Percent
 )
 
-// The values of Fee.Per. A package or a span is several events, its nights, that are sold together.
+// The values of Fee.Per.
 const (
 	PerTicket  = pricing.PerTicket  // per place; refunded with it
 	PerBooking = pricing.PerBooking // once for each event of a booking, but once for a package or a span; refunded with the last place

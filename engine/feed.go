@@ -16,11 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Each group has its own entries of the feed, and a webhooks.Reader merges them. An entry only names what has changed, and has a
-// position (Seq) in its group's feed; a FeedItem adds the current data. A restore gives a group's feed a new era, which invalidates
-// older positions. The code calls event notifications news.
+// Each group has its own feed entries, which a webhooks.Reader merges. An entry only names what has changed, and a FeedItem adds
+// the current data. A restore gives a group's feed a new era, which invalidates older positions. The code calls event
+// notifications news.
 
-// maxFeedWait is the longest FeedQuery.Wait.
 const maxFeedWait = 30 * time.Second
 
 // FeedQuery selects a page of the feed.
@@ -108,8 +107,7 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 		return e.feedPage(ctx, r, &q)
 	}
 
-	// Long polling: read a page, and while it is empty, sleep until something changes. The channel is taken before each read, so
-	// that no change is missed.
+	// The channel is taken before each read, so that no change is missed.
 	nextChange, leave := e.outbox.Waiters.Join(e.replicas, q.Scope)
 	defer leave()
 	timeout := time.NewTimer(q.Wait)
@@ -120,8 +118,6 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 		if err != nil || len(page.Items) > 0 || page.More {
 			return page, err
 		}
-		// A server may limit how many calls run at once. Pause gives up this call's turn during the sleep, and Resume waits for
-		// another.
 		replicas.Pause(ctx)
 		select {
 		case <-changed:
@@ -138,7 +134,6 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	}
 }
 
-// feedPage reads the next entries from reader, and describes those that the query asks for.
 func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
 	entries, more, err := reader.Next(q.Limit)
 	if err != nil {
@@ -160,8 +155,8 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 			continue
 		}
 		item, err := e.feedItem(readCtx, entry, q.Scope)
-		// A booking over several events cannot be read while the group of one of them has halted or has no leader. Stall then holds
-		// back this entry and the later ones of its group, so that their order is kept. Other groups continue.
+		// A booking cannot be read while the group of any of its events has halted or has no leader. Stall keeps the order by
+		// holding back the later entries of this group.
 		hasNoLeader := errors.Is(err, ErrNoQuorum) && ctx.Err() == nil
 		if hasNoLeader || errors.Is(err, ErrHalted) {
 			reader.Stall(entry)
@@ -191,10 +186,8 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 	return page, nil
 }
 
-// afterEntries returns the context in which to describe feed entries that have already been read. A booking may have records in other
-// groups, whose replicas here may be older than the entry. The shop may never get another entry for that booking, so it would keep the
-// outdated data. The context therefore makes reads of other groups linearizable, with at most one wait for each group. A booking
-// within one group waits for nothing.
+// afterEntries makes reads of other groups linearizable, with at most one wait for each. A booking's records there may be older
+// than its entry, and a shop that gets no further entry would keep the outdated data.
 func afterEntries(ctx context.Context) context.Context {
 	if replicas.LevelOf(ctx) != replicas.Local {
 		ctx = replicas.WithLevel(ctx, replicas.Linearizable)
@@ -202,8 +195,8 @@ func afterEntries(ctx context.Context) context.Context {
 	return replicas.OneRead(ctx)
 }
 
-// feedItem returns the feed's item for an entry. It returns nil in three cases: the booking has changed again, so that a later
-// entry has the change; the entry is about a part of a booking whose first event is in another group; or the item is out of scope.
+// feedItem returns nil if a later entry has the change, the entry is about a part of a booking that begins in another group, or
+// the item is out of scope.
 func (e *instance) feedItem(ctx context.Context, entry *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
 	if latest, err := e.isLatestFeedEntry(entry); err != nil || !latest {
 		return nil, err
@@ -217,16 +210,15 @@ func (e *instance) feedItem(ctx context.Context, entry *webhooks.Entry, scope *a
 		item = nil
 	}
 
-	// Check again. Replicas never go back, so if the entry is still the latest, the data that was just read belongs to it. Otherwise
-	// drop the item, and also its error, which may come from the deletion of the event.
+	// Replicas never go back, so if the entry is still the latest, the data belongs to it. Otherwise drop the error too, which
+	// may come from the event's deletion.
 	if latest, err := e.isLatestFeedEntry(entry); err != nil || !latest {
 		return nil, err
 	}
 	return item, describeErr
 }
 
-// isLatestFeedEntry reports whether an entry is the latest change of its subject. The entry of a booking counts only if its group
-// shows that booking to callers.
+// isLatestFeedEntry is false for a booking that its group does not show to callers.
 func (e *instance) isLatestFeedEntry(entry *webhooks.Entry) (latest bool, _ error) {
 	err := txn.Event(e.replicas, entry.Group, entry.Event, func(s *shard.State) {
 		if s.NewestPosition(&entry.FeedEntry) != entry.Seq || s.FeedEra() != entry.Era {
@@ -238,7 +230,7 @@ func (e *instance) isLatestFeedEntry(entry *webhooks.Entry) (latest bool, _ erro
 	return latest, err
 }
 
-// describeChange returns the item for an entry, or nil if its subject was forgotten.
+// describeChange returns nil if the entry's subject was forgotten.
 func describeChange(ctx context.Context, e *instance, entry *webhooks.Entry) (*FeedItem, error) {
 	if entry.Kind == inventory.NewsEventDeleted {
 		id, _, err := e.catalog.IDOf(ctx, entry.Group, entry.Event)
@@ -262,7 +254,7 @@ func describeChange(ctx context.Context, e *instance, entry *webhooks.Entry) (*F
 		levels := StockLevels{StockID: ref.ID}
 		levels.Items, err = readLevels(ctx, ref, txn.AsIs)
 		item.News = &levels
-	case entry.About == 0: // The news names no queue ticket or waiting party, so it is about the event itself.
+	case entry.About == 0: // about the event itself
 		var ev Event
 		ev, err = e.describe(ctx, ref, txn.AsIs, omitChannelCounts)
 		item.News = &ev
@@ -285,7 +277,6 @@ type hookBody struct {
 	Data any       `json:"data"`
 }
 
-// hookMessage returns the webhook message for an entry of the feed, or nil if the entry has no feed item.
 func (e *instance) hookMessage(ctx context.Context, entry *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
 	item, err := e.feedItem(afterEntries(ctx), entry, scope)
 	if err != nil || item == nil {

@@ -73,8 +73,7 @@ const MaxGroupEvents = shard.MaxEvents
 
 // Capacity says how near a cluster is to the limits that come with its age.
 type Capacity struct {
-	// GroupEvents holds, for each group from 1 on, how much of MaxGroupEvents the group has used. A group is a set of events that
-	// share one Raft log.
+	// GroupEvents holds, for each group from 1 on, how much of MaxGroupEvents it has used.
 	GroupEvents []int
 	// Evicted counts the events that this node has evicted from memory: see Config.ArchiveAfter.
 	Evicted int
@@ -83,7 +82,6 @@ type Capacity struct {
 	NeverEnding []string
 }
 
-// neverEndingAfter is how many days after its date an event belongs in Capacity.NeverEnding.
 const neverEndingAfter = 30
 
 // Capacity reads this node's replicas, and loads no event. It names only the caller's own events, and none of a halted group.
@@ -94,7 +92,6 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 		return c, err
 	}
 
-	// Count the events that each group has ever been given, and the events that this node has evicted.
 	const directoryGroup = 0
 	if err := e.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		for group := 1; group <= d.Groups(); group++ {
@@ -108,7 +105,7 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 		_ = txn.Group(e.replicas, group, func(s *shard.State) { c.Evicted += s.CountArchived() }) // a halted replica has none
 	}
 
-	// Find the past events that are still on sale. The filter's last date is inclusive, so it is one more day back.
+	// The filter's last date is inclusive, so it is one more day back.
 	now := e.cfg.Clock.Wall()
 	past, err := e.catalog.List(catalog.Filter{To: now.UTC().AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})
 	if err != nil {
@@ -123,7 +120,6 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	return c, nil
 }
 
-// isStillSelling reports whether an event has a chart, and its sale has not ended at now. It is false for an event of a halted group.
 func isStillSelling(event *catalog.Listing, now time.Time) bool {
 	if event.Halted || !event.Active {
 		return false
@@ -133,6 +129,6 @@ func isStillSelling(event *catalog.Listing, now time.Time) bool {
 		return false
 	}
 
-	// Offsale is the end of the sale in unix ms, or 0 if it has none.
+	// Offsale is 0 if the sale has no end.
 	return event.Offsale == 0 || event.Offsale > now.UnixMilli()
 }

@@ -27,7 +27,6 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 	case err != nil:
 		h = Hold{Routing: c.routing} // Even a rejected claim says how it was routed.
 		if r.Through != "" {
-			// If a span's seats are taken, make the error list the nights on which they are taken.
 			err = c.nameNightsInTheWay(ctx, &r, err)
 		}
 	case c.override: // Staff may have taken places that a waiting room had promised to others.
@@ -41,16 +40,14 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 	return h, err
 }
 
-// singleClaims is the pool of claims that Hold reuses.
 var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
-// hold runs an unbatched claim, and writes the granted hold to h. It starts over if this node's copy of an event turns out to be
-// outdated: see claim_recheck.go.
+// hold runs an unbatched claim. It starts over if this node's copy of an event turns out to be outdated: see claim_recheck.go.
 func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) error {
-	// Each attempt resets the claim, except for these two facts.
+	// Each attempt resets the claim, except for these two fields of claimProgress.
 	var (
-		approved bool // an earlier attempt was admitted, so its token must not be checked again
-		caughtUp bool // this node has caught up with the leader since the request arrived
+		approved bool
+		caughtUp bool
 	)
 	for try := 1; ; try++ {
 		c.reset(e)
@@ -65,7 +62,7 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 			return c.replayHidden(ctx, r, h, foundAll, hiddenErr)
 		}
 
-		// Check the request, and add the keys of the caller's channels, which open seats that are not on public sale.
+		// Check the request, and add the keys of the caller's channels.
 		if err == nil {
 			err = c.prepare(ctx, r)
 		}
@@ -84,8 +81,7 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 			err = c.run(ctx, h)
 		}
 
-		// Start over if the claim may have failed only because this node was behind the leader. In that case catchUpIfStale catches
-		// up, and replaces the error by errCaughtUp. Otherwise the claim ends here, and count records a prepared claim in the metrics.
+		// Start over if the claim may have failed only because this node was behind the leader.
 		if err != nil && try < txn.MaxTries {
 			err = c.catchUpIfStale(ctx, r, err)
 		}
@@ -110,7 +106,7 @@ func (c *claim) run(ctx context.Context, h *Hold) error {
 	return c.runInGroup(ctx, h)
 }
 
-// runInGroup runs a claim whose events all share one log, so that a single entry decides it. It writes the granted hold to h.
+// runInGroup runs a claim that a single log entry decides.
 func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	request := propose.NewRequest()
 	c.Command(&request.Buffer)
@@ -129,7 +125,6 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	return err
 }
 
-// checkVisible returns the error for an unknown event if the caller may not see one of the events that were found.
 func (c *claim) checkVisible(ctx context.Context, r *HoldRequest) error {
 	if r.hasNights() { // the catalog has checked them
 		return nil
@@ -143,7 +138,7 @@ func (c *claim) checkVisible(ctx context.Context, r *HoldRequest) error {
 }
 
 // replayHidden ends a claim on an event that the caller may not see. A retry gets the hold that was granted while the event was
-// published. All other claims get hiddenErr, whatever else is wrong with them. foundAll says whether all their events exist.
+// published, and all other claims get hiddenErr. foundAll says whether all their events exist.
 func (c *claim) replayHidden(ctx context.Context, r *HoldRequest, h *Hold, foundAll bool, hiddenErr error) error {
 	if foundAll && r.IdempotencyKey != "" {
 		_ = c.prepare(ctx, r) // The error would reveal that the event exists.

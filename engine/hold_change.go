@@ -50,9 +50,7 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 
 	r.Override = r.Override && r.AtCounter
 
-	// commit calls op.Command, and calls it again if the event's settings change before the command is committed. retrySearch repeats
-	// the whole commit if another buyer takes the seats that a search has found. c is never sent to the log, and only provides the
-	// checks of a claim.
+	// c is never sent to the log, and only provides the checks of a claim.
 	c := &claim{e: e, buyer: limitsCaller(ctx)}
 	op := txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
@@ -74,7 +72,6 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	return h, err
 }
 
-// changeFingerprint encodes what a change asks for, which tells a retry from another request with the same idempotency key.
 func changeFingerprint(r *HoldChange) (string, error) {
 	fields := []any{r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.Reprice, r.ChannelKey}
 	if r.Best != nil {
@@ -90,7 +87,7 @@ func changeFingerprint(r *HoldChange) (string, error) {
 	return string(encoded), nil
 }
 
-// changeCommand reads the old hold, and completes cmd. For a hold on several nights, it returns another command in place of cmd.
+// changeCommand completes cmd, or returns another command for a hold on several nights.
 func (c *claim) changeCommand(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) (command.Command, error) {
 	var old heldNight
 	if err := txn.Local(ctx, ref, func(v txn.View) (err error) {
@@ -117,9 +114,8 @@ func (c *claim) changeCommand(ctx context.Context, ref *catalog.Event, r *HoldCh
 	return cmd, c.prepareChange(ctx, ref, r, &old, cmd)
 }
 
-// prepareChange completes the command that changes a hold on a single event.
 func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, old *heldNight, cmd *boxoffice.ChangeHold) error {
-	// Work out all that the new hold is to have. A search always adds seats, so it needs the waiting room's admission first.
+	// A search always adds seats, so it needs the waiting room's admission first.
 	wanted, err := old.after(r)
 	if err != nil {
 		return err
@@ -137,7 +133,6 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		return errNoSeatsLeft
 	}
 
-	// Convert the names to the log's numbers.
 	part, err := c.resolveOne(ref, &wanted)
 	if err != nil {
 		return err
@@ -170,7 +165,6 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	cmd.Terms = part.termsOrUsual()
 	cmd.Channel = part.item.Channel
 
-	// The new hold has the current prices. If those are higher, the caller must have agreed to them.
 	if r.Reprice {
 		return nil
 	}
@@ -183,13 +177,12 @@ var errNoSeatsLeft = input.Invalid("seat_ids", "would leave the hold without sea
 type heldNight struct {
 	inventory.HoldInfo
 	ref      *catalog.Event
-	terms    boxoffice.HoldTerms // the ticket types and the voucher
-	bill     *pricing.Bill       // nil if the hold has neither prices nor ticket types
-	waived   []string            // the fees that stay waived, unless the change names others
-	channels []string            // the channels, such as a presale, from which the hold may get more seats without a key
+	terms    boxoffice.HoldTerms
+	bill     *pricing.Bill // nil if the hold has neither prices nor ticket types
+	waived   []string      // the fees that stay waived, unless the change names others
+	channels []string      // from which the hold may get more seats without a key
 }
 
-// readHeldNight reads what a hold has in the event of v.
 func readHeldNight(v txn.View, hold uint32, r *HoldChange) (heldNight, error) {
 	info, _ := v.Inventory().HoldInfo(hold)
 	terms := v.Office.PriceTerms(v.No, hold)
@@ -202,14 +195,14 @@ func readHeldNight(v txn.View, hold uint32, r *HoldChange) (heldNight, error) {
 		old.waived = waivedFees(v.Event, &terms.HoldTerms)
 	}
 
-	// The renewal of a season ticket may have a channel from which the subscriber can choose other seats.
+	// A renewal may have a channel from which the subscriber can choose other seats.
 	if stock := v.Office.RenewalChannel(v.No, hold); stock != "" {
 		old.channels = append(old.channels, stock)
 	}
 	return old, err
 }
 
-// after returns a request for everything that the hold is to have after a change. What the change leaves nil stays as it is.
+// after returns a request for all that the hold is to have after a change.
 func (old *heldNight) after(r *HoldChange) (HoldRequest, error) {
 	oldSeatIDs, oldAreas := placesOf(old.ref, old.Seats)
 	out := HoldRequest{
@@ -228,8 +221,7 @@ func (old *heldNight) after(r *HoldChange) (HoldRequest, error) {
 	return out, err
 }
 
-// shrinkFor returns a shrink, which is a change that only gives seats back, from the old hold to the wanted seats. It returns false
-// if the change does anything else.
+// shrinkFor returns false if the change does anything but give seats back.
 func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint32) (shrink, bool) {
 	dropped, added := inventory.Difference(old.Seats, seats)
 	onlyDrops := len(added) == 0 && len(dropped) > 0
@@ -241,7 +233,7 @@ func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint
 	return shrinkTo(old.ref, wanted, old.Seats, old.bill)
 }
 
-// admitChange checks that the caller may get more seats of the event, and adds its admission to the command.
+// admitChange checks that the caller may get more seats, and adds the admission to cmd.
 func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *HoldRequest, cmd *boxoffice.ChangeHold) error {
 	if err := cmp.Or(c.e.catalog.CheckVisible(ctx, ref), ref.CheckGuest(identityFrom(ctx))); err != nil {
 		return err
@@ -253,7 +245,7 @@ func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *Hol
 	c.approved = c.admission.ok // If the command is built again, Config.Admission is not asked a second time.
 	cmd.Admitted = c.admission.ok
 	cmd.Room, cmd.Ticket = admission.Room, admission.Ticket
-	cmd.ByLine = c.admission.line() != "" // A channel's own queue has admitted the holder.
+	cmd.ByLine = c.admission.line() != ""
 	return nil
 }
 

@@ -40,13 +40,12 @@ type typeTransfer struct {
 	change *HoldChange
 	wanted *HoldRequest
 
-	tickets []TicketRequest // the result so far
-	spare   map[string]int  // by type: the dropped places, less the new ones that the change gives this type; may be negative
-	untyped []newPlaces     // the new places whose types the change does not name
-	unclear string          // the field that must say which places of an area stay; empty if none must
+	tickets []TicketRequest
+	spare   map[string]int // by type: the dropped places, less the new ones that the change gives this type; may be negative
+	untyped []newPlaces    // the new places whose types the change does not name
+	unclear string         // the field that must say which places of an area stay; empty if none must
 }
 
-// newPlaces is a seat, some places of an area, or the best seats.
 type newPlaces struct {
 	ticket   TicketRequest // without a Type
 	category string        // places with the same category are interchangeable
@@ -163,7 +162,6 @@ func (t *typeTransfer) useUp(named []TicketRequest, places int) {
 	t.spare[""] -= places
 }
 
-// handOver gives the spare types to the untyped places.
 func (t *typeTransfer) handOver() error {
 	if t.unclear != "" {
 		return input.Invalid(t.unclear, "is needed: the area has tickets of several types, so say which of them stay")
@@ -214,17 +212,14 @@ func (t *typeTransfer) give(to TicketRequest, name string, count int) {
 
 // shrink is a change of a hold that only gives tickets back.
 type shrink struct {
-	ref           *catalog.Event // this node's copy of the hold's event
-	before, after []heldTicket   // the hold's tickets, in the order of its bill
+	ref           *catalog.Event
+	before, after []heldTicket // the hold's tickets, in the order of its bill
 }
 
-// heldTicket is a seat or one place of an area, with its ticket type.
 type heldTicket struct{ seatID, areaID, ticketType string }
 
-// shrinkTo returns the change that leaves a hold with the wanted tickets. It returns false if the hold lacks any of them. seats and
-// bill describe the hold as it is now; bill may be nil.
+// shrinkTo returns false if the hold, described by seats and bill, lacks any of the wanted tickets. bill may be nil.
 func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pricing.Bill) (shrink, bool) {
-	// List the tickets that the hold has.
 	s := shrink{ref: ref, before: untypedTickets(placesOf(ref, seats))}
 	if bill != nil {
 		for i := range s.before {
@@ -232,7 +227,7 @@ func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pri
 		}
 	}
 
-	// Count the wanted tickets: first all without a type, and then move each typed ticket to its type.
+	// Count the wanted tickets without types, and then move each typed ticket to its type.
 	all := untypedTickets(wanted.SeatIDs, wanted.Areas)
 	count := make(map[heldTicket]int)
 	for _, ticket := range all {
@@ -252,7 +247,6 @@ func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pri
 		count[ticket] += n
 	}
 
-	// Keep the held tickets that are still wanted.
 	for _, ticket := range s.before {
 		if count[ticket] > 0 {
 			count[ticket]--
@@ -262,7 +256,6 @@ func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pri
 	return s, len(s.after) == len(all)
 }
 
-// untypedTickets returns a ticket without a type for each seat, and for each place in the areas.
 func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket) {
 	for _, id := range seatIDs {
 		tickets = append(tickets, heldTicket{seatID: id})
@@ -273,7 +266,7 @@ func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket
 	return tickets
 }
 
-// prepare completes a command that already lists its seats, and checks the rules that apply unless staff make the change.
+// prepare completes a command that already lists its seats.
 func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCounter bool) error {
 	cmd.Shrink = true
 	cmd.AllowOrphans = atCounter
@@ -284,8 +277,7 @@ func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCount
 	return cmp.Or(s.checkSize(), s.checkTicketRules(ctx))
 }
 
-// types returns the ticket types that stay, in the log's form, whose Seat is a seat's number or the code of an area. The list is in
-// reverse order, because the places of an area are given their types from the last place backwards.
+// types returns the types that stay in reverse order, because an area's places get their types from the last place backwards.
 func (s *shrink) types() (types []boxoffice.TicketType) {
 	for _, ticket := range slices.Backward(s.after) {
 		code, _ := s.ref.Chart.Find(ticket.seatID)
@@ -293,7 +285,6 @@ func (s *shrink) types() (types []boxoffice.TicketType) {
 			code = inventory.AreaCode(uint32(no), 0)
 		}
 
-		// Adjacent tickets of one area and type share an element.
 		last := len(types) - 1
 		if last >= 0 && types[last].Seat == code && types[last].Name == ticket.ticketType {
 			types[last].Count++
@@ -312,7 +303,7 @@ func (s *shrink) checkSize() error {
 	return nil
 }
 
-// checkTicketRules rejects a change after which more tickets break a rule, such as "a child needs an adult", than before.
+// checkTicketRules rejects a change after which more tickets break a rule than before.
 func (s *shrink) checkTicketRules(ctx context.Context) error {
 	prices := s.ref.Prices
 	after := countTypes(s.after)
@@ -320,7 +311,7 @@ func (s *shrink) checkTicketRules(ctx context.Context) error {
 		return nil
 	}
 
-	// Report the first type that lacks its accompanying tickets. Its rule may name types that only staff may see.
+	// The rule may name types that only staff may see.
 	missing := prices.Company(after)
 	if !identityFrom(ctx).IsStaffOf(s.ref.ID) {
 		missing.Rule = prices.ForBuyers.TicketRules[missing.Type]

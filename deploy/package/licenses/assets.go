@@ -95,7 +95,6 @@ func altcha(dir string) (*component, error) {
 	return c, c.addDocuments(dir, dir)
 }
 
-// checkEmbedded returns an error for each font, compiled library or data set that Usher embeds without a component.
 func checkEmbedded(packages []goPackage) (err error) {
 	reported := map[string]bool{}
 	for _, p := range packages {

@@ -8,8 +8,8 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// allowed lists the SPDX identifiers of the licences under which Usher may bundle code. All ask only for their text to be included,
-// except MPL-2.0, which also asks to say where the source is.
+// allowed lists the licences under which Usher may bundle code. All ask only for their text to be included, except MPL-2.0, which
+// also asks to say where the source is.
 var allowed = []string{"Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "MIT", "MPL-2.0", "Unlicense"}
 
 // minCoverage is the share of a file, in percent of its words, that must be the text of known licences. The rest is for titles
@@ -30,7 +30,6 @@ type document struct{ name, text string }
 
 func (c *component) String() string { return strings.TrimSpace(c.name + " " + c.version) }
 
-// identify sets c.ids, or says why Usher must not bundle the component.
 func (c *component) identify() error {
 	if len(c.licenses) == 0 {
 		return fmt.Errorf("%s has no licence", c)

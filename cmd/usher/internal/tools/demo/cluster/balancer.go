@@ -57,7 +57,7 @@ func (c *Cluster) OpsHandler() http.Handler {
 	return c.balance(func(node *Endpoint) http.Handler { return node.OpsHandler() })
 }
 
-// balance passes each request to the serving node. If that node goes down, its requests and websockets lose their connections.
+// balance drops the connections of requests and websockets when their node goes down.
 func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node := c.Serving()
@@ -74,7 +74,7 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 
 type connKey struct{}
 
-// Serve serves h, which includes Handler or OpsHandler, until ctx ends. It closes ln.
+// Serve closes ln. h must include Handler or OpsHandler.
 func (c *Cluster) Serve(ctx context.Context, ln net.Listener, h http.Handler) error {
 	server := &http.Server{
 		Handler:           h,

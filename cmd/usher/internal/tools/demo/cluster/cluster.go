@@ -34,16 +34,15 @@ const (
 func (s State) Connected() bool { return s == Up || s == Starting }
 
 type Config struct {
-	Dir string
-	Log *slog.Logger
-	// Engine holds the settings of each node, except for Dir and Cluster.
+	Dir    string
+	Log    *slog.Logger
 	Engine engine.Config
 	API    string
 	// Configure completes a node's server before each start. dir is the node's data directory.
 	Configure func(n *server.Node, dir string)
 }
 
-// Cluster is a running cluster. Its methods are safe for concurrent use.
+// Cluster is safe for concurrent use.
 type Cluster struct {
 	cfg     Config
 	ctx     context.Context
@@ -77,7 +76,7 @@ type Endpoint struct {
 	lose      context.CancelFunc
 }
 
-// Open starts the nodes. They need not be ready when it returns: see WaitReady.
+// Open does not wait for the nodes to be ready: see WaitReady.
 func Open(cfg Config) (*Cluster, error) {
 	ids, err := engine.SplitReplicas(cfg.Dir, Size)
 	if err != nil {
@@ -106,7 +105,7 @@ func Open(cfg Config) (*Cluster, error) {
 	}
 	starting.Wait()
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
-		return nil, errors.Join(errs[i], c.Close()) // the others have the same cause, such as a directory that is in use
+		return nil, errors.Join(errs[i], c.Close())
 	}
 	c.serving.Store(c.nodes[0].endpoint)
 	return c, nil

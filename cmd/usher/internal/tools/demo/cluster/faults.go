@@ -29,7 +29,7 @@ func (c *Cluster) Stop(id string) error {
 	return nil
 }
 
-// Cut partitions a node from the other nodes and from its clients. It keeps running, and may believe for a while that it leads.
+// Cut partitions a node from its peers and clients. It keeps running, and may believe for a while that it leads.
 func (c *Cluster) Cut(id string) error {
 	c.faults.Lock()
 	defer c.faults.Unlock()

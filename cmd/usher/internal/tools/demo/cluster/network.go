@@ -101,7 +101,6 @@ func (l *listener) Accept() (net.Conn, error) {
 
 func (l *listener) Close() error { return l.close() }
 
-// conn is the accepting end of a connection between two nodes.
 type conn struct {
 	net.Conn
 	network  *network

@@ -107,7 +107,6 @@ func (b *storedBooking) has(s sale) bool {
 	return b.holdID == s.holdID && !lacksSeat
 }
 
-// readBookings returns one node's bookings of the event, by id.
 func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*storedBooking, error) {
 	if err := node.Engine.Ready(); err != nil {
 		return nil, err
@@ -153,7 +152,6 @@ type findings struct {
 	lost      map[int]bool // by the sale's index in the record
 }
 
-// compare adds the faults of one replica to f.
 func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost int) {
 	// Every acknowledged sale must be on the replica, and no seat may have been promised twice. A seat that its booking has given up
 	// on purpose may be sold again.
@@ -189,7 +187,6 @@ func (f *findings) noteSeat(taken map[string]bool, seat string) {
 	taken[seat] = true
 }
 
-// compareDigests makes the checked replicas of r.Group hash their whole state at one log entry.
 func (r *Rush) compareDigests(a *Audit) error {
 	leader, ok := r.cfg.Cluster.Leader(r.Group)
 	if !ok {
@@ -220,7 +217,6 @@ func (r *Rush) compareDigests(a *Audit) error {
 	return nil
 }
 
-// readChecksums returns the latest checksums, by index in replicas.
 func (r *Rush) readChecksums(replicas []ReplicaAudit) (map[int]engine.StateChecksum, error) {
 	checksums := map[int]engine.StateChecksum{}
 	for i, node := range r.cfg.Cluster.Status(r.Group) {

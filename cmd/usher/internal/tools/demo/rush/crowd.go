@@ -23,7 +23,6 @@ const (
 	clickWithin = 6 * time.Second
 )
 
-// bringCrowd lets everybody arrive before the opening, and sends them to the shop as they are admitted, or all at once.
 func (r *Rush) bringCrowd(ctx context.Context) error {
 	rng := newRand()
 	waiting := map[uint32]*person{} // by the number of the queue ticket
@@ -74,7 +73,7 @@ func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person
 	}
 }
 
-// join adds people to the waiting room and to waiting. A retry gets the same positions.
+// join gets the same positions on a retry.
 func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waiting map[uint32]*person) error {
 	if len(people) == 0 {
 		return nil

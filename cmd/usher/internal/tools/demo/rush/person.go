@@ -67,7 +67,6 @@ func (r *Rush) wake(ctx context.Context, p *person, pause time.Duration) {
 	})
 }
 
-// serveDue is one of the callers. It returns when ctx ends or a call fails in a way that no buyer expects.
 func (r *Rush) serveDue(ctx context.Context) error {
 	rng := newRand()
 	for ctx.Err() == nil {
@@ -135,8 +134,7 @@ var endings = []error{
 	engine.ErrLimitExceeded,     // staff have lowered the limit below the seats that the waiting room has held for the person
 }
 
-// enter fetches the person's admission token. If the room has held seats for the person's request, enter accepts that hold and
-// counts it as a claim.
+// enter accepts a hold that the room has made for the person's request, and counts it as a claim.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 	outcome, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
 		line, err := serving.Of(e).LineOf(ctx, r.EventID)
@@ -216,7 +214,7 @@ func (r *Rush) requestOf(rng *rand.Rand, p *person) engine.HoldRequest {
 	return request
 }
 
-// pay books the hold. The idempotency key makes a retry get the booking whose response was lost.
+// pay uses an idempotency key, so that a retry gets the booking whose response was lost.
 func (r *Rush) pay(ctx context.Context, p *person) error {
 	r.paying.Add(1)
 	defer r.paying.Add(-1)
@@ -224,7 +222,7 @@ func (r *Rush) pay(ctx context.Context, p *person) error {
 	for {
 		booking, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, request) })
 		if errors.Is(err, engine.ErrPaymentPending) && ctx.Err() == nil {
-			continue // the checkout began before an outage, and goes on after it
+			continue
 		}
 		if err != nil {
 			return err

@@ -34,7 +34,7 @@ const (
 
 type Config struct {
 	Cluster *cluster.Cluster
-	// Event holds the chart, the prices and the earliest date of the rush's event. Seats is the size of its chart.
+	// Event's date is the earliest to try. Seats is the size of its chart.
 	Event engine.EventSpec
 	Seats int
 	// PaymentMethod is the sandbox's name.
@@ -43,11 +43,11 @@ type Config struct {
 	People        int
 	// Lobby is the time until the sale opens.
 	Lobby time.Duration
-	// OnClaim is called with each response to a claim, from many goroutines. took includes the retries.
+	// OnClaim is called concurrently. took includes the retries.
 	OnClaim func(eventID string, took time.Duration, granted bool)
 }
 
-// Rush is an event with its crowd. Its methods are safe for concurrent use.
+// Rush is an event with its crowd. It is safe for concurrent use.
 type Rush struct {
 	EventID string
 	Group   int
@@ -65,7 +65,7 @@ type Rush struct {
 	paying atomic.Int64 // payments in flight, which are not in record yet
 
 	end  context.CancelCauseFunc // ends the rush; the first cause becomes the outcome
-	done chan struct{}           // closed when all goroutines of the rush have returned
+	done chan struct{}
 
 	mu      sync.Mutex // guards the fields below
 	granted int64
@@ -152,7 +152,7 @@ func (r *Rush) run(ctx context.Context) {
 	running.Wait()
 }
 
-// followMap refreshes the crowd's seat map. It returns errSoldOut once every seat is sold and every buyer has been told.
+// followMap returns errSoldOut once every seat is sold and every buyer has been told.
 func (r *Rush) followMap(ctx context.Context) error {
 	for cli.Sleep(ctx, mapEvery) {
 		m, err := r.readMap(ctx)
@@ -256,7 +256,6 @@ func isOffSale(err error) bool {
 	return saleEnded || eventGone
 }
 
-// Inside counts the people in the shop of a rush without a waiting room.
 func (r *Rush) Inside() int {
 	select {
 	case <-r.done:
@@ -280,10 +279,10 @@ type State struct {
 	Phase       Phase  `json:"phase"`
 	Problem     string `json:"problem,omitempty"`
 	Paused      bool   `json:"paused"` // staff have stopped the waiting room's admissions
-	// People is the size of the crowd. It is less than FullCrowd if the machine was busy.
+	// People is less than FullCrowd if the machine was busy.
 	People    int `json:"people"`
 	FullCrowd int `json:"full_crowd"`
-	// Seconds is the time since the sale opened, which is negative in the lobby. It stops when the rush ends.
+	// Seconds counts from the opening to the rush's end, and is negative in the lobby.
 	Seconds       float64 `json:"seconds"`
 	ClaimsGranted int64   `json:"claims_granted"`
 	ClaimsRefused int64   `json:"claims_refused"`

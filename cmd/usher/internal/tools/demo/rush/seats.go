@@ -47,10 +47,9 @@ func (r *Rush) see(m *engine.SeatMap) Seats {
 
 func (r *Rush) Seats() Seats { return r.seen.Load().counts }
 
-// rowsCompared is how many rows a person considers. With more, the crowd fights over fewer of the best seats that are left.
+// With more rowsCompared, the crowd fights over fewer of the best seats.
 const rowsCompared = 6
 
-// chooseSeats returns adjacent seats that were free on the last map, or nil.
 func (r *Rush) chooseSeats(rng *rand.Rand, party int) []string {
 	v := r.seen.Load()
 	if v.counts.free() < party {
