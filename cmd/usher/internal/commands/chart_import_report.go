@@ -142,6 +142,12 @@ func (c *chartImportCmd) importCommand() string {
 	if c.Format != "" {
 		command += " --format " + c.Format
 	}
+	if c.Charset != "" {
+		command += " --charset " + cli.ShellQuoted(c.Charset)
+	}
+	if c.IfSHA256 != "" {
+		command += " --if-sha256 " + cli.ShellQuoted(c.IfSHA256)
+	}
 	if c.Sheet != "" {
 		command += " --sheet " + cli.ShellQuoted(c.Sheet)
 	}
