@@ -24,37 +24,31 @@ import (
 	"golang.org/x/net/idna"
 )
 
-// This file obtains HTTPS certificates automatically from an ACME certificate authority, such as Let's Encrypt. Package autocert
-// speaks the protocol. This file orders the certificates in the background instead of during a handshake, backs off after failures,
-// and tells operators what went wrong.
-
-// Authority says which certificate authority to use, and for which domains.
 type Authority struct {
 	Domains   []string
 	Directory string // URL; "" for Let's Encrypt
-	Email     string // may be empty
-	CA        string // a file with the CA that signed the authority's own HTTPS certificate; "" trusts only the system's CAs
-	Folder    string // where certificates are kept
+	Email     string
+	CA        string // a file with a CA to trust for the authority's own HTTPS, or ""
+	Folder    string
 }
 
-// ACME obtains certificates from an ACME authority, with the TLS-ALPN-01 challenge on the node's own HTTPS port.
+// ACME obtains certificates from an ACME authority, with the TLS-ALPN-01 challenge on the node's own HTTPS port. Unlike autocert
+// alone, it orders them in the background and backs off after failures.
 type ACME struct {
 	log      *slog.Logger
 	manager  *autocert.Manager
-	recorder *problemRecorder // the HTTP transport to the authority, which keeps its last error
-	domains  []string         // in the order of the flags; the first is the default
+	recorder *problemRecorder
+	domains  []string // in the order of the flags; the first is the default
 	byDomain map[string]*issued
 	tried    chan struct{} // closed when each domain has a certificate, or its first order has failed
 }
 
-// issued is the certificate of one domain.
 type issued struct {
 	cert    atomic.Pointer[tls.Certificate]
 	problem atomic.Pointer[string] // why the last order failed
 }
 
-// OpenACME loads the certificates that are already stored in a.Folder. [ACME.Run] orders the missing ones, and thereby accepts the
-// authority's terms.
+// OpenACME loads the stored certificates. [ACME.Run] orders the missing ones, and thereby accepts the authority's terms.
 func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 	domains, err := a.domains()
 	if err != nil {
@@ -69,7 +63,6 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 		return nil, fmt.Errorf("--acme-email %q is not an e-mail address", a.Email)
 	}
 
-	// All requests to the authority go through the recorder, which keeps the last error.
 	recorder := &problemRecorder{next: http.DefaultTransport.(*http.Transport).Clone()}
 	if a.CA != "" {
 		recorder.next.TLSClientConfig, err = Trusting("--acme-ca", a.CA)
@@ -85,14 +78,14 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 		Client: &acme.Client{DirectoryURL: a.Directory, UserAgent: "usher", HTTPClient: &http.Client{Transport: recorder, Timeout: time.Minute}},
 	}
 
-	// Use the stored certificates that are still valid. One file holds both the certificate and its key.
+	// One file, named after the domain, holds both the certificate and its key.
 	for _, domain := range domains {
 		m.byDomain[domain] = &issued{}
 		text, err := cache.Get(context.Background(), domain)
 		if err != nil {
 			continue
 		}
-		pair, err := parsePair(domain, text, domain, text) // the domain is the file's name
+		pair, err := parsePair(domain, text, domain, text)
 		if err == nil && isValidAt(pair.Leaf, time.Now()) {
 			m.byDomain[domain].cert.Store(pair)
 		}
@@ -103,7 +96,6 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 // privateNames are the suffixes for which no public authority issues certificates (RFC 6761, RFC 6762, RFC 8375).
 var privateNames = []string{".example", ".home.arpa", ".internal", ".invalid", ".lan", ".local", ".localhost", ".test"}
 
-// domains validates the domains, and returns them in ASCII (IDNA) form without duplicates.
 func (a *Authority) domains() (all []string, err error) {
 	for _, given := range a.Domains {
 		name := strings.TrimSpace(given)
@@ -127,16 +119,13 @@ func (a *Authority) domains() (all []string, err error) {
 	return all, nil
 }
 
-// TLS returns a configuration with the certificates that are in use at each handshake. The authority's checks come over the
-// same port.
 func (m *ACME) TLS() *tls.Config {
 	return &tls.Config{NextProtos: []string{acme.ALPNProto}, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		// A handshake with only the ACME protocol is the authority verifying a challenge.
+		// The authority is verifying a challenge.
 		if slices.Equal(hello.SupportedProtos, []string{acme.ALPNProto}) {
 			return m.manager.GetCertificate(hello)
 		}
-		// A handshake never orders a certificate, since a crowd would exhaust the authority's rate limit. An unknown server name
-		// gets the first domain's certificate.
+		// A handshake never orders a certificate, since a crowd would exhaust the authority's rate limit.
 		state := m.byDomain[strings.ToLower(strings.TrimSuffix(hello.ServerName, "."))]
 		if state == nil {
 			state = m.byDomain[m.domains[0]]
@@ -162,10 +151,8 @@ func (m *ACME) InUse() (first *x509.Certificate) {
 	return first
 }
 
-// Host returns the first domain.
 func (m *ACME) Host(string) string { return m.domains[0] }
 
-// Wait waits up to half a minute for certificates that are being issued.
 func (m *ACME) Wait(ctx context.Context) {
 	select {
 	case <-m.tried:
@@ -180,9 +167,8 @@ var backoff = []time.Duration{70 * time.Second, 5 * time.Minute, 15 * time.Minut
 
 // Run orders the certificates that are missing, and renews all when a third of their time is left.
 func (m *ACME) Run(ctx context.Context, warn func(text string)) {
-	m.recorder.until = ctx // requests to the authority end with ctx
+	m.recorder.until = ctx
 
-	// Start a goroutine for each domain, and release Wait once each has made its first attempt.
 	var firstAttempts sync.WaitGroup
 	for _, d := range m.domains {
 		firstAttempts.Add(1)
@@ -193,13 +179,12 @@ func (m *ACME) Run(ctx context.Context, warn func(text string)) {
 		close(m.tried)
 	}()
 
-	// Check the certificates every second, and tell operators when the warning changes.
 	operators := warner{log: m.log, warn: warn}
 	every(ctx, func() { operators.tell(m.warning(time.Now())) })
 }
 
-// keep obtains and renews the certificate of one domain. It calls tried after each attempt, and when it returns, so that Wait never
-// waits for a goroutine that has ended. An order in progress may keep it running for a while after ctx has ended.
+// keep obtains and renews the certificate of one domain. It calls tried after each attempt, and on return so that Wait is not
+// left waiting. An order in progress may outlast ctx.
 func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	defer tried()
 	state := m.byDomain[domain]
@@ -212,9 +197,8 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 		if time.Now().Before(retryAt) {
 			return
 		}
-		// Ask autocert for the certificate by imitating a client's handshake. autocert returns the one in its cache, which it renews
-		// by itself, or else orders one now. The imitated client offers an ECDSA cipher suite, because autocert would otherwise choose
-		// RSA.
+		// Imitate a handshake to make autocert order the certificate, or return the cached one, which it renews by itself.
+		// Without an ECDSA cipher suite, autocert would choose RSA.
 		cert, err := m.manager.GetCertificate(&tls.ClientHelloInfo{ServerName: domain, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256}})
 		if ctx.Err() != nil {
 			return
@@ -236,8 +220,7 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	})
 }
 
-// warning describes the first domain whose certificate is missing or overdue. It returns "" if all is well. An overdue certificate is
-// so close to its expiry that it should have been renewed already.
+// warning returns "" unless a certificate is missing or overdue.
 func (m *ACME) warning(now time.Time) string {
 	for _, d := range m.domains {
 		state := m.byDomain[d]

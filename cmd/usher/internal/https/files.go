@@ -16,7 +16,7 @@ import (
 
 // Files serves an HTTPS certificate and its private key from two files, and reloads them when they change.
 type Files struct {
-	cert, key string // the paths of the two files
+	cert, key string
 	log       *slog.Logger
 	inUse     atomic.Pointer[tls.Certificate]
 
@@ -26,8 +26,7 @@ type Files struct {
 	problem error  // why the files cannot be used
 }
 
-// OpenFiles reads a certificate, with its chain, and its key. Both may be in the same file. Errors name the flags --tls-cert and
-// --tls-key.
+// OpenFiles reads a certificate, with its chain, and its key. Both may be in the same file.
 func OpenFiles(cert, key string, log *slog.Logger) (*Files, error) {
 	f := &Files{cert: cert, key: key, log: log}
 	text, pair, err := f.read()
@@ -41,8 +40,8 @@ func OpenFiles(cert, key string, log *slog.Logger) (*Files, error) {
 	return f, nil
 }
 
-// read returns the parsed certificate, and the text of both files joined together, which serves to detect changes. The text is "" if
-// a file cannot be read.
+// read returns the text of both files, which serves to detect changes, and the parsed certificate. The text is "" if a file
+// cannot be read.
 func (f *Files) read() (text string, pair *tls.Certificate, err error) {
 	cert, err := readFile("--tls-cert", f.cert)
 	if err != nil {
@@ -56,7 +55,6 @@ func (f *Files) read() (text string, pair *tls.Certificate, err error) {
 	return string(cert) + "\x00" + string(key), pair, err
 }
 
-// use puts a certificate into use, and logs a warning if browsers will refuse it. text is what read returned with it.
 func (f *Files) use(text string, pair *tls.Certificate) {
 	f.used = text
 	f.last = text
@@ -66,16 +64,13 @@ func (f *Files) use(text string, pair *tls.Certificate) {
 	}
 }
 
-// TLS returns a configuration with the certificate that is in use at each handshake.
 func (f *Files) TLS() *tls.Config {
 	return &tls.Config{GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return f.inUse.Load(), nil }}
 }
 
-// InUse returns the certificate in use.
 func (f *Files) InUse() *x509.Certificate { return f.inUse.Load().Leaf }
 
-// Host returns the name under which callers find a listener at the address ip. That is ip itself if the certificate covers it, and
-// otherwise the certificate's first DNS name without a wildcard, if there is one.
+// Host returns ip if the certificate covers it, and otherwise prefers a DNS name of the certificate.
 func (f *Files) Host(ip string) string {
 	c := f.InUse()
 	if c.VerifyHostname(ip) != nil {
@@ -88,11 +83,8 @@ func (f *Files) Host(ip string) string {
 	return ip
 }
 
-// Wait returns at once, because OpenFiles has already loaded a certificate.
 func (f *Files) Wait(context.Context) {}
 
-// Run polls the files every second until ctx ends. It calls warn when the files become unusable or the certificate nears its expiry,
-// and with "" when the problem is over.
 func (f *Files) Run(ctx context.Context, warn func(text string)) {
 	operators := warner{log: f.log, warn: warn}
 	every(ctx, func() {
@@ -109,8 +101,8 @@ func (f *Files) Run(ctx context.Context, warn func(text string)) {
 	})
 }
 
-// poll reads the files, and puts a changed certificate into use. It acts only once two polls in a row have found the same content,
-// because files that are being replaced may be incomplete or not match each other.
+// poll acts only once two polls in a row have found the same content, because files that are being replaced may be incomplete or
+// not match each other.
 func (f *Files) poll(now time.Time) {
 	text, pair, err := f.read()
 	found := text
@@ -122,14 +114,12 @@ func (f *Files) poll(now time.Time) {
 		return
 	}
 
-	// The content is stable. Any error is kept for Run's warning.
 	if err == nil && text != f.used {
 		err = f.replace(text, pair, now)
 	}
 	f.problem = err
 }
 
-// replace switches to a changed certificate. It refuses to replace a valid certificate by one that is expired or not yet valid.
 func (f *Files) replace(text string, pair *tls.Certificate, now time.Time) error {
 	if !isValidAt(pair.Leaf, now) && isValidAt(f.InUse(), now) {
 		return fmt.Errorf("--tls-cert: %s: %s", f.cert, fault(pair, now))
@@ -139,7 +129,6 @@ func (f *Files) replace(text string, pair *tls.Certificate, now time.Time) error
 	return nil
 }
 
-// isValidAt reports whether now is within a certificate's validity period.
 func isValidAt(c *x509.Certificate, now time.Time) bool {
 	return !now.Before(c.NotBefore) && !now.After(c.NotAfter)
 }

@@ -11,9 +11,8 @@ import (
 	"time"
 )
 
-// Certificates is the source of the certificates that a node presents to the callers of its API.
+// Certificates is the source of the certificates for a node's API.
 type Certificates interface {
-	// TLS returns the configuration for listeners.
 	TLS() *tls.Config
 	// InUse returns the certificate that expires first, nil if there is none yet.
 	InUse() *x509.Certificate
@@ -26,10 +25,8 @@ type Certificates interface {
 	Wait(ctx context.Context)
 }
 
-// pollInterval is the time between two polls for new certificates.
 const pollInterval = time.Second
 
-// every calls f at once, and then every pollInterval until ctx ends.
 func every(ctx context.Context, f func()) {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
@@ -43,7 +40,7 @@ func every(ctx context.Context, f func()) {
 	}
 }
 
-// warner reports a warning to operators when it changes, and not at every poll.
+// warner reports a warning only when it changes.
 type warner struct {
 	log         *slog.Logger
 	warn        func(text string)
@@ -61,7 +58,7 @@ func (t *warner) tell(text string) {
 	}
 }
 
-// Trusting returns a client's configuration that trusts the CAs of a file besides those of the system. Errors name the flag.
+// Trusting returns a client's configuration that trusts the CAs of a file besides those of the system.
 func Trusting(flag, path string) (*tls.Config, error) {
 	text, err := readFile(flag, path)
 	if err != nil {
@@ -83,7 +80,7 @@ func Overdue(c *x509.Certificate) time.Duration {
 	return min(14*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/5)
 }
 
-// expiryWarning returns what to tell operators if a certificate has expired or is overdue, "" if it is neither.
+// expiryWarning returns "" unless the certificate has expired or is overdue.
 func expiryWarning(c *x509.Certificate, now time.Time) string {
 	switch left := c.NotAfter.Sub(now); {
 	case left < 0:

@@ -17,12 +17,10 @@ import (
 	"github.com/usherhq/usher/internal/charset"
 )
 
-// This file parses a pair: an HTTPS certificate with its chain, and its private key. Unlike tls.X509KeyPair, it accepts a chain
-// whose first certificate is not the server's own, and its errors tell an operator what is wrong with which file.
-
 const maxFile = 1 << 20 // bytes
 
-// parsePair builds a TLS certificate from the text of two files, which may be the same. The paths are used in errors.
+// parsePair is like tls.X509KeyPair, but accepts a chain whose first certificate is not the server's own, and its errors tell an
+// operator what is wrong with which file.
 func parsePair(certPath string, certText []byte, keyPath string, keyText []byte) (*tls.Certificate, error) {
 	chain, err := certificates(certPath, certText)
 	if err != nil {
@@ -33,7 +31,6 @@ func parsePair(certPath string, certText []byte, keyPath string, keyText []byte)
 		return nil, err
 	}
 
-	// The server's own certificate is the one that matches the key. If it is not the first, sort the chain.
 	own := slices.IndexFunc(chain, func(c *x509.Certificate) bool { return isKeyOf(key, c) })
 	if own < 0 {
 		return nil, fmt.Errorf("--tls-key: %s does not match the certificate of %s in %s: it belongs to another one", keyPath, nameOf(chain[0]), certPath)
@@ -68,7 +65,6 @@ func readFile(flag, path string) ([]byte, error) {
 	return text, nil
 }
 
-// certificates returns the certificates in a PEM text. It fails if there are none.
 func certificates(path string, text []byte) (all []*x509.Certificate, err error) {
 	keys := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -94,7 +90,6 @@ func certificates(path string, text []byte) (all []*x509.Certificate, err error)
 	return nil, fmt.Errorf("--tls-cert: %s has no complete certificate: it may be truncated", path)
 }
 
-// privateKey returns the first private key in a PEM text.
 func privateKey(path string, text []byte) (crypto.Signer, error) {
 	hasCert := false
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -156,7 +151,6 @@ func inOrder(c *x509.Certificate, from []*x509.Certificate) []*x509.Certificate 
 	}
 }
 
-// nameOf returns a name by which people know a certificate.
 func nameOf(c *x509.Certificate) string {
 	switch {
 	case len(c.DNSNames) > 0:
@@ -167,7 +161,7 @@ func nameOf(c *x509.Certificate) string {
 	return c.Subject.String()
 }
 
-// fault says why browsers will refuse a certificate that was parsed without errors. It returns "" if it finds no reason.
+// fault says why browsers will refuse a certificate, or returns "".
 func fault(pair *tls.Certificate, now time.Time) string {
 	c := pair.Leaf
 	switch {
@@ -186,7 +180,6 @@ func fault(pair *tls.Certificate, now time.Time) string {
 	return ""
 }
 
-// allowsServerUse reports whether a certificate may identify a server. One that lists no usages may be used for anything.
 func allowsServerUse(c *x509.Certificate) bool {
 	usages := c.ExtKeyUsage
 	return len(usages) == 0 || slices.Contains(usages, x509.ExtKeyUsageServerAuth) || slices.Contains(usages, x509.ExtKeyUsageAny)

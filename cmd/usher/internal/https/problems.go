@@ -10,8 +10,8 @@ import (
 	"sync"
 )
 
-// problemRecorder is the http.RoundTripper for requests to an ACME authority. It records the last error, because package autocert
-// does not report why a challenge or a renewal has failed.
+// problemRecorder records the last error of the requests to an ACME authority, because autocert does not report why a challenge
+// or a renewal has failed.
 type problemRecorder struct {
 	next  *http.Transport
 	until context.Context // cancels all requests when it ends, because autocert's own timeouts are minutes long
@@ -20,7 +20,6 @@ type problemRecorder struct {
 	last string
 }
 
-// problem returns the last error, or "" if there was none.
 func (a *problemRecorder) problem() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -35,7 +34,6 @@ func (a *problemRecorder) note(problem string) {
 	}
 }
 
-// RoundTrip sends a request and reads its response to the end.
 func (a *problemRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
@@ -56,8 +54,7 @@ func (a *problemRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return res, nil
 }
 
-// problemIn returns the error in an ACME response, or "" if there is none. The response may be a problem document, or an object
-// with a failed challenge or an error field (RFC 8555, 6.7 and 7.1.4).
+// problemIn returns the error in an ACME response, or "" (RFC 8555, 6.7 and 7.1.4).
 func problemIn(body []byte) string {
 	type problem struct{ Type, Detail string }
 	var doc struct {

@@ -12,13 +12,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// usher protect puts a gate in front of a website, which sends new visitors to a waiting room. This file sets up the gate for a
-// waiting room in an existing cluster (--event), as opposed to one in an embedded node.
-
 const checkTimeout = 3 * time.Second
 
-// useCluster fills in the gate's server, event and API key, and checks that they work. c.API, c.KeyFile and c.ReadEvent come from the
-// embedded client.ServerFlag, which holds --server and --key-file.
 func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	api, err := c.API()
 	if err != nil {
@@ -58,15 +53,11 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	return nil
 }
 
-// isRejection reports whether err is a 4xx response other than 429. Any other error counts as an outage.
 func isRejection(err error) bool {
 	problem, ok := errors.AsType[*client.Problem](err)
 	return ok && problem.Status < 500 && problem.Status != http.StatusTooManyRequests
 }
 
-// checkEvent returns an error if the event's waiting room cannot serve a gate. The room must be standalone, which means that the event
-// has no seats. The event must also allow guests, who are buyers without an account, and the room needs a URL to which admitted
-// visitors return.
 func checkEvent(e *engine.Event) error {
 	switch {
 	case e.WaitingRoom == nil || !e.WaitingRoom.Standalone:

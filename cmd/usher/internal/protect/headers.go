@@ -22,8 +22,7 @@ var (
 	forbiddenHeaders = append([]string{"forwarded", "proxy"}, gate.PathHeaders...)
 )
 
-// describeVisitor sets the headers from which the site learns who calls, in place of any that the visitor has sent. httpsByProxy says
-// that all requests have arrived over HTTPS.
+// describeVisitor sets the headers from which the site learns who calls, in place of any that the visitor has sent.
 func describeVisitor(out http.Header, in *http.Request, g *gate.Gate, httpsByProxy bool) {
 	trusted := g.TrustsPeer(in)
 	for name := range out {
@@ -57,7 +56,6 @@ func isForged(name string, fromTrustedProxy bool) bool {
 	}
 }
 
-// plainLetter maps a character of a header's name to lower case, and any punctuation to a hyphen.
 func plainLetter(c rune) rune {
 	switch {
 	case 'A' <= c && c <= 'Z':

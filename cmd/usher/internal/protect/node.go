@@ -21,11 +21,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// usher protect puts a gate in front of a website, which sends new visitors to a waiting room. Unless a cluster is named, that
-// waiting room lives in a node inside this process. This file starts the embedded node, and creates its keys and its waiting room.
-
-// The embedded node has one event, which has a waiting room and no seats. An event's id must contain a date, so this one gets an
-// arbitrary date.
+// The embedded node's one event has no seats. Its date is arbitrary, but an event's id must contain one.
 const (
 	venueID   = "site"
 	eventDate = "2099-01-01"
@@ -38,9 +34,7 @@ const (
 	gateKeyFile       = "gate.key"
 )
 
-// nodeFlags are the settings of the embedded node. An operator may also change the waiting room while the node runs, for example in
-// the console. If the flags had default values, each restart would overwrite those changes. So a flag that is not given stays empty,
-// and changes nothing.
+// nodeFlags have no default values, because each restart would then overwrite what an operator has changed in the running node.
 type nodeFlags struct {
 	MaxActive     *int          `placeholder:"N" help:"Let at most N visitors be inside at once (1000)."`
 	PerMinute     *int          `placeholder:"N" help:"Admit at most N visitors a minute (600)."`
@@ -53,20 +47,20 @@ type nodeFlags struct {
 	MonitorListen string        `placeholder:"ADDR" help:"Address for the node's /livez, /readyz and /metrics. Default: none."`
 }
 
-// node is the embedded node. It demands an API key from its callers even before the first key exists. It has no operations listener,
-// the port for backups and administration, because the protected website may run as the same user.
+// node is the embedded node. It demands an API key even before the first key exists, and has no operations listener, because the
+// protected website may run as the same user.
 type node struct {
 	*server.Node
 	flags  *nodeFlags
-	dir    string             // holds the key files and the data directory
-	stop   context.CancelFunc // makes Serve return
-	served chan error         // receives the result of Serve
+	dir    string
+	stop   context.CancelFunc
+	served chan error
 	log    *slog.Logger
 
 	gateKeyID atomic.Pointer[string] // nil until prepare has the key
 }
 
-// startNode starts a node that serves until it is closed. It calls stopped when the node has stopped, also by itself.
+// startNode calls stopped when the node has stopped, whether by close or by itself.
 func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger, stopped func()) (*node, error) {
 	address := cmp.Or(f.NodeListen, defaultNodeListen)
 	local, err := server.IsLoopback(address)
@@ -77,20 +71,18 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	if err != nil {
 		return nil, err
 	}
-	// A server.Site is the node's own HTTP server with its listeners, and not the protected website.
+	// This site is the node's own HTTP server, not the protected website.
 	site, err := server.NewSite(log, listener, f.MonitorListen)
 	if err != nil {
 		return nil, err
 	}
 
-	// Visitors may reach only the routes that the queue page needs (see withQueue). NoCalls turns off API calls over the websocket,
-	// which would get around that list.
+	// API calls over the websocket would get around publicRoutes, hence NoCalls.
 	site.Config = transport.Config{ClosedWithoutKeys: true, NoCalls: true, People: transport.PeopleCheck{Join: f.BotCheck}}
 	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1), log: log}
 	site.Config.Intercept = n.guardRoom
 
-	// Waiting visitors' websockets may take half of the gate's connections, and further visitors poll instead. The other half stays
-	// free for admitted visitors.
+	// Waiting visitors' websockets leave half of the gate's connections to admitted visitors. Further waiting visitors poll.
 	site.Config.Limits.Connections = server.HandlerConnections(log) / 2
 
 	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log}
@@ -98,7 +90,7 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 		return nil, server.InFlags(err)
 	}
 
-	// Serve until close is called, even after ctx has ended, so that the gate can still reach the node while it shuts down.
+	// The node outlives ctx, so that the gate can still reach it while shutting down.
 	ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		n.served <- n.Serve(ctx)
@@ -143,7 +135,6 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 	return n.changeProfile(ctx)
 }
 
-// changeProfile applies --name and --logo, which the queue page shows.
 func (n *node) changeProfile(ctx context.Context) error {
 	if n.flags.Name != "" {
 		profile, err := boxoffice.Of(n.Engine).VenueProfile(ctx, venueID)
@@ -167,7 +158,6 @@ func (n *node) changeProfile(ctx context.Context) error {
 	return nil
 }
 
-// announce tells the operator how to reach the room.
 func (n *node) announce(t *cli.Term) {
 	address := strings.TrimSuffix(n.URL(), "/")
 	keyFile := cli.ShellQuoted(filepath.Join(n.dir, adminKeyFile))

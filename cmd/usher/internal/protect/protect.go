@@ -1,11 +1,5 @@
-// Package protect is usher protect, which puts a waiting room in front of a website. Package gate decides who gets in.
-//
-//	protect   the flags, and the order of the start; start reading here
-//	cluster   uses the waiting room of a cluster
-//	node      runs a node of its own instead
-//	public    the part of that node that visitors reach
-//	proxy     passes requests on to the site
-//	headers   tells the site who calls
+// Package protect is usher protect, which puts a waiting room in front of a website. The room is in a cluster (--event) or in an
+// embedded node. Package gate decides who gets in. Start reading at [Cmd.Run].
 package protect
 
 import (
@@ -31,7 +25,6 @@ import (
 
 const defaultData = "usher-protect"
 
-// Cmd is usher protect.
 type Cmd struct {
 	Site        string `group:"Site" xor:"mode" placeholder:"URL" help:"Be a reverse proxy for the site at this address, e.g. http://127.0.0.1:3000."`
 	ForwardAuth bool   `group:"Site" xor:"mode" help:"Instead, tell nginx, Caddy or Traefik which requests may pass."`
@@ -59,14 +52,12 @@ type Cmd struct {
 	server.LogFlags   `group:"Logs"`
 }
 
-// Help is shown above the flags.
 func (c *Cmd) Help() string {
 	return `usher protect --site http://127.0.0.1:3000 is enough for one machine. Visitors get in at once while the room has space, and otherwise wait at /.usher/queue/ on the site's own address. usher protect check tests the result.
 
 The embedded node keeps its settings, so a flag such as --max-active that is omitted at a later start changes nothing.`
 }
 
-// Validate checks the flags. kong calls it after parsing.
 func (c *Cmd) Validate() error {
 	if c.Site == "" && !c.ForwardAuth {
 		return errors.New("give --site URL, or --forward-auth")
@@ -83,21 +74,18 @@ func (c *Cmd) Validate() error {
 	return nil
 }
 
-// meansCluster reports whether flags other than --event suggest that the operator wants a cluster instead of the embedded node.
 func (c *Cmd) meansCluster() bool {
 	if c.QueueURL != "" {
 		return true
 	}
 	if c.Data != "" {
-		// The embedded node is clearly wanted. --server and --key-file may come from environment variables meant for other commands.
+		// --server and --key-file may come from environment variables meant for other commands.
 		return false
 	}
 	return c.Server != client.DefaultServer || c.KeyFile != ""
 }
 
-// Run serves until ctx ends, or the embedded node has to stop.
 func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
-	// Check the flags, and open the visitors' port.
 	log := c.Logger(t.Err)
 	if c.Data == "" {
 		c.Data = defaultData
@@ -110,7 +98,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	if err != nil {
 		return err
 	}
-	const noAPI, noOperations, noMonitoring = "", "", "" // the gate opens none of a node's other listeners
+	const noAPI, noOperations, noMonitoring = "", "", ""
 	front, err := server.Listen(log, c.Listen, noAPI, noOperations, noMonitoring)
 	if err != nil {
 		return err
@@ -124,7 +112,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		return err
 	}
 
-	// Find the waiting room. The embedded node is closed last, so that the gate's last calls reach it.
+	// The embedded node is closed last, so that the gate's last calls reach it.
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var embedded *node
@@ -150,8 +138,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	}
 	defer siteGate.Close()
 
-	// Serve as a reverse proxy, or answer another proxy's questions about who may enter. An embedded node also serves the queue
-	// page on the same port.
+	// Serve the site or forward auth. An embedded node serves the queue page on the same port.
 	handler := siteGate.ForwardAuth()
 	var hotPaths []string
 	if site == nil {
@@ -178,7 +165,7 @@ var inFlags = strings.NewReplacer(
 	"gate: Config.Domains", "--domain",
 )
 
-// siteURL returns the address of the protected site, or nil with --forward-auth.
+// siteURL returns nil with --forward-auth.
 func (c *Cmd) siteURL() (*url.URL, error) {
 	if c.ForwardAuth {
 		return nil, nil
@@ -212,7 +199,6 @@ func leadsTo(site *url.URL, listener net.Listener) bool {
 
 var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}
 
-// gateConfig returns the gate's configuration, except for its waiting room.
 func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
 	config = gate.Config{Guard: c.Guard, Except: c.Except, Done: c.Done, LongPoll: c.LongPoll, Domains: c.Domain, Idle: c.Idle, Slow: c.Slow, FailOpen: c.FailOpen, Logger: log}
 	config.TrustedProxies, err = c.Proxies()
@@ -238,7 +224,7 @@ func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
 	return config, nil
 }
 
-// asHTTPS marks all requests as having arrived over HTTPS, for a proxy that terminates TLS without saying so.
+// asHTTPS is for a proxy that terminates TLS without saying so.
 func asHTTPS(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("X-Forwarded-Proto", "https")

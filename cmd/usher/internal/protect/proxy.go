@@ -67,15 +67,15 @@ func keepTarget(out, in *url.URL) {
 	out.RawQuery = in.RawQuery
 }
 
-// upload wraps the body of an HTTP/1 request, and records whether it was read to its end. When a response begins, net/http discards
-// the rest of such a body and closes it, although the site may still want that rest.
+// upload records whether an HTTP/1 request's body was read to its end. When a response begins, net/http discards the rest of the
+// body, although the site may still want it.
 type upload struct {
 	io.ReadCloser
 	complete atomic.Bool
 }
 
-// Read reports EOF by itself once the body is complete. The HTTP transport reads once more after the end, and by then net/http may
-// have closed the body. The resulting error would break off the response.
+// Read reports EOF by itself once the body is complete. The transport reads once more after the end, when net/http may have
+// closed the body, and that error would break off the response.
 func (u *upload) Read(into []byte) (int, error) {
 	if u.complete.Load() {
 		return 0, io.EOF
@@ -85,9 +85,8 @@ func (u *upload) Read(into []byte) (int, error) {
 	return n, err
 }
 
-// letUploadContinue handles a site that begins its response while the visitor is still uploading. It adds "Connection: close", because
-// net/http does not discard the unread body of a connection that it will close anyway. EnableFullDuplex would keep the connection
-// open, but net/http then panics if the site ends its response before the upload ends.
+// letUploadContinue handles a site that responds while the visitor is still uploading: net/http does not discard the unread body
+// of a connection that it will close. With EnableFullDuplex instead, net/http panics if the response ends before the upload.
 func letUploadContinue(response *http.Response) {
 	body, isUpload := response.Request.Body.(*upload)
 	if isUpload && !body.complete.Load() && response.StatusCode != http.StatusSwitchingProtocols {
@@ -139,7 +138,6 @@ func newPool(idleTime time.Duration) *http.Transport {
 	}
 }
 
-// buffers spares the proxy a new buffer for each response.
 type buffers struct{ pool sync.Pool }
 
 type buffer [32 << 10]byte

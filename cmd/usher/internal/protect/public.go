@@ -10,10 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// queuePath is where visitors reach the embedded node.
 const queuePath = gate.Prefix + "queue"
 
-// publicRoutes are what the queue page needs, as patterns of [http.ServeMux] below queuePath.
+// publicRoutes are what the queue page needs, below queuePath.
 var publicRoutes = []string{
 	"GET /{$}", "GET /{file}", "GET /texts/{file}",
 	"GET /v1/live",
@@ -34,25 +33,23 @@ var publicRoutes = []string{
 // privateFiles match "GET /{file}", but are no part of the page.
 var privateFiles = []string{"console", "docs", "openapi.json", "asyncapi.json"}
 
-// withheldHeaders are removed before a request reaches the node. Cookie may hold a session of the site or of the console. The others
-// are set by proxies. The node does not need them, because withQueue puts the visitor's address into RemoteAddr.
+// withheldHeaders do not reach the node. Cookie may hold a session of the site or of the console, and the proxies' headers are
+// needless because withQueue sets RemoteAddr.
 var withheldHeaders = []string{"Cookie", "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip"}
 
-// withQueue serves the queue page from the embedded node, and leaves all other paths to next. The console and the rest of the API stay
-// private.
+// withQueue serves the queue page from the embedded node. The console and the rest of the API stay private.
 func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 	node = http.StripPrefix(queuePath, node)
 	asVisitor := func(w http.ResponseWriter, r *http.Request) {
-		// A wildcard such as {file} also matches a segment with an escaped slash, %2F. The node could read that as two segments, and
-		// serve a route that is not public. So these paths are refused.
+		// A wildcard such as {file} matches an escaped slash, which the node could read as two segments of a route that is not public.
 		hidesSlash := strings.Contains(strings.ToLower(r.URL.RawPath), "%2f")
 		if hidesSlash || slices.Contains(privateFiles, r.PathValue("file")) {
 			http.NotFound(w, r)
 			return
 		}
 
-		// The node sees the visitor's own address, and no credential but a guest's token, which identifies an anonymous visitor. Port 0
-		// tells the node that the address is not that of a connection, so no visitor counts as a local caller.
+		// The node sees the visitor's own address, and no credential but a guest's token. Port 0 keeps a visitor from counting as
+		// a local caller.
 		r = r.Clone(r.Context())
 		hidden := g.HidesVisitor(r)
 		r.RemoteAddr = netip.AddrPortFrom(g.VisitorAddress(r), 0).String()
@@ -99,7 +96,6 @@ func (f ownFrames) Write(body []byte) (int, error) {
 	return f.ResponseWriter.Write(body)
 }
 
-// Unwrap is called by [http.ResponseController].
 func (f ownFrames) Unwrap() http.ResponseWriter { return f.ResponseWriter }
 
 func (f ownFrames) allow() {

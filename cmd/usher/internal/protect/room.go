@@ -64,7 +64,6 @@ func (n *node) createRoom(ctx context.Context, room engine.WaitingRoom) error {
 
 var errNothingToRepair = errors.New("the event has all that the gate needs")
 
-// repairEvent restores the settings that the gate needs.
 func (n *node) repairEvent(ctx context.Context) error {
 	_, err := n.Engine.ChangeEvent(ctx, engine.EventChange{EventID: eventID, Change: func(spec *engine.EventSpec) error {
 		unmet := unmetNeeds(spec)
@@ -83,7 +82,6 @@ func (n *node) repairEvent(ctx context.Context) error {
 	return err
 }
 
-// changeRoom applies the flags that were given for the waiting room.
 func (n *node) changeRoom(ctx context.Context) error {
 	f := n.flags
 	if f.MaxActive != nil || f.PerMinute != nil {

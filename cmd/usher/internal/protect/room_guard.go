@@ -10,12 +10,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// An operator has the whole API of the embedded node, and some of its calls would take the site down. A pause, a close and a later
-// onsale_at stay allowed: they are meant to keep visitors out, and everybody keeps their place.
-
 const pauseInstead = "to keep visitors out, use usher event room " + eventID + " --state paused; to remove the queue, stop usher protect"
 
-// guardRoom is the embedded node's transport.Config.Intercept. It refuses the calls after which the gate could admit nobody.
+// guardRoom refuses the API calls after which the gate could admit nobody. A pause, a close and a later onsale_at stay allowed:
+// they are meant to keep visitors out, and everybody keeps their place.
 func (n *node) guardRoom(ctx context.Context, c transport.Call, next func(context.Context) (any, error)) (any, error) {
 	if c.Name == "DELETE /v1/keys/{key_id}" && n.isGateKey(c.IDs["key_id"]) {
 		return nil, fmt.Errorf("%w: this is the key of usher protect. To replace it, delete %s, restart, and then revoke it", engine.ErrRoomInUse, gateKeyFile)
@@ -42,7 +40,6 @@ func (n *node) isGateKey(id string) bool {
 	return own != nil && *own == id
 }
 
-// guardChange makes a change fail if the gate could not work with its result.
 func guardChange(request *engine.EventChange) {
 	change := request.Change
 	request.Change = func(spec *engine.EventSpec) error {

@@ -13,8 +13,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// This file holds what depends on the HTTPS certificate of a Site, the HTTP server of a node or a gateway: its URLs and metrics.
-
 func (s *Site) tls() *tls.Config {
 	if s.HTTPS == nil {
 		return nil
@@ -38,7 +36,6 @@ func (s *Site) urlOf(ln net.Listener) string {
 	return "https://" + strings.TrimSuffix(at, ":443") + "/"
 }
 
-// certificateTimes returns the metrics that tell when the HTTPS certificate is valid.
 func certificateTimes(c https.Certificates) []prometheus.Collector {
 	gauge := func(name, help string, at func(*x509.Certificate) time.Time) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help + " 0 while one is missing."}, func() float64 {

@@ -1,13 +1,7 @@
 // Package server is the process behind usher serve and usher gateway.
 //
-// Start at node.go. [Listen] opens the listeners, [Node.Open] starts the engine, [Node.Serve] serves requests until it has to end, and
-// [Node.Close] stops the engine. Probes are served all the time, also while a new node waits for its cluster and while the engine
-// stops. A [Site] holds the listeners and the HTTP server. A [Gateway] has a Site too, but no engine: it relies on its upstreams,
-// which are nodes or other gateways.
-//
-//   - flags_*.go turn flags into the configurations of the engine and the HTTP server. [InFlags] turns an error about one of their
-//     fields into one about its flag. A gateway shares [SiteFlags] and [LogFlags] with a node.
-//   - secrets.go reads the secrets of payments, webhooks and mail.
-//   - doctor*.go check whether a node is ready for production.
-//   - telemetry.go exports traces.
+// Start at node.go. [Listen] opens the listeners, [Node.Open] starts the engine, [Node.Serve] serves requests until it has to
+// end, and [Node.Close] stops the engine. Probes are served all the time, also while a new node waits for its cluster and while
+// the engine stops. A [Site] holds the listeners and the HTTP server. A [Gateway] has a Site but no engine: it relies on its
+// upstreams, which are nodes or other gateways.
 package server

@@ -12,18 +12,14 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file is the frame of usher doctor, which checks whether a node is ready for production. [Doctor.Examine] collects what the
-// node knows about itself into nodeFacts. Each check, in doctor_*.go, turns some of these facts into a finding: done, open with
-// advice, or unknown.
-
 // DoctorSettings are what the node's flags say.
 type DoctorSettings struct {
 	Public         bool // other machines can reach the API
 	OpenOperations bool // other machines can reach the operations listener
 	TrustCallers   bool // callers without a key may do everything
-	HTTPS          bool // the node serves HTTPS itself
-	HTTPSByProxy   bool // a proxy terminates TLS
-	TrustedProxies int  // how many networks --trusted-proxy names
+	HTTPS          bool
+	HTTPSByProxy   bool
+	TrustedProxies int
 
 	Payments      []string // names of the methods
 	LocalSandbox  bool     // only local callers may pay with the sandbox
@@ -43,31 +39,30 @@ type DoctorSettings struct {
 	AnyHostname   bool     // the CAPTCHA service's tokens are accepted from pages of any host
 }
 
-// nodeFacts are the input of the checks.
 type nodeFacts struct {
 	DoctorSettings
 	Now     time.Time
 	Started time.Time
 
-	Keys    []access.Key // all API keys, including expired and revoked ones
-	Keyless int          // how many calls without a key --trust-callers has let through since Started, although keys exist
+	Keys    []access.Key // including expired and revoked keys
+	Keyless int          // calls without a key that --trust-callers has let through since Started, although keys exist
 
 	Sales map[guest.Warning][]string // the ids of the events on sale, by what hinders their online sale
 
 	UnlistedProxy bool // nearly all forwarded reads seem to come through a proxy that is not trusted
 
 	Certificate *x509.Certificate // for HTTPS; nil if there is none
-	NoRoots     bool              // the system has no root certificates
+	NoRoots     bool
 
 	Cluster    *engine.ClusterView // nil if it could not be read
-	Warnings   []string            // what the engine currently wants operators to know
-	LastBackup time.Time           // when the last backup file was made; zero if the audit log records none
+	Warnings   []string
+	LastBackup time.Time // of a backup file; zero if the audit log records none
 
 	Backup           engine.BackupStatus
-	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
+	BackupOnDataDisk bool
 
 	Mail     *mailFacts // nil if the node sends no mail
-	Isolated bool       // the node is a restored copy that sends no mail or webhooks, and calls no payment provider
+	Isolated bool       // the node is a restored copy without mail, webhooks or payments
 
 	Capacity engine.Capacity
 	Memory   memoryFacts
@@ -75,12 +70,10 @@ type nodeFacts struct {
 	Files uint64 // the limit on open files; 0 if it is unknown
 	Clock system.Clock
 
-	// Unknown maps each fact that could not be read to the error. The keys are keys, online_sales, capacity, cluster, backup,
-	// backup_location, clock and root_certificates.
+	// Unknown has the error of each fact that could not be read, under the name that [Doctor.look] gives it.
 	Unknown map[string]error
 }
 
-// check examines one thing.
 type check func(*nodeFacts) transport.Finding
 
 // checks are in order of importance.
@@ -92,13 +85,13 @@ var checks = []check{
 	checkClock, checkFiles, checkWarnings,
 }
 
-// examine returns what the checks find: first what must be fixed, then what else is open, what is unknown, and what is done.
+// examine returns the findings, the most urgent first.
 func examine(f *nodeFacts) transport.Checkup {
 	c := transport.Checkup{Fit: true, Findings: []transport.Finding{}}
 	for _, runCheck := range checks {
 		found := runCheck(f)
 		if found.State == "" {
-			continue // it does not concern this node
+			continue
 		}
 		c.Findings = append(c.Findings, found)
 		if found.State == transport.FindingOpen && found.Required {
@@ -109,7 +102,6 @@ func examine(f *nodeFacts) transport.Checkup {
 	return c
 }
 
-// rank returns the sort key of a finding. The most urgent findings have the lowest.
 func rank(f *transport.Finding) int {
 	switch {
 	case f.State == transport.FindingOpen && f.Required:
@@ -122,17 +114,15 @@ func rank(f *transport.Finding) int {
 	return 3
 }
 
-// mustDo returns the finding for a problem that has to be fixed before production. text describes it, and do is the remedy.
+// mustDo returns the finding for a problem that prevents production. do is the remedy.
 func mustDo(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingOpen, Required: true, Text: text, Do: do}
 }
 
-// shouldDo returns the finding for a problem that does not prevent production.
 func shouldDo(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingOpen, Text: text, Do: do}
 }
 
-// cannotTell returns the finding of a check that lacks the facts.
 func cannotTell(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingUnknown, Text: text, Do: do}
 }

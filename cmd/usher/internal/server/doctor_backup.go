@@ -10,18 +10,12 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks of backups. Each check turns facts about the node into a finding: mustDo for a problem that
-// prevents production, shouldDo for a lesser one, cannotTell, or checkPassed.
-
 const (
-	// backupEvery is how old the last backup file may be.
 	backupEvery = 24 * time.Hour
 	// backupLag is how far a continuous backup may be behind. It is above the usual two seconds, to allow for a failover.
 	backupLag = 10 * time.Second
 )
 
-// checkBackup checks the continuous backup if there is one, and otherwise the age of the last backup file. f.Unknown maps the id of a
-// check to the error that kept its facts from being read.
 func checkBackup(f *nodeFacts) transport.Finding {
 	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and keep an encrypted copy off site."
 	switch {
@@ -39,13 +33,11 @@ func checkBackup(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("The last backup was made on %s. The node does not know whether it is kept.", when(f.LastBackup)))
 }
 
-// checkContinuousBackup checks that the continuous backup can be restored, is up to date, and has no gaps, which are periods that
-// cannot be restored.
 func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	backup := &f.Backup
 
-	// Prepare the sentences that the findings share. The lag is rounded up to a tenth of a second, so 0.0 appears only if the backup
-	// is complete. Operators who move a cluster to another region wait for 0.0 before they shut down the old one.
+	// The lag is rounded up, so that 0.0 appears only if the backup is complete. Operators who move a cluster to another region
+	// wait for 0.0 before they shut down the old one.
 	status := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(backup.Lag.Seconds()*10)/10)
 	cause := ""
 	if backup.Error != "" {
@@ -58,7 +50,6 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 		status += " It has gaps, which cannot be restored: " + listGaps(gaps) + "."
 	}
 
-	// Report the most serious problem.
 	switch {
 	case backup.Conflict:
 		return mustDo(id, "Nothing is backed up: --backup-to has the backup of another cluster, such as the one that this was restored from.", "Start every node with an empty location in --backup-to, such as a new prefix.")
@@ -80,7 +71,6 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 func listGaps(gaps []engine.BackupGap) string {
 	var all []string
 	for _, g := range gaps {
-		// Format truncates to seconds. So the end is rounded up, and the start becomes the last whole second before the gap.
 		to := "now"
 		if !g.To.IsZero() {
 			to = g.To.Add(time.Second - time.Nanosecond).UTC().Format(time.RFC3339)
@@ -90,7 +80,6 @@ func listGaps(gaps []engine.BackupGap) string {
 	return strings.Join(all, ", ")
 }
 
-// checkBackupLocation checks that a continuous backup to a directory would survive the loss of the data disk.
 func checkBackupLocation(f *nodeFacts) transport.Finding {
 	const id = "backup_location"
 	switch {
@@ -117,7 +106,6 @@ func checkBackupEncryption(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "The continuous backup is encrypted.")
 }
 
-// checkIsolation reports a node that was restored as an isolated copy of another cluster, which cannot sell.
 func checkIsolation(f *nodeFacts) transport.Finding {
 	if !f.Isolated {
 		return noFinding

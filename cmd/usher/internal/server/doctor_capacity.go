@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks of what grows over the years: memory, and the number of events. Each check turns facts
-// about the node into a finding, which tells the operator what to do.
-
 // memoryFacts are in bytes.
 type memoryFacts struct {
 	Live  uint64 // the heap after the last garbage collection
@@ -28,14 +25,13 @@ func readMemory() (m memoryFacts) {
 	m.Live = live[0].Value.Uint64()
 	m.Total, _ = system.Memory() // 0 after an error, which checkMemory reports
 	if os.Getenv("GOMEMLIMIT") != "" {
-		// A negative argument only reads the limit.
 		m.Total = min(m.Total, uint64(debug.SetMemoryLimit(-1)))
 	}
 	return m
 }
 
-// checkMemory warns if live data takes more than a third of the memory. Installing a Raft snapshot needs the live data twice, and
-// the garbage collector needs room too.
+// checkMemory allows live data a third of the memory. Installing a Raft snapshot needs the live data twice, and the garbage
+// collector needs room too.
 func checkMemory(f *nodeFacts) transport.Finding {
 	const id = "memory"
 	if f.Memory.Total == 0 {
@@ -62,11 +58,8 @@ func checkNeverEnding(f *nodeFacts) transport.Finding {
 		"usher event change "+events[0]+" --offsale-at "+f.Now.UTC().Format(time.RFC3339))
 }
 
-// nearlyFull is the number of events from which checkGroups warns.
 const nearlyFull = engine.MaxGroupEvents * 8 / 10
 
-// checkGroups warns if a Raft group is close to the most events that it can ever hold. A cluster spreads its events over several Raft
-// groups, each with a log of its own.
 func checkGroups(f *nodeFacts) transport.Finding {
 	const id = "full_groups"
 	events := f.Capacity.GroupEvents

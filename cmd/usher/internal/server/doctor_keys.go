@@ -12,14 +12,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks of API keys: that callers need a key, and that keys expire, are replaced in time and are in
-// use. Each check returns a finding. mustDo marks a problem that prevents production, and shouldDo a lesser one.
-
-// endsSoon is how long before its end a key should be replaced.
 const endsSoon = 14 * 24 * time.Hour
 
-// checkSomeKey checks that an active API key exists. Without any key, a node that other machines can reach refuses all API calls,
-// unless --trust-callers is on. Any other node without a key trusts its local callers.
 func checkSomeKey(f *nodeFacts) transport.Finding {
 	const id = "keys"
 	makeOne := f.makeAdmin()
@@ -38,7 +32,6 @@ func checkSomeKey(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("Callers need a key: %s.", namedKeys(f.active())))
 }
 
-// makeAdmin returns the command that makes an admin's key for a year.
 func (f *nodeFacts) makeAdmin() string {
 	return "usher key create --name ops --role admin --expires " + f.Now.AddDate(1, 0, 0).Format(time.DateOnly)
 }
@@ -55,8 +48,6 @@ func checkAdminKey(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "There is an admin key.")
 }
 
-// checkTrustedCallers reports --trust-callers, which lets callers without a key do everything. The advice depends on whether such
-// callers still come.
 func checkTrustedCallers(f *nodeFacts) transport.Finding {
 	const id, off = "trust_callers", "Start the node without --trust-callers"
 	switch {
@@ -70,7 +61,6 @@ func checkTrustedCallers(f *nodeFacts) transport.Finding {
 	return mustDo(id, fmt.Sprintf("--trust-callers is on: callers without a key may do everything. None came to this node since %s.", when(f.Started)), off+".")
 }
 
-// checkEndingKeys warns of keys that expire soon and have no replacement.
 func checkEndingKeys(f *nodeFacts) transport.Finding {
 	const id = "ending_keys"
 	active := f.active()
@@ -92,7 +82,6 @@ func checkEndingKeys(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "No key expires within 14 days without a replacement.")
 }
 
-// hasReplacement reports whether an active key has the same name and role as an expiring key, and lasts longer.
 func hasReplacement(key access.Key, active []access.Key) bool {
 	return slices.ContainsFunc(active, func(other access.Key) bool {
 		samePurpose := other.Name == key.Name && other.Role == key.Role
@@ -114,11 +103,9 @@ func checkEndlessKeys(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "Every key has an expiry date.")
 }
 
-// unusedAfter is how long a node has to run before it says that nobody uses a key.
 const unusedAfter = 7 * 24 * time.Hour
 
-// checkUnusedKeys finds keys that nobody has used for a week. A node knows only of the calls that it has served since its start, so
-// in a cluster the result is uncertain.
+// checkUnusedKeys knows only of the calls that this node has served since its start, so in a cluster its result is uncertain.
 func checkUnusedKeys(f *nodeFacts) transport.Finding {
 	const id = "unused_keys"
 	active := f.active()
@@ -140,7 +127,6 @@ func checkUnusedKeys(f *nodeFacts) transport.Finding {
 	return shouldDo(id, fmt.Sprintf("Keys were not used since %s: %s.", when(f.Started), namedKeys(unused)), "usher key revoke "+unused[0].KeyID)
 }
 
-// active returns the keys that are neither expired nor revoked.
 func (f *nodeFacts) active() (all []access.Key) {
 	for _, k := range f.Keys {
 		if k.Status == access.Active {
@@ -150,7 +136,6 @@ func (f *nodeFacts) active() (all []access.Key) {
 	return all
 }
 
-// maxNamedKeys is how many keys a finding names.
 const maxNamedKeys = 5
 
 func namedKeys(keys []access.Key) string {
@@ -164,5 +149,4 @@ func namedKeys(keys []access.Key) string {
 	return strings.Join(names, ", ")
 }
 
-// when formats a time for a finding, in UTC and to the minute.
 func when(t time.Time) string { return engine.FormatTime(t.UTC().Truncate(time.Minute)) }

@@ -14,13 +14,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks of the cluster and the machine: nodes, zones, TLS between nodes, disk space, open files and
-// the clock. Each check turns facts about the node into a finding. mustDo marks a problem that prevents production, and shouldDo a
-// lesser one.
-//
-// A cluster spreads its events over several Raft groups. Each group has its own log, leader and voting nodes.
-
-// voters returns the nodes that can vote.
 func (f *nodeFacts) voters() (all []engine.ClusterNode) {
 	for _, n := range f.Cluster.Nodes {
 		if n.State != "removed" && !n.ReadReplica {
@@ -30,7 +23,6 @@ func (f *nodeFacts) voters() (all []engine.ClusterNode) {
 	return all
 }
 
-// checkCluster checks that all voting nodes are ready, and that there are enough of them to survive the loss of one.
 func checkCluster(f *nodeFacts) transport.Finding {
 	const id, addNodes = "cluster", "Run three nodes: docs/operations/cluster.md says how."
 	if f.Cluster == nil {
@@ -38,7 +30,7 @@ func checkCluster(f *nodeFacts) transport.Finding {
 	}
 	nodes := f.voters()
 	notReady := slices.DeleteFunc(slices.Clone(nodes), func(n engine.ClusterNode) bool { return n.Health == "ready" })
-	tooFewVoters := f.Cluster.Voters < 3 // the setting --voters: how many of the nodes vote in each Raft group
+	tooFewVoters := f.Cluster.Voters < 3 // the setting --voters
 	switch {
 	case len(notReady) > 0:
 		return shouldDo(id, fmt.Sprintf("Node %s is not ready: %s.", notReady[0].NodeID, notReady[0].Health), "usher cluster status")
@@ -51,7 +43,6 @@ func checkCluster(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))
 }
 
-// checkPanics reports the Raft groups that have halted because a command panicked.
 func checkPanics(f *nodeFacts) transport.Finding {
 	if f.Cluster == nil {
 		return noFinding
@@ -70,7 +61,6 @@ func checkPanics(f *nodeFacts) transport.Finding {
 	return mustDo("panics", strings.Join(halted, " "), "usher cluster status, and then docs/operations/panics.md")
 }
 
-// checkZones warns if the failure of one zone, such as a rack, would take away a Raft group's majority.
 func checkZones(f *nodeFacts) transport.Finding {
 	const id, nameZones = "zones", "Start each node with --zone and the name of its failure domain, such as its rack."
 	if f.Cluster == nil || len(f.voters()) < 3 {
@@ -107,7 +97,6 @@ func checkPeers(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "The nodes communicate over mutual TLS.")
 }
 
-// checkDisk reports the first node that has a problem with its disk space, or else the least free space of any node.
 func checkDisk(f *nodeFacts) transport.Finding {
 	const id = "disk"
 	if f.Cluster == nil {

@@ -11,15 +11,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks of mail: that it can be sent, and that its links lead to an address that buyers can reach.
-//
-// Each check returns a finding. mustDo marks a problem that prevents production, shouldDo a lesser one, and noFinding a check that
-// does not apply.
-
 // mailCheckTimeout is short, because the console waits for all checks.
 const mailCheckTimeout = 5 * time.Second
 
-// mailFacts are what the doctor knows about a node that sends mail.
 type mailFacts struct {
 	Dir                   string // the directory to which a file:// URL writes mail, if any
 	PublicURL, ConsoleURL string // where links lead; ConsoleURL is empty if it is the same as PublicURL
@@ -60,7 +54,6 @@ func checkMailLinks(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("Links in mail lead to %s.", f.Mail.PublicURL))
 }
 
-// isLocalURL reports whether a URL leads to the machine of whoever opens it.
 func isLocalURL(address string) bool {
 	u, err := url.Parse(strings.ToLower(address))
 	if err != nil {

@@ -25,10 +25,9 @@ type Doctor struct {
 	Certificate func() *x509.Certificate // nil for plain HTTP; returns nil while there is no certificate yet
 }
 
-// Examine examines the node as it is now.
 func (n *Doctor) Examine(ctx context.Context) transport.Checkup { return examine(n.look(ctx)) }
 
-// look collects the facts. A fact that cannot be read does not stop it: the error is stored in Unknown, under the fact's name.
+// look collects the facts. It stores errors in Unknown and carries on.
 func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	f := &nodeFacts{DoctorSettings: n.DoctorSettings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Admin().Warnings(), Unknown: map[string]error{}}
 	note := func(what string, err error) {
@@ -45,7 +44,6 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	note("capacity", err)
 	f.Memory = readMemory()
 
-	// Without a continuous backup, the audit log tells when the last backup file was made.
 	f.Backup = n.Engine.BackupStatus()
 	if !f.Backup.Enabled {
 		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
@@ -61,7 +59,6 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 		f.Certificate = n.Certificate()
 	}
 
-	// Ask the operating system and the metrics.
 	f.NoRoots, err = noRoots()
 	note("root_certificates", err)
 	f.Clock, err = system.ReadClock()
@@ -78,7 +75,6 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	return f
 }
 
-// noRoots reports whether the system lacks root certificates.
 func noRoots() (bool, error) {
 	if !system.ListsRoots {
 		return false, errors.ErrUnsupported
@@ -87,8 +83,7 @@ func noRoots() (bool, error) {
 	return err != nil || pool.Equal(x509.NewCertPool()), nil
 }
 
-// lastBackup returns when the last successful download of a backup was made. It returns the zero time if the audit log records
-// none.
+// lastBackup returns the time of the last successful download of a backup in the audit log, or zero.
 func lastBackup(ctx context.Context, a *access.Access) (time.Time, error) {
 	const made = "GET /backup"
 	q := access.AuditQuery{About: made}
@@ -109,7 +104,6 @@ func lastBackup(ctx context.Context, a *access.Access) (time.Time, error) {
 	}
 }
 
-// metric returns the value of a counter or a gauge.
 func (n *Doctor) metric(name string) (sum int) {
 	families, _ := n.Metrics.Gather() // a partial result is good enough
 	for _, f := range families {

@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks for a node that faces the public: HTTPS, proxies, rate limits, bot protection, the
-// operations listener and payments. Each check turns facts about the node into a finding. mustDo marks a problem that prevents
-// production, and shouldDo a lesser one.
-
 func checkHTTPS(f *nodeFacts) transport.Finding {
 	const id, advice = "https", "Start the node with --tls-cert and --tls-key, or with --acme-domain; or with --https-by-proxy if a proxy terminates TLS."
 	switch {
@@ -36,8 +32,7 @@ func checkCertificate(f *nodeFacts) transport.Finding {
 	}
 	end := f.Certificate.NotAfter
 
-	// overdue is how long before its end the certificate should have been renewed: 14 days, or less for a short-lived certificate.
-	// In the last seventh of that time, the renewal becomes urgent.
+	// The renewal becomes urgent in the last seventh of the overdue time.
 	overdue := certs.Overdue(f.Certificate)
 	switch left := end.Sub(f.Now); {
 	case left <= 0:
@@ -50,8 +45,6 @@ func checkCertificate(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("The HTTPS certificate is valid until %s.", when(end)))
 }
 
-// checkRoots checks that the system has root certificates for outgoing HTTPS. Their absence prevents production only if the node is
-// configured to call such services, which f.CallsOut lists.
 func checkRoots(f *nodeFacts) transport.Finding {
 	const id, install = "root_certificates", "Install the package ca-certificates, or name a bundle in SSL_CERT_FILE, and restart the node."
 	switch {
@@ -65,9 +58,7 @@ func checkRoots(f *nodeFacts) transport.Finding {
 	return shouldDo(id, "The system has no root certificates, so the node could reach no payment provider or webhook over HTTPS.", install)
 }
 
-// checkProxies checks that the node learns its callers' real IP addresses, which rate limits and the audit log need. Behind a proxy,
-// the node learns them only if --trusted-proxy names that proxy. f.UnlistedProxy means that the traffic suggests a proxy that is not
-// named.
+// checkProxies checks that the node learns its callers' real addresses, which rate limits and the audit log need.
 func checkProxies(f *nodeFacts) transport.Finding {
 	const id = "trusted_proxy"
 	switch {
@@ -89,7 +80,6 @@ func checkLimits(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "Every caller has limits.")
 }
 
-// checkPeople checks the bot protection.
 func checkPeople(f *nodeFacts) transport.Finding {
 	const id = "people"
 	if !f.PeopleChecked {
@@ -101,7 +91,6 @@ func checkPeople(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "Bot protection is on.")
 }
 
-// checkOperationsListener checks who can reach the operations listener, the plain HTTP port for backups and cluster administration.
 func checkOperationsListener(f *nodeFacts) transport.Finding {
 	const id, advice = "operations_listener", "Start the node without --admin-listen, which keeps the listener on this machine. Give --monitor-listen for probes and metrics."
 	if !f.OpenOperations {
@@ -136,7 +125,7 @@ func checkStripeKey(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "The Stripe key is a live key.")
 }
 
-// checkNotices checks that webhooks from payment providers can be verified.
+// checkNotices checks that provider webhooks can be verified.
 func checkNotices(f *nodeFacts) transport.Finding {
 	const id = "notices"
 	if len(f.Unsigned) > 0 {

@@ -12,14 +12,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file holds usher doctor's checks that buyers can really buy the events on sale. They need either a shop with an API key, or
-// guest checkout, which sells to buyers without an account.
-//
-// Each check returns a finding. mustDo marks a problem that prevents production, shouldDo a lesser one, and noFinding a check that
-// does not apply. f.Sales holds the result of saleWarnings.
-
-// saleWarnings returns the ids of the published events whose sale has not ended, grouped by what hinders their online sale. Events
-// without such a problem are listed under the empty warning.
+// saleWarnings groups the published events whose sale has not ended by what hinders their online sale. Events without a problem
+// are under the empty warning.
 func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.Warning][]string, error) {
 	found := map[guest.Warning][]string{}
 	filter := engine.EventFilter{Status: engine.EventOpen}
@@ -47,8 +41,7 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 	}
 }
 
-// checkOnlineSales warns of events that nobody can buy online. That never prevents production, since a venue may sell only at its
-// counter.
+// checkOnlineSales never prevents production, since a venue may sell only at its counter.
 func checkOnlineSales(f *nodeFacts) transport.Finding {
 	const id = "online_sales"
 	switch events := f.Sales[guest.NoSignIn]; {
@@ -65,8 +58,6 @@ func checkOnlineSales(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "Every event on sale has guest checkout, or a shop key for its venue.")
 }
 
-// checkGuestMail reports events with guest checkout on a node that sends no mail. If guests must confirm their e-mail address with a
-// code, they cannot buy at all. Otherwise they can buy, but get no tickets by mail.
 func checkGuestMail(f *nodeFacts) transport.Finding {
 	const id, do = "guest_mail", "Start all nodes with --mail and --mail-from."
 	if events := f.Sales[guest.CodesNeedMail]; len(events) > 0 {

@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/internal/storeurl"
 )
 
-// BackupFlags set up the continuous backup.
 type BackupFlags struct {
 	BackupTo               string      `placeholder:"URL" help:"Back up every change continuously to file:///DIR or s3://BUCKET/PREFIX. Add ?region=NAME for Amazon, or ?endpoint=URL for another service; credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Give the same URL on every node."`
 	BackupPublicKey        []string    `placeholder:"KEY" help:"Encrypt the backup for this public key of age, age1…. Repeatable: any one of the identities can restore it. An s3:// location requires it, unless it already has an unencrypted backup."`
@@ -24,8 +23,7 @@ type BackupFlags struct {
 	BackupSnapshotInterval *cli.Period `placeholder:"D" help:"How often all data is uploaded in full. A restore replays the changes since then. Default: 6h, or a quarter of the retention if that is less."`
 }
 
-// Backup returns the configuration of the continuous backup, or nil without --backup-to. data is the node's data directory. Backup
-// does not contact the store, so that a node can start while the store is down.
+// Backup returns nil without --backup-to. It does not contact the store, so that a node can start while the store is down.
 func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.ContinuousBackup, error) {
 	keys := strings.Fields(strings.Join(f.BackupPublicKey, " "))
 	if f.BackupTo == "" {
@@ -56,7 +54,6 @@ func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.Continuo
 	return b, nil
 }
 
-// openStore opens the location that --backup-to names. data is the node's data directory.
 func (f *BackupFlags) openStore(ctx context.Context, data string) (objectstore.Store, error) {
 	at, err := storeurl.Parse(f.BackupTo)
 	if err != nil {
@@ -68,14 +65,12 @@ func (f *BackupFlags) openStore(ctx context.Context, data string) (objectstore.S
 	return at.Open(ctx)
 }
 
-// BackupDir returns the directory of a file:// backup, or "".
 func (f *BackupFlags) BackupDir() string {
 	at, _ := storeurl.Parse(f.BackupTo) // Backup reports the error
 	return at.Dir
 }
 
-// positive returns a flag's duration, or 0 if the flag is not given. It rejects an explicit 0, which could mean "never" as well as
-// "forever".
+// positive returns 0 if the flag is not given. It rejects an explicit 0, which could mean "never" as well as "forever".
 func positive(flag string, p *cli.Period) (time.Duration, error) {
 	switch {
 	case p == nil:
@@ -86,7 +81,6 @@ func positive(flag string, p *cli.Period) (time.Duration, error) {
 	return time.Duration(*p), nil
 }
 
-// isInside reports whether the absolute path is dir or below it.
 func isInside(path, dir string) bool {
 	dir, err := filepath.Abs(dir)
 	if err != nil {

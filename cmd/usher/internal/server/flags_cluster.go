@@ -31,7 +31,7 @@ type ClusterFlags struct {
 	InsecurePeers   bool          `help:"No TLS between nodes. Only allowed on loopback."`
 }
 
-// Config checks the flags and returns the cluster's settings; nil for a single node.
+// Config returns nil for a single node.
 func (f *ClusterFlags) Config() (*engine.Cluster, error) {
 	if f.RaftListen == "" {
 		if !reflect.ValueOf(*f).IsZero() {
@@ -59,7 +59,6 @@ func (f *ClusterFlags) Config() (*engine.Cluster, error) {
 	}, nil
 }
 
-// checkTLS demands all three TLS files, or else --insecure-peers on a loopback address. It also checks the form of --raft-listen.
 func (f *ClusterFlags) checkTLS() error {
 	given := 0
 	for _, file := range []string{f.PeerCert, f.PeerKey, f.PeerCA} {

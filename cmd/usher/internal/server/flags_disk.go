@@ -11,8 +11,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// DiskFlags set how much disk space to keep free, when past events move from memory to disk, and how soon personal data that was
-// erased on request must also be gone from the disk.
 type DiskFlags struct {
 	DiskReserve  reserve    `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
 	ArchiveAfter period     `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, and a stock's booking after its last change, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
@@ -22,7 +20,6 @@ type DiskFlags struct {
 // reserve is the value of engine.Config.DiskReserve: a number of bytes, or -1 for no reserve.
 type reserve int64
 
-// UnmarshalText reads a size with or without a unit.
 func (r *reserve) UnmarshalText(text []byte) error {
 	s := strings.TrimSpace(string(text))
 	size, negative := strings.CutPrefix(s, "-")
@@ -41,7 +38,6 @@ func (r *reserve) UnmarshalText(text []byte) error {
 // period is the value of engine.Config.ArchiveAfter: a duration, or -1 to never archive.
 type period time.Duration
 
-// UnmarshalText reads a cli.Period, or "off".
 func (p *period) UnmarshalText(text []byte) error {
 	s := strings.ToLower(strings.TrimSpace(string(text)))
 	if s == "off" || s == "never" {

@@ -8,9 +8,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 )
 
-// Errors about the configuration of the engine or the HTTP server name Go fields. This file rewrites them to name the flags of
-// usher serve instead.
-
 // FlagOf maps the fields of engine.Config, engine.Cluster and engine.RestoreOptions to the flags that set them.
 var FlagOf = map[string]string{
 	"Dir": "--data", "Groups": "--groups", "LogStore": "--log-store", "DiskReserve": "--disk-reserve", "ArchiveAfter": "--archive-after", "NodeID": "--node-id",
@@ -37,25 +34,21 @@ var serverFields = strings.NewReplacer(
 	"transport: Config.SignIn.URL", "--console-url", "transport: Config.People.Verifier.URL", "--check-url",
 )
 
-// InFlags replaces the Go field in an error of the engine by the flag that sets the field. It returns all other errors
-// unchanged.
+// InFlags replaces the Go field in a configuration error by the flag that sets the field.
 func InFlags(err error) error {
 	if err == nil {
 		return nil
 	}
 
-	// An error of the HTTP server's configuration is recognized by its text.
 	if text := serverFields.Replace(err.Error()); text != err.Error() {
 		return &flagError{text, err}
 	}
 
-	// ErrNodeWiped means that this node was a member of the cluster, but has lost its data. Suggest --replace-lost, unless the error
-	// says that the old node is still running.
+	// --replace-lost does not help while the old node is still running.
 	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), bootstrap.StillAnswers) {
 		return &flagError{err.Error() + "; if that directory is permanently lost, use --replace-lost", err}
 	}
 
-	// An error of the engine's configuration carries the name of the field.
 	var invalid *engine.InvalidError
 	if !errors.As(err, &invalid) || FlagOf[invalid.Field] == "" {
 		return err
@@ -64,7 +57,6 @@ func InFlags(err error) error {
 	return &flagError{strings.Replace(err.Error(), invalid.Error(), withFlag, 1), err}
 }
 
-// flagError is an error whose text names flags.
 type flagError struct {
 	text string
 	err  error

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// HTTPSFlags configure TLS for the API.
 type HTTPSFlags struct {
 	TLSCert       string   `name:"tls-cert" placeholder:"FILE" help:"Serve the API and the page over HTTPS with this certificate, followed by its chain (fullchain.pem). Changed files are reloaded without a restart."`
 	TLSKey        string   `name:"tls-key" placeholder:"FILE" help:"The private key of --tls-cert."`
@@ -44,8 +43,7 @@ func (f *HTTPSFlags) Certificates(dir string, log *slog.Logger) (https.Certifica
 	return nil, nil
 }
 
-// CheckPublic is called for a listener that other machines can reach. It returns an error unless the traffic is protected by HTTPS.
-// flag and addr are used in the error.
+// CheckPublic demands HTTPS for a listener that other machines can reach.
 func (f *HTTPSFlags) CheckPublic(flag, addr string) error {
 	if f.TLSCert != "" || len(f.ACMEDomain) > 0 || f.HTTPSByProxy {
 		return nil
@@ -53,12 +51,10 @@ func (f *HTTPSFlags) CheckPublic(flag, addr string) error {
 	return fmt.Errorf("%s %s can be reached from other machines, and without HTTPS keys and tickets can be read in transit: use --tls-cert and --tls-key, or --acme-domain, or --https-by-proxy if a proxy terminates TLS. With --trust-callers callers need no key, and whoever reaches the address can act for any holder", flag, addr)
 }
 
-// Proxies returns the networks of --trusted-proxy.
 func (f *HTTPSFlags) Proxies() ([]netip.Prefix, error) {
 	return networks("--trusted-proxy", f.TrustedProxy, "that trusts every client, which could then spoof any address")
 }
 
-// networks parses the values of a flag: addresses or networks. whyNotAll says why the network of all addresses is rejected.
 func networks(flag string, values []string, whyNotAll string) (all []netip.Prefix, err error) {
 	for _, given := range values {
 		text := strings.TrimSpace(given)
@@ -77,7 +73,6 @@ func networks(flag string, values []string, whyNotAll string) (all []netip.Prefi
 	return all, nil
 }
 
-// parseNetwork parses a network such as 10.0.0.0/8. A single address becomes the network that contains only that address.
 func parseNetwork(text string) (netip.Prefix, error) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {

@@ -8,12 +8,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// LimitFlags set per-caller limits.
 type LimitFlags struct {
 	Limit []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
 }
 
-// Limits parses each NAME=N or NAME=off into the rate limits for callers.
 func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 	for _, given := range f.Limit {
 		name, value, _ := strings.Cut(given, "=")
@@ -28,7 +26,7 @@ func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 	return l, nil
 }
 
-// parseLimit parses a number above 0, or "off". For "off" it returns -1, because a negative limit is turned off.
+// parseLimit returns -1 for "off", because a negative limit is turned off.
 func parseLimit(value string) (n int, ok bool) {
 	if strings.EqualFold(value, "off") {
 		return -1, true
@@ -37,7 +35,7 @@ func parseLimit(value string) (n int, ok bool) {
 	return n, err == nil && n > 0
 }
 
-// LimitsOff returns the names of the limits that are turned off. Call it after [LimitFlags.Limits] has validated the flags.
+// LimitsOff must be called after [LimitFlags.Limits] has validated the flags.
 func (f *LimitFlags) LimitsOff() (names []string) {
 	for _, given := range f.Limit {
 		if name, value, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(value), "off") {

@@ -10,13 +10,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
-// LogFlags are the flags of commands that log.
 type LogFlags struct {
 	LogLevel  string `enum:"debug,info,warn,error" default:"info" help:"What to log: debug, info, warn or error."`
 	LogFormat string `enum:"text,json" default:"text" help:"How to log: text or json."`
 }
 
-// Logger returns a logger with the chosen level and format. It throttles errors that repeat.
+// Logger returns a logger that throttles repeated errors.
 func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(f.LogLevel)); err != nil {
@@ -38,7 +37,6 @@ func LogsJSON(args []string, inFile string) bool {
 		return false
 	}
 
-	// The command line wins over the environment, and the environment over the file.
 	const flag = "--log-format"
 	format, set := os.LookupEnv("USHER_LOG_FORMAT")
 	if !set {

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/mailer"
 )
 
-// MailFlags say how mail is sent.
 type MailFlags struct {
 	Mail             string `placeholder:"URL" help:"Send tickets, notices, codes and sign-in links through smtps://USER@HOST (TLS, port 465) or smtp://USER@HOST (STARTTLS, port 587), or write them as files to file://DIR. Give every node the same mail flags. Default: no mail."`
 	MailFrom         string `placeholder:"ADDRESS" help:"The sender's address. Required with --mail."`
@@ -24,7 +23,6 @@ type MailFlags struct {
 	PublicURL        string `name:"public-url" placeholder:"URL" help:"Where buyers reach the page, e.g. https://tickets.example.com. Links in mail lead there. Default: the first --acme-domain, else --console-url, else the node's own address. A default that leads to loopback is refused, except in a local trial."`
 }
 
-// Mail is how a node sends mail.
 type Mail struct {
 	Sender *mailer.Mailer // set by Open
 	Limits guest.MailLimits
@@ -32,14 +30,12 @@ type Mail struct {
 	chosen bool // --public-url was given
 }
 
-// mailFlags maps each field of mailer.Config to the flag that sets it.
 var mailFlags = map[string]string{
 	"URL": "--mail", "From": "--mail-from", "Password": "--mail-password-file", "Connections": "--mail-connections",
 	"PublicURL": "--public-url", "ConsoleURL": "--console-url",
 }
 
-// Mailing checks the flags, and returns the mail settings, or nil if mail is off. domains are the values of --acme-domain.
-// consoleURL is where sign-in links lead, and may be empty.
+// Mailing checks the flags, and returns nil if mail is off. domains are the values of --acme-domain. consoleURL may be empty.
 func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL string) (*Mail, error) {
 	limits := guest.MailLimits{PerRecipient: f.MailPerRecipient, PerNetwork: f.MailPerNetwork}
 	noOtherFlags := f.MailFrom+f.MailPasswordFile+f.MailCA == "" && f.MailConnections == 0 && limits == guest.MailLimits{}
@@ -52,7 +48,6 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 		return nil, errors.New("--mail needs --mail-from")
 	}
 
-	// Links in mail lead to --public-url, or else to the first ACME domain, or else to the console's address.
 	c := mailer.Config{URL: f.Mail, From: f.MailFrom, Connections: f.MailConnections, PublicURL: strings.TrimSpace(f.PublicURL), ConsoleURL: consoleURL}
 	if c.PublicURL == "" && len(domains) > 0 {
 		c.PublicURL = "https://" + domains[0]
@@ -78,9 +73,8 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 	return &Mail{Limits: limits, config: c, chosen: strings.TrimSpace(f.PublicURL) != ""}, nil
 }
 
-// checkMailConfig validates a configuration by creating a mailer that is thrown away. Errors name the flags.
 func checkMailConfig(c mailer.Config) error {
-	// The last default for PublicURL is the node's own address, which is known only once it listens. A placeholder stands in for it.
+	// The last default for PublicURL, the node's own address, is known only once the node listens.
 	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost")
 	_, err := mailer.New(c)
 	if invalid, ok := errors.AsType[*mailer.ConfigError](err); ok {
@@ -89,8 +83,7 @@ func checkMailConfig(c mailer.Config) error {
 	return err
 }
 
-// Open creates the sender, and for a file:// URL its directory. It does not connect, because a mail server that is down must not
-// stop sales. On an error, it closes the site's listeners.
+// Open does not connect, because a mail server that is down must not stop sales. On an error, it closes the site's listeners.
 func (m *Mail) Open(ctx context.Context, s *Site) (err error) {
 	m.config.PublicURL = cmp.Or(m.config.PublicURL, s.URL())
 	m.Sender, err = mailer.New(m.config)

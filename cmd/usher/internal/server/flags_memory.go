@@ -7,7 +7,6 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// MemoryFlags size the budgets of memory that all callers share.
 type MemoryFlags struct {
 	RequestMemory  memory `placeholder:"SIZE" help:"Memory for the bodies of calls in flight, of which each organizer and all visitors get a share. The largest bodies need 96MiB (256MiB)."`
 	ResponseMemory memory `placeholder:"SIZE" help:"Memory for responses that clients have yet to read, shared likewise (256MiB)."`
@@ -16,7 +15,7 @@ type MemoryFlags struct {
 // memory is a number of bytes; 0 for the default.
 type memory int
 
-// UnmarshalText reads a size. It rejects less than 1 MiB, which suggests a forgotten unit.
+// UnmarshalText rejects less than 1 MiB, which suggests a forgotten unit.
 func (m *memory) UnmarshalText(text []byte) error {
 	n, err := humanize.ParseBytes(string(text))
 	if err != nil || n < 1<<20 || n > math.MaxInt>>8 {

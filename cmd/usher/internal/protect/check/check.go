@@ -1,9 +1,5 @@
-// Package check is usher protect check, which tests a guarded site from outside. It compares what a new visitor gets with what the gate
-// says of itself. It never follows a redirect to the gate's entrance, so it takes no place.
-//
-//	check     the command, and its report; start reading here
-//	visitor   makes the requests
-//	findings  judges the responses, and says what to change
+// Package check is usher protect check, which tests a guarded site from outside. It compares what a new visitor gets with what
+// the gate says of itself. It never follows a redirect to the gate's entrance, so it takes no place.
 package check
 
 import (
@@ -20,14 +16,12 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
 )
 
-// Cmd is usher protect check.
 type Cmd struct {
 	URL   string   `arg:"" name:"url" help:"The site's public address, e.g. https://shop.example."`
 	Paths []string `arg:"" name:"path" optional:"" help:"Paths to request, with any query. Default: that of the URL, or else those of the gate's --guard."`
 	client.CAFlag
 }
 
-// Help is shown above the flags.
 func (c *Cmd) Help() string {
 	return `It requests each path as a new visitor would, but joins no queue. Run it outside the site's own network. It exits with 1 if there is something to fix.`
 }
@@ -37,7 +31,6 @@ type finding struct {
 	subject, text, fix string
 }
 
-// Run prints the findings, and fails if there is a problem.
 func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.Trust(); err != nil {
 		return err
@@ -72,7 +65,6 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// targets returns the site's origin, and the paths with their queries as they are sent.
 func (c *Cmd) targets() (origin *url.URL, paths []string, err error) {
 	text := strings.TrimSpace(c.URL)
 	if !strings.Contains(text, "://") {

@@ -45,7 +45,6 @@ func judgeGate(seen, again view, site string) finding {
 	}
 }
 
-// judgeOrigin compares the origin to which the gate redirects with the site's.
 func judgeOrigin(subject, seen, site string) finding {
 	seenScheme, seenHost, _ := strings.Cut(seen, "://")
 	scheme, host, _ := strings.Cut(site, "://")

@@ -29,7 +29,6 @@ const (
 	forgedAddress = "198.51.100.77"
 )
 
-// visitor requests pages as a browser without cookies would.
 type visitor struct{ origin *url.URL }
 
 // site returns the origin without a password.
@@ -47,7 +46,6 @@ func (r *response) leadsToEntrance() bool {
 	return r.location != nil && strings.HasPrefix(r.location.Path, gate.Prefix+"enter")
 }
 
-// visitorID returns the value of the visitor's cookie that the response sets, or "".
 func (r *response) visitorID() string {
 	for _, cookie := range (&http.Response{Header: r.header}).Cookies() {
 		if cookie.Name == visitorCookie {
@@ -57,7 +55,6 @@ func (r *response) visitorID() string {
 	return ""
 }
 
-// get follows no redirect. address may be relative to the site.
 func (v *visitor) get(ctx context.Context, address string, header http.Header) (*response, error) {
 	if strings.HasPrefix(address, "/") {
 		address = v.origin.String() + address
@@ -84,7 +81,7 @@ func (v *visitor) get(ctx context.Context, address string, header http.Header) (
 	got.status = received.StatusCode
 	got.header = received.Header
 	if got.status/100 == 3 {
-		got.location, _ = received.Location() // nil if it has none
+		got.location, _ = received.Location()
 	}
 	if strings.HasPrefix(got.header.Get("Content-Type"), "application/json") { // a page may be a stream without an end
 		got.body, err = io.ReadAll(io.LimitReader(received.Body, maxBody))
@@ -98,7 +95,7 @@ type view struct {
 	*response
 }
 
-// diagnose asks the gate how it sees this visitor, and whether it guards target, unless that is "". claimed is sent as X-Forwarded-For.
+// diagnose asks the gate how it sees this visitor, and whether it guards target, unless that is "".
 func (v *visitor) diagnose(ctx context.Context, target, claimed string) (view, error) {
 	address := gate.DiagnosisPath
 	if target != "" {
@@ -145,7 +142,7 @@ func (p *probed) isGuarded() bool { return p.first.leadsToEntrance() }
 
 // gateSaw returns the target that the gate would send the visitor back to, or "" if it is too long for the entrance's URL.
 func (p *probed) gateSaw() string {
-	target, _ := base64.RawURLEncoding.DecodeString(p.first.location.Query().Get("to")) // "" if invalid
+	target, _ := base64.RawURLEncoding.DecodeString(p.first.location.Query().Get("to"))
 	return string(target)
 }
 
