@@ -36,7 +36,7 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 
 	cmd := &shard.Extend{Event: ref.No, Hold: n, Token: token, TTL: r.TTL.Milliseconds()}
 
-	// A buyer's extension is limited. The command carries that limit, because the hold's events may be in several Raft groups.
+	// The command carries the buyer's limit, because the hold's events may be in several groups.
 	if limitsCaller(ctx) {
 		cmd.BuyerTTL, err = buyerTTLOfHold(ctx, ref, n)
 		if err != nil {
@@ -58,9 +58,8 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	})
 }
 
-// buyerTTLOfHold returns the longest TTL that a buyer gets for hold n, in milliseconds: the shortest limit among its events.
+// buyerTTLOfHold returns the shortest limit for a buyer's TTL among the hold's events, in milliseconds.
 func buyerTTLOfHold(ctx context.Context, ref *catalog.Event, n uint32) (int64, error) {
-	// A hold on several events is a bundle, which lists a part for each event. Other holds have no parts.
 	var bundle shard.BundleInfo
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		_, number, found := v.Inventory().HoldState(n)
@@ -101,18 +100,15 @@ func (eng *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold
 		return Hold{}, err
 	}
 
-	// Read the hold before the check: if it ends in between, Fence rejects it, and never returns an ended
-	// hold as valid.
+	// Read the hold before the check, so that a hold that ends in between is never returned as valid.
 	h, _, err := readHold(ctx, ref, n)
 	if err != nil {
 		return Hold{}, err
 	}
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		// CheckUsable returns nil if the hold is active and the token is valid. Only a booked hold needs a further check.
 		if err := v.Seats().CheckUsable(v.Now, v.No, n, token); err != ErrAlreadyBooked {
 			return err
 		}
-		// The token of a booked hold is valid until the booking is cancelled.
 		info, _ := v.Inventory().HoldInfo(n)
 		if b, ok := v.Inventory().BookingInfo(info.Booking); ok && b.State == inventory.BookingCancelled {
 			return ErrHoldReleased
@@ -124,9 +120,8 @@ func (eng *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold
 	return h, nil
 }
 
-// fencingToken returns the token that a request presents for hold n. Most requests have a single token, which the log checks.
-// A request for a hold on several events may list a token for each in byEvent instead. fencingToken then checks them itself, and
-// returns the first event's. Tokens never change, so a read is enough.
+// fencingToken returns the token for the log to check. If the request has a token for each event, fencingToken checks them itself
+// and returns the first event's. Tokens never change, so a read is enough.
 func fencingToken(ctx context.Context, ref *catalog.Event, n uint32, token uint64, byEvent map[string]uint64) (uint64, error) {
 	if len(byEvent) == 0 {
 		return token, nil
@@ -141,7 +136,6 @@ func fencingToken(ctx context.Context, ref *catalog.Event, n uint32, token uint6
 		actual[item.EventID] = item.FencingToken
 	}
 
-	// The request must have the right token for each of the hold's events, and no other tokens.
 	for _, id := range input.SortedKeys(byEvent) {
 		want, inHold := actual[id]
 		if !inHold {

@@ -14,25 +14,22 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Claims are prepared without blocking, block by block, and collected in a batch for each group, so that one log entry decides many. A
-// request that would block, or that has an unusual form, goes through Engine.Hold on another goroutine instead. With HoldAsyncFor, each
-// request has a caller of its own, with its own API key and limits.
+// Claims are prepared without blocking and batched by group, so that one entry decides many. A request that would block, or has
+// an unusual form, goes through Engine.Hold on another goroutine.
 
-// HoldMany runs many independent requests at once, and returns one result for each, in their order. For an
-// application that has many claims at hand this is several times faster than a goroutine and a Hold for each.
+// HoldMany runs independent requests at once, and returns their results in order. It is several times faster than a goroutine and
+// a Hold for each.
 //
-// Each request behaves as in Hold: it gets everything that it asks for, or nothing, and it has its own error and its
-// own IdempotencyKey. The requests may be for different events. They are decided in no particular order: if two of them
-// want the same seat, either may get it.
+// Each request behaves as in Hold, with its own error and IdempotencyKey. The requests may be for different events, and are
+// decided in no particular order.
 //
-// Requests are batched regardless of their event's settings, and fastest if those of one event are adjacent. A few
-// kinds are no faster than with Hold: those with Items, Package, Channels, AtCounter or a TTL of more than an hour, and
-// those that Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
-// with ErrOverloaded; a few hundred are enough for the full speed.
+// Requests are batched regardless of their event's settings, and fastest if those of one event are adjacent. Those with Items,
+// Package, Channels, AtCounter or a TTL of more than an hour, and those that Config.Admission must admit, are no faster than with
+// Hold. A few hundred requests reach full speed, and those beyond Config.MaxInFlight get ErrOverloaded.
 //
-// Up to 32 holds of a call are allocated together, so one that is kept for long keeps the memory of the others.
+// Up to 32 holds of a call share an allocation, so keeping one keeps the memory of the others.
 //
-// If ctx ends, HoldMany returns at once. For each error, OutcomeOf then reports whether the claim took effect.
+// If ctx ends, HoldMany returns at once. For each error, OutcomeOf reports whether the claim took effect.
 func (eng *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 	results := make([]HoldResult, len(rs))
 	call := &holdCall{e: instanceOf(eng), ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) { results[i] = r }}
@@ -43,20 +40,16 @@ func (eng *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult 
 	return results
 }
 
-// HoldResult is the outcome of one request of HoldMany: the hold, or the error that Hold would return.
+// HoldResult is what Hold would return for one request of HoldMany.
 type HoldResult struct {
 	Hold *Hold // nil if Err is not
 	Err  error
 }
 
-// HoldAsync is HoldMany without waiting, for callers that must not block, such as a server that reads one
-// request after the other from a connection. Any number of calls may be in flight, and a call with few
-// requests costs little: pass on what has arrived.
+// HoldAsync is HoldMany without waiting. Any number of calls may be in flight, and a call with few requests costs little.
 //
-// answer is called once for each request, with its index in rs, when that request has been decided. It may
-// be called before HoldAsync returns, and on several goroutines at the same time. It should not block, because
-// that delays the call's other results. rs and its slices must not change until the last
-// result.
+// answer is called once for each request, with its index in rs, possibly before HoldAsync returns, and on several goroutines at
+// once. If it blocks, it delays the call's other results. rs and its slices must not change until the last result.
 func (eng *Engine) HoldAsync(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
 	instanceOf(eng).asyncCall(ctx, rs, answer).startAsync()
 }
@@ -77,32 +70,30 @@ func (eng *Engine) HoldAsyncFor(ctx context.Context, callers []context.Context, 
 	call.startAsync()
 }
 
-// asyncCall returns a call that hands each result to the application's function answer, which may be nil.
 func (e *instance) asyncCall(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) *holdCall {
 	if answer == nil {
 		answer = func(int, HoldResult) {}
 	}
 	return &holdCall{e: e, ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) {
-		// The guard logs a panic of answer, and there is no caller to return it to.
+		// The guard logs a panic, and there is no caller to return it to.
 		_ = e.guard.Run("HoldAsync", "answer", func() error { answer(i, r); return nil })
 	}}
 }
 
-// holdCall is a call of HoldMany, HoldAsync or HoldAsyncFor.
 type holdCall struct {
 	e         *instance
 	ctx       context.Context
-	rs        []HoldRequest             // the requests
-	callers   []claimCaller             // one for each request, or one for all
-	oneCaller [1]claimCaller            // backs callers if all requests have one caller
-	deliver   func(i int, r HoldResult) // receives the result of rs[i]
-	open      []*claims.Batch           // the batches that are being filled, one for each group
-	last      *claims.Batch             // the batch that was proposed last, for which no goroutine waits yet
-	spans     catalog.CachedSpans       // finds the nights of spans
-	workers   workers.Pool              // for work that may block
+	rs        []HoldRequest
+	callers   []claimCaller  // one for each request, or one for all
+	oneCaller [1]claimCaller // backs callers if all requests have one caller
+	deliver   func(i int, r HoldResult)
+	open      []*claims.Batch // being filled, one for each group
+	last      *claims.Batch   // proposed last, and no goroutine waits for it yet
+	spans     catalog.CachedSpans
+	workers   workers.Pool // for work that may block
 }
 
-// start proposes the requests, and does not wait for anything. If it returns a batch, the caller must call that batch's Wait.
+// start proposes the requests without blocking. If it returns a batch, the caller must call the batch's Wait.
 func (call *holdCall) start() *claims.Batch {
 	if err := call.e.check(call.ctx); err != nil {
 		call.reject(err)
@@ -111,7 +102,6 @@ func (call *holdCall) start() *claims.Batch {
 	call.resolveCallers()
 	call.expandCounts()
 
-	// Take the requests a slab at a time. Within a slab, prepare each run of requests for the same event as one block.
 	for first := 0; first < len(call.rs); first += maxSlab {
 		rs := call.rs[first:min(first+maxSlab, len(call.rs))]
 		slab := newClaimSlab(call, len(rs))
@@ -124,14 +114,13 @@ func (call *holdCall) start() *claims.Batch {
 		slab.release()
 	}
 
-	// Propose the batches that have not become full.
 	for _, b := range call.open {
 		call.propose(b)
 	}
 	return call.last
 }
 
-// expandCounts converts the requests that have Counts, in a copy, because the caller owns the list.
+// expandCounts works on a copy, because the caller owns the list.
 func (call *holdCall) expandCounts() {
 	isCopy := false
 	for i := range call.rs {
@@ -146,7 +135,6 @@ func (call *holdCall) expandCounts() {
 	}
 }
 
-// blockLen returns how many requests at the start of rs are for the same event, but at most claims.BlockSize.
 func blockLen(rs []HoldRequest) int {
 	n := 1
 	for n < min(claims.BlockSize, len(rs)) && rs[n].EventID == rs[0].EventID {
@@ -155,22 +143,19 @@ func blockLen(rs []HoldRequest) int {
 	return n
 }
 
-// startAsync starts the call, and leaves the wait for its last batch to a goroutine.
 func (call *holdCall) startAsync() {
 	if last := call.start(); last != nil {
 		go last.Wait(call.ctx)
 	}
 }
 
-// reject delivers err as the result of every request.
 func (call *holdCall) reject(err error) {
 	for i := range call.rs {
 		call.deliver(i, HoldResult{Err: err})
 	}
 }
 
-// prepare fills a block of a slab with the claims for the requests from index first on, which are all for one event. It makes each
-// claim ready for a batch, runs it unbatched, or delivers its error.
+// prepare fills block with the claims for the requests from index first on, which must all be for one event.
 func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 	rs := call.rs[first:][:len(block)]
 
@@ -183,17 +168,15 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 		return
 	}
 
-	// Short blocks of one group, such as stays that begin on different nights, join their batch together. They then share one lock
-	// for the early check.
+	// Short blocks of one group, such as stays that begin on different nights, join their batch together, to share one lock for
+	// the early check.
 	if slab.group != ref.Group || len(slab.ready)+len(block) > claims.BlockSize {
 		call.addReady(slab)
 	}
 	slab.group = ref.Group
 
-	// Look up the seats of all requests at once, as one list in the order of the requests.
 	seats := slab.findSeats(ref, rs)
 	for i := range block {
-		// Set up the claim, which takes its seats from the front of the list.
 		c := &block[i]
 		caller := call.caller(first + i)
 		c.reset(call.e)
@@ -213,8 +196,7 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 			err = c.prepare(caller, &rs[i])
 		}
 
-		// An error is final if it would stand even on a node that is up to date, and even for a retry. Any other error, and a claim that
-		// has to wait, is left to Engine.Hold.
+		// An error is final if it would stand even on an up-to-date node, and for a retry. Engine.Hold decides the others.
 		switch {
 		case err == nil:
 			slab.ready = append(slab.ready, c)
@@ -226,14 +208,13 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 	}
 }
 
-// addReady adds a slab's ready claims to the open batch of their group, and proposes that batch once it is full.
 func (call *holdCall) addReady(slab *claimSlab) {
 	group, block := slab.group, slab.ready
 	if len(block) == 0 {
 		return
 	}
 	slab.ready = slab.ready[:0]
-	slab.users.Add(int32(len(block))) // each claim keeps the slab in use until its result has been delivered
+	slab.users.Add(int32(len(block))) // released as each result is delivered
 
 	at := slices.IndexFunc(call.open, func(b *claims.Batch) bool { return b.Group() == group })
 	if at < 0 {
@@ -248,7 +229,7 @@ func (call *holdCall) addReady(slab *claimSlab) {
 	}
 }
 
-// propose proposes a batch. The previous batch then gets a goroutine that waits for it; the last one is left to the caller of start.
+// propose starts a goroutine to wait for the previous batch. The last batch is left to the caller of start.
 func (call *holdCall) propose(b *claims.Batch) {
 	if !b.Propose(call.ctx) {
 		return
@@ -259,7 +240,6 @@ func (call *holdCall) propose(b *claims.Batch) {
 	call.last = b
 }
 
-// runUnbatched sends request i through Engine.Hold, on another goroutine.
 func (call *holdCall) runUnbatched(i int) {
 	call.workers.Later(func() {
 		if h, err := call.e.Hold(call.caller(i), call.rs[i]); err != nil {
@@ -270,8 +250,7 @@ func (call *holdCall) runUnbatched(i int) {
 	})
 }
 
-// Done receives the log's result for a batched claim, or an error of consensus, and delivers the response. It does not block, since
-// the rest of the batch is waiting. res is valid only during the call. The method implements claims.Claim.
+// Done implements claims.Claim. It must not block, since the rest of the batch is waiting. res is valid only during the call.
 func (c *claim) Done(res *shard.Result, err error) {
 	switch {
 	case err != nil:
@@ -281,7 +260,7 @@ func (c *claim) Done(res *shard.Result, err error) {
 		c.slab.call.runUnbatched(int(c.requestIndex))
 		c.slab.release()
 	case c.responseMayBlock(res):
-		kept := *res // res is valid only during this call.
+		kept := *res
 		kept.Conflicts = slices.Clone(res.Conflicts)
 		c.slab.call.workers.Later(func() { c.finish(&kept) })
 	default:
@@ -289,7 +268,7 @@ func (c *claim) Done(res *shard.Result, err error) {
 	}
 }
 
-// mayBeStale reports whether the log may have rejected the claim because this node was behind. Engine.Hold retries such a claim.
+// mayBeStale reports whether the log may have rejected the claim because this node was behind.
 func (c *claim) mayBeStale(res *shard.Result) bool {
 	if res.Err == ErrUnknownEvent {
 		return c.pkg != nil // One of the claim's nights may have been deleted.
@@ -309,7 +288,6 @@ func (c *claim) responseMayBlock(res *shard.Result) bool {
 	return c.admission.mayBeginSession() || c.pkg != nil
 }
 
-// finish builds the response to a batched claim from its result, and delivers it.
 func (c *claim) finish(res *shard.Result) {
 	var h *Hold
 	if res.Err == nil {
@@ -323,7 +301,7 @@ func (c *claim) finish(res *shard.Result) {
 	c.deliver(h, err)
 }
 
-// deliver hands the hold or the error of a batched claim to the call. The claim must not be used afterwards.
+// deliver ends a batched claim, which must not be used afterwards.
 func (c *claim) deliver(h *Hold, err error) {
 	if c.count(err) != nil {
 		h = nil
@@ -334,15 +312,14 @@ func (c *claim) deliver(h *Hold, err error) {
 	}
 }
 
-// claimCaller is the context of one request: the call's context, with the request's caller in place of the call's.
+// claimCaller is the call's context, with one request's caller in place of the call's.
 type claimCaller struct {
 	context.Context
-	value any       // the caller, as the context stores it under replicas.CallerKey
-	key   apikey.ID // the caller's API key
-	buyer bool      // the limits for buyers apply to the caller
+	value any // stored under replicas.CallerKey
+	key   apikey.ID
+	buyer bool
 }
 
-// Value implements context.Context.
 func (c *claimCaller) Value(key any) any {
 	if _, ok := key.(replicas.CallerKey); ok {
 		return c.value
@@ -350,10 +327,8 @@ func (c *claimCaller) Value(key any) any {
 	return c.Context.Value(key)
 }
 
-// caller returns the context of request i. If the call has a single caller, all requests share it.
 func (call *holdCall) caller(i int) *claimCaller { return &call.callers[min(i, len(call.callers)-1)] }
 
-// resolveCallers looks up each caller's API key and limits. If no callers were given, it uses the caller of the call's context.
 func (call *holdCall) resolveCallers() {
 	if call.callers == nil {
 		call.oneCaller[0].value = call.ctx.Value(replicas.CallerKey{})

@@ -23,8 +23,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The log stores a hold on several events as a bundle, with one part in each event; only the first part has a public id. The group that
-// decides a bundle is its home, and a bundle is open until the home has committed it. Holds, bookings and bundles are numbered from 1.
+// Only the first part of a bundle has a public id. A bundle is open until its home has committed it. Holds, bookings and bundles
+// are numbered from 1.
 
 // HoldByID returns a hold. An ended hold can be read for 24 hours of log time. If a waiting room has offered the hold to
 // the calling buyer, reading it accepts the offer: see AcceptHold. Errors: ErrUnknownHold, read errors.
@@ -40,17 +40,16 @@ func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	return h, err
 }
 
-// readHold returns the current state of hold n of an event, and the log's codes for its seats.
 func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32, error) {
 	return readHoldAfter(ctx, ref, n, nil)
 }
 
-// readHoldAfter reads hold n as it was just after the command whose result is res, and the log's codes for its seats. Leaving out
-// later changes gives a retry the same response. With a nil res, it returns the current state.
+// readHoldAfter returns hold n, and its seat codes, as they were just after the command whose result is res, so that a retry gets
+// the same response. With a nil res, it returns the current state.
 func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard.Result) (h Hold, seats []uint32, err error) {
 	var layout records.Layout
-	var replacement shard.Part // the hold that ChangeHold has put in this one's place
-	isSpan := false            // the hold is for consecutive nights, such as a hotel stay
+	var replacement shard.Part
+	isSpan := false
 	buyer := limitsCaller(ctx)
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		state := v.Seats()
@@ -67,13 +66,12 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 			info.Booking = late
 		}
 		paid, hasCheckout := checkoutOfHold(v, n, &info)
-		// The hold may have served to pay for moving an existing booking to other seats. Report the booking that was moved.
+		// If the hold has paid for moving a booking to other seats, report that booking.
 		if moved := state.PaidFor(v.No, paid.Booking); moved != 0 {
 			info.Booking = moved
 			paid.Booking = moved
 		}
 
-		// Convert the records.
 		record, _ := event.Hold(n)
 		h = Hold{HoldID: v.HoldID(n), Renewal: info.Renewal, offer: record.Offer()}
 		seats = info.Seats
@@ -101,7 +99,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		return Hold{}, nil, err
 	}
 
-	// The replacement and the price may involve other events, which are read after the lock has been released.
+	// The replacement and the price may involve other events, so they are read outside the lock.
 	h.ReplacedBy, err = replacementHoldID(ctx, ref, replacement)
 	if err != nil {
 		return Hold{}, nil, err
@@ -116,7 +114,6 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	return h, seats, nil
 }
 
-// checkoutOfHold returns the checkout of hold n. For a booked hold without one, it returns that of the booking.
 func checkoutOfHold(v txn.View, n uint32, info *inventory.HoldInfo) (_ shard.CheckoutInfo, found bool) {
 	paid, found := v.Seats().CheckoutOf(v.No, n)
 	if !found && info.State == inventory.HoldBooked {
@@ -125,7 +122,6 @@ func checkoutOfHold(v txn.View, n uint32, info *inventory.HoldInfo) (_ shard.Che
 	return paid, found
 }
 
-// replacementHoldID returns the public id of the hold that has replaced one of ref's holds, or "" if there is none.
 func replacementHoldID(ctx context.Context, ref *catalog.Event, replacement shard.Part) (string, error) {
 	if replacement.Hold == 0 {
 		return "", nil
@@ -137,7 +133,6 @@ func replacementHoldID(ctx context.Context, ref *catalog.Event, replacement shar
 	return event.HoldID(replacement.Hold), nil
 }
 
-// rewindTo removes what has happened to the hold since the command whose result is res.
 func (h *Hold) rewindTo(res *shard.Result) {
 	h.Status = HoldHeld
 	h.BookingID = ""
@@ -147,8 +142,7 @@ func (h *Hold) rewindTo(res *shard.Result) {
 	h.Version = res.Version
 }
 
-// lastEventOf returns the last night of a span, skipping the nights that have ended because they were cancelled or exchanged. It
-// returns first if all have ended, or the span has no items.
+// lastEventOf returns the last night of a span that has not been cancelled or exchanged, or else first.
 func lastEventOf(first string, items []HoldItem) string {
 	for _, it := range slices.Backward(items) {
 		if it.Status == "" {
@@ -158,7 +152,7 @@ func lastEventOf(first string, items []HoldItem) string {
 	return first
 }
 
-// addHoldParts sets a hold's price from what the log has. A hold over several events also gets its items, and their warnings.
+// addHoldParts sets a hold's price and, if it has several events, its items and their warnings.
 func addHoldParts(ctx context.Context, h *Hold, layout *records.Layout) error {
 	var buf [1]records.Part
 	parts, err := records.Parts(ctx, layout, buf[:0])
@@ -180,15 +174,13 @@ func addHoldParts(ctx context.Context, h *Hold, layout *records.Layout) error {
 	return err
 }
 
-// holdItem converts one part of a hold.
 func holdItem(p records.Part) HoldItem {
 	it := HoldItem{EventID: p.Event.ID, FencingToken: p.Token, Version: p.Version}
 	it.SeatIDs, it.Areas = placesOf(p.Event, p.Seats)
 	return it
 }
 
-// setHold sets the fields that follow from the hold's record. It leaves HoldID, the payment and the price to the caller, and
-// SeatIDs if the caller has set them. now is the log time of the response, in unix ms.
+// setHold leaves HoldID, the payment and the price to the caller, and SeatIDs if it is set. now is log time, in unix ms.
 func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, version uint64, now int64) {
 	if h.SeatIDs == nil {
 		h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
@@ -211,27 +203,24 @@ func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, versi
 	}
 }
 
-// setExtendable sets ExtendableUntil to limit, but not before the hold's expiry. Both are in unix ms. A limit of math.MaxInt64 means
-// that there is none, and leaves the field zero.
+// setExtendable takes times in unix ms. math.MaxInt64 means no limit.
 func (h *Hold) setExtendable(limit, expires int64) {
 	if limit != math.MaxInt64 {
 		h.ExtendableUntil = unixMilli(max(limit, expires))
 	}
 }
 
-// addHoldWarnings warns if the hold outlasts one of its events. Times are in unix ms. Only long holds are checked.
+// addHoldWarnings warns if a long hold outlasts the event. Times are in unix ms.
 func addHoldWarnings(h *Hold, ref *catalog.Event, now, expires int64) {
 	if inventory.IsLong(expires - now) {
 		h.Warnings = append(h.Warnings, ref.Settings.HoldWarnings(ref.ID, now, expires)...)
 	}
 }
 
-// holdStatus maps the log's state of a hold to its status.
 var holdStatus = [...]HoldStatus{
 	inventory.HoldHeld: HoldHeld, inventory.HoldBooked: HoldBooked, inventory.HoldReleased: HoldReleased, inventory.HoldExpired: HoldExpired,
 }
 
-// addHoldPayment adds the latest checkout to a hold.
 func addHoldPayment(h *Hold, ref *catalog.Event, c *shard.CheckoutInfo) {
 	if h.Status == HoldHeld && c.State == shard.CheckoutPaying {
 		h.Status = HoldPaying
@@ -246,9 +235,8 @@ func addHoldPayment(h *Hold, ref *catalog.Event, c *shard.CheckoutInfo) {
 	h.Payment = p
 }
 
-// holdPaymentStatus converts a checkout's state to the status in Hold.Payment. If a booking was made, the status is succeeded: refunds
-// after a cancellation show only in the booking. A decline after which the hold stays held is stored as a failed checkout, and
-// saga.KeptHold recognizes it.
+// holdPaymentStatus reports success once there is a booking: later refunds show only in the booking. A decline that keeps the
+// hold is stored as a failed checkout.
 func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
 	switch c.State {
 	case shard.CheckoutPaying:
@@ -274,8 +262,6 @@ func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
 	return HoldPaymentReturned
 }
 
-// addRenewalHold adds to item the renewal's seats, and either its booking or its active hold. It implements
-// renewals.Reporter.AddHold.
 func addRenewalHold(ctx context.Context, item *renewal.Item, ref *catalog.Event, stored *boxoffice.Renewal) (err error) {
 	seats, areas := placesOf(ref, stored.Seats)
 	item.EventID = ref.ID
@@ -306,7 +292,6 @@ func (eng *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err erro
 	}
 	ctx = replicas.OneRead(ctx)
 
-	// The scan calls the function for each hold that it finds. The function converts the hold, and reports whether to list it.
 	page, err := records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (Hold, bool, error) {
 		h, _, err := readHold(ctx, r.Event, r.Number)
 		if errors.Is(err, ErrUnknownHold) {
@@ -339,16 +324,14 @@ type HoldPage struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// findHold returns the event and the number of a hold. If the hold is a pending offer to the calling buyer, offered is true, and
-// findHold accepts the offer unless it has ended. invalid are the validation errors of the request; the first that is not nil is
-// returned.
+// findHold returns a hold's event and number. If the hold is a pending offer to the calling buyer, findHold accepts it, unless it
+// has ended. invalid are the request's validation errors, of which the first non-nil one is returned.
 func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
 	ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...)
 	if err != nil {
 		return ref, n, false, err
 	}
 
-	// Only a buyer whose token covers the event can own an offer.
 	caller := identityFrom(ctx)
 	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
 		return ref, n, false, nil
@@ -359,13 +342,11 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 		return ref, n, false, err
 	}
 
-	// The offer must have been made to this buyer.
 	room, err := e.events.Room(ctx, ref)
 	if err != nil || pending.Holder != string(group.PendingHolder(room.EntrantID(caller.Holder))) {
 		return ref, n, false, err
 	}
 
-	// Accept it, unless it has ended.
 	if pending.State == inventory.HoldHeld && !serving.PutOffAccepting(ctx, holdID) {
 		err = acceptHold(ctx, ref, n, caller.Holder)
 	}

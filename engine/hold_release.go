@@ -24,13 +24,13 @@ func (eng *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 	const retryable = true // Releasing a hold twice does no harm.
 	res, err := e.replicas.Propose(ctx, ref.Group, req, retryable)
 	if err = cmp.Or(err, res.Err); err == nil {
-		e.bundles.TellOfHold(ctx, ref.Group, ref.No, cmd.Hold) // A hold on several events may have seats in other groups.
+		e.bundles.TellOfHold(ctx, ref.Group, ref.No, cmd.Hold)
 	}
 	return err
 }
 
-// releaseRequest checks a request, and returns its event, its command, and that command in the form in which it is proposed.
-// Releases are as frequent as claims, so they avoid the general function commit, which would allocate the command.
+// releaseRequest checks r and builds its command. Releases are as frequent as claims, so they avoid commit, which would allocate
+// the command.
 func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *catalog.Event, cmd shard.Release, req *propose.Request, err error) {
 	ref, cmd.Hold, err = e.find(ctx, catalog.HoldID(r.HoldID))
 	if err != nil {
@@ -41,7 +41,7 @@ func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *
 		return nil, cmd, nil, err
 	}
 
-	// Hash the idempotency key. former is the hash that the key had if an earlier attempt was sent without an API key.
+	// former is the key's hash if an earlier attempt was sent without an API key.
 	var former *[16]byte
 	if r.IdempotencyKey != "" {
 		key := idempotencyKey(ctx, "release", r.IdempotencyKey)
@@ -57,13 +57,11 @@ func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *
 	return ref, cmd, req, nil
 }
 
-// ReleaseMany releases many holds at once, and returns one error for each, in their order: what Release would
-// return. The releases are independent of each other. It is to Release what HoldMany is to Hold.
+// ReleaseMany releases independent holds at once, and returns what Release would return for each, in order.
 func (eng *Engine) ReleaseMany(ctx context.Context, rs []ReleaseRequest) []error {
 	e := instanceOf(eng)
 	errs := make([]error, len(rs))
 
-	// Sort the valid requests by the group that decides them.
 	var groups []*groupReleases
 	for i := range rs {
 		ref, _, req, err := e.releaseRequest(ctx, &rs[i])
@@ -91,18 +89,15 @@ func (eng *Engine) ReleaseMany(ctx context.Context, rs []ReleaseRequest) []error
 	return errs
 }
 
-// groupReleases collects the releases of one call that one group decides.
 type groupReleases struct {
 	group    int
-	indexes  []int // for each request, its index among the caller's requests
+	indexes  []int // of each request, among the caller's
 	requests []*propose.Request
-	proposed *replicas.Many // waits for the results of requests
+	proposed *replicas.Many
 }
 
-// finish waits for the results, and writes each release's error to errs. If a released hold has seats in other groups, it tells
-// these groups.
 func (g *groupReleases) finish(ctx context.Context, e *instance, errs []error) {
-	retryable := func(*propose.Request) bool { return true } // Releasing a hold twice does no harm.
+	retryable := func(*propose.Request) bool { return true }
 	g.proposed.Wait(ctx, retryable)
 
 	released := make([]shard.Release, 0, len(g.requests))

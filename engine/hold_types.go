@@ -14,12 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Holds expire by log time, the clock of the replicated log.
-
 // HoldStatus is the state of a hold.
 type HoldStatus string
 
-// The states of a hold. The last three are final. Ended holds can be read for 24 hours of log time.
+// The states of a hold. The last three are final. Holds expire by log time, and can be read for 24 hours after they end.
 const (
 	HoldHeld     HoldStatus = "held"
 	HoldPaying   HoldStatus = "paying"
@@ -49,8 +47,8 @@ type HoldRequest struct {
 
 	Orphans    Orphans // a policy stricter than the event's
 	ChannelKey string  // gives access to a channel's seats
-	// Channels are names of channels whose seats the caller may have without their keys. In each event, a hold can use only one
-	// channel. For named seats, that is the channel of the first seat. For Best, it is the first of Channels that has enough seats.
+	// Channels names the channels that the caller may use without their keys. A hold uses one channel in each event: that of its
+	// first seat or, for Best, the first of Channels with enough seats.
 	Channels       []string
 	Tickets        []TicketRequest // which places are of which ticket type; the others are of none
 	Voucher        string          // the code of one of the event's vouchers, case-insensitive; empty: none
@@ -205,7 +203,7 @@ type Hold struct {
 // IsOffer reports whether a waiting list has offered the hold.
 func (h *Hold) IsOffer() bool { return h.offer }
 
-// ExtendRequest sets a hold's end to now + TTL, at most to Hold.ExtendableUntil. The fencing token does not change.
+// ExtendRequest is the argument of Extend. The fencing token does not change.
 type ExtendRequest struct {
 	HoldID         string
 	FencingToken   uint64
@@ -214,7 +212,7 @@ type ExtendRequest struct {
 	IdempotencyKey string
 }
 
-// HoldChange says what is to change about a hold. What it leaves nil stays as it is.
+// HoldChange describes a change to a hold. What it leaves nil stays as it is.
 type HoldChange struct {
 	HoldID       string
 	FencingToken uint64 // 0: not checked, unless the hold is a lease
@@ -228,8 +226,8 @@ type HoldChange struct {
 	Tickets []TicketRequest
 	Voucher *string // an empty code removes the voucher
 
-	// Reprice accepts higher prices. If the seats that the hold already has cost more now than when it was made, a change without
-	// Reprice fails with a *PricesChangedError. With Reprice, even a change that only gives seats back is made at the current prices.
+	// Reprice accepts the current prices, even for a change that only gives seats back. Without it, a change fails with a
+	// *PricesChangedError if the hold's seats cost more now than when it was made.
 	Reprice bool
 
 	// The next three are as in HoldRequest. Seats that the hold has already need none of them.
@@ -247,7 +245,7 @@ type HoldChange struct {
 	IdempotencyKey string // as in HoldRequest
 }
 
-// ReleaseRequest frees a hold's seats. Releasing it again is not an error.
+// ReleaseRequest is the argument of Release.
 type ReleaseRequest struct {
 	HoldID         string
 	FencingToken   uint64            // 0: not checked, unless the hold is a lease
@@ -263,11 +261,11 @@ type TicketRequest struct {
 	Count  int    // how many places, unless SeatID is set; 0 means 1
 }
 
-// holdPrice is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
-// for the breakdown, so it is computed lazily.
+// holdPrice is a hold's price breakdown. It is computed lazily, because nearly all claims cost the list price and few callers ask
+// for it.
 type holdPrice struct {
-	known *pricing.Price // if nil, it is computed from the price list in usual
-	usual any            // the *catalog.Event or a span's *catalog.Package, if each seat costs what its price list says; nil if nothing costs anything
+	known *pricing.Price // if nil, computed from usual
+	usual any            // the *catalog.Event or a span's *catalog.Package, if each seat costs its list price; nil if all are free
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
@@ -293,7 +291,7 @@ func (h *Hold) Price() *pricing.Price {
 	}
 	p := &pricing.Price{Places: make([]pricing.PlacePrice, 0, len(h.SeatIDs))}
 	for _, id := range h.SeatIDs {
-		amount := h.Amount.Amount // A single seat costs the whole amount, which saves the lookup.
+		amount := h.Amount.Amount
 		if len(h.SeatIDs) > 1 {
 			amount = listPrice(nights, id)
 		}
@@ -302,7 +300,7 @@ func (h *Hold) Price() *pricing.Price {
 	return p
 }
 
-// listPrice returns the sum of a seat's prices in the events' lists, in minor units.
+// listPrice sums a seat's prices over the events, in minor units.
 func listPrice(events []*catalog.Event, seatID string) (sum int64) {
 	var seat uint32
 	for i, ref := range events {
@@ -359,7 +357,6 @@ const (
 	ItemExchanged ItemStatus = "exchanged" // for another night
 )
 
-// expandCounts moves Counts to Areas, which is all that a claim reads.
 func (r *HoldRequest) expandCounts() {
 	if len(r.Counts) > 0 {
 		r.Areas = append(r.Counts.Areas(), r.Areas...)
@@ -367,8 +364,7 @@ func (r *HoldRequest) expandCounts() {
 	}
 }
 
-// items returns what the request asks of each event. A request without Items counts as a single item. The function is inlined, so
-// the slice for that item needs no allocation.
+// items returns Items, or else the request as a single item. It is inlined, so that slice needs no allocation.
 func (r *HoldRequest) items() []ItemRequest {
 	if len(r.Items) > 0 {
 		return r.Items
@@ -379,8 +375,6 @@ func (r *HoldRequest) items() []ItemRequest {
 	}}
 }
 
-// pathOf returns the prefix for the field names of item i in error messages, such as "items[2].". It is empty for a request
-// without Items.
 func (r *HoldRequest) pathOf(i int) string {
 	if len(r.Items) == 0 {
 		return ""
@@ -388,10 +382,9 @@ func (r *HoldRequest) pathOf(i int) string {
 	return fmt.Sprintf("items[%d].", i)
 }
 
-// hasNights reports whether the request is for a package or a span.
 func (r *HoldRequest) hasNights() bool { return r.Package != "" || r.Through != "" }
 
-// seatsToFind returns the seat ids to look up in the chart. It returns nil if they are too many, since the claim is rejected then.
+// seatsToFind returns nil for too many seats, since the claim is rejected then.
 func (r *HoldRequest) seatsToFind() []string {
 	if len(r.SeatIDs) > MaxSeatsPerHold {
 		return nil

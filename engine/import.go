@@ -18,16 +18,14 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Each item of an import is checked and converted alone (import_items.go), so that one bad order does not stop the others. The valid
-// items are then committed in batches (import_commit.go), or only predicted (import_predict.go). An order reference identifies an item
+// Each item of an import is checked alone, so that one bad order does not stop the others. An order reference identifies an item
 // within its events, which makes an import safe to retry.
 
 const (
 	// MaxImport is the maximum number of bookings per call of ImportBookings.
-	MaxImport = 1000
-	// importedBy is the payment method of imported bookings.
+	MaxImport  = 1000
 	importedBy = "imported"
-	// invalidEmailKey is the field of the metadata that has an imported order's invalid address.
+	// invalidEmailKey is the metadata field for an imported order's invalid address.
 	invalidEmailKey = "invalid_email"
 	// maxImported is the most that a booking's seats can cost. Moves add to it, and the sum must stay exact in JSON.
 	maxImported = pricing.MaxAmount * MaxSeatsPerHold
@@ -118,7 +116,6 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		return nil, input.Invalid("items", "%d bookings, 1 to %d are allowed", len(r.Items), MaxImport)
 	}
 
-	// Check and convert each item. An error that is not the item's fault ends the call.
 	m := newImporter(e, &r)
 	for i := range m.items {
 		item := &m.items[i]
@@ -131,7 +128,6 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		}
 	}
 
-	// Import the orders, or only try them.
 	orders := m.orders()
 	var err error
 	if r.DryRun {
@@ -145,34 +141,32 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 	return m.results(ctx), nil
 }
 
-// endsImport reports whether the error of an item is not its own fault: the cluster is unavailable, or the caller has given up.
+// endsImport reports whether an item's error is not its own fault.
 func endsImport(ctx context.Context, err error) bool {
 	unavailable := OutcomeOf(err) == OutcomeUnknown || errors.Is(err, ErrStarting) || errors.Is(err, ErrNoQuorum)
 	return unavailable || ctx.Err() != nil
 }
 
-// importer is the state of one call of ImportBookings.
 type importer struct {
 	e       *instance
 	request *ImportRequest
-	items   []importing // one for each item of the request
+	items   []importing
 
-	seen     map[[2]string]int         // the index of each item so far, by event id and order reference
+	seen     map[[2]string]int         // item indexes, by event id and order reference
 	events   map[string]*catalog.Event // by id, as their leaders had them when the import began
-	caughtUp map[int]bool              // the groups that m.event has caught up with
+	caughtUp map[int]bool
 	series   map[catalog.Series]*boxoffice.OrderSeen
-	before   map[string]map[string]boxoffice.OrderAt // by event id: the result of Office.ImportedBefore
-	planned  map[plannedPlace]uint32                 // how many tickets the orders that were predicted so far would take
-	commits  int                                     // how many commands were proposed
+	before   map[string]map[string]boxoffice.OrderAt
+	planned  map[plannedPlace]uint32 // the tickets that the orders predicted so far would take
+	commits  int
 }
 
-// importing is an item on its way into the log.
 type importing struct {
 	*ImportItem
 	index   int              // in the request
 	nights  []*catalog.Event // in the order of their series
 	booking boxoffice.ImportedBooking
-	result  ImportResult // its Status is empty while the item is undecided
+	result  ImportResult // Status is empty while the item is undecided
 
 	seatsUnknown bool // some of its places were not found in their charts
 }
@@ -189,7 +183,7 @@ func newImporter(e *instance, r *ImportRequest) *importer {
 	return m
 }
 
-// event finds an event. It catches up with each group's leader once, so that a lagging node rejects no item from old state.
+// event catches up with each group's leader once, so that a lagging node rejects no item from old state.
 func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, err error) {
 	ref = m.events[id]
 	if ref != nil {
@@ -211,7 +205,6 @@ func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, er
 // importOrder lists the items with one order reference.
 type importOrder []*importing
 
-// orders groups the items, in the order of the request.
 func (m *importer) orders() (orders []importOrder) {
 	byReference := make(map[string]int, len(m.items))
 	for i := range m.items {
@@ -227,12 +220,11 @@ func (m *importer) orders() (orders []importOrder) {
 	return orders
 }
 
-// undecided returns the items that have no result yet.
 func (o importOrder) undecided() []*importing {
 	return slices.DeleteFunc(slices.Clone(o), func(item *importing) bool { return item.result.Status != "" })
 }
 
-// failTogether reports whether an item of the order has failed, and then fails the undecided ones too.
+// failTogether fails the undecided items if any item has failed, and reports whether one has.
 func (o importOrder) failTogether() bool {
 	i := slices.IndexFunc(o, func(item *importing) bool { return item.result.Status == ImportFailed })
 	if i < 0 {
@@ -246,15 +238,14 @@ func (o importOrder) failTogether() bool {
 
 func (item *importing) fail(err error) { item.result = ImportResult{Status: ImportFailed, Err: err} }
 
-// rejected returns the result of an item that prepare has rejected. The item may have been imported successfully before, and fail now
-// only because its event was cancelled, or its seats were renamed or removed. Its status is then ImportKnown, and not ImportFailed.
+// rejected returns the result of an item that prepare has rejected. That is ImportKnown if the item was imported before, and
+// fails now only because its event was cancelled or its seats are gone from the chart.
 func (m *importer) rejected(ctx context.Context, item *importing, cause error) ImportResult {
 	result := ImportResult{Status: ImportFailed, Err: cause}
 	if item.nights == nil {
 		return result
 	}
 
-	// An item that was imported before can be rejected only because an event is cancelled, or its seats are gone from a chart.
 	hasNewChart := func(ref *catalog.Event) bool { return ref.Chart.Shown() != ref.Chart }
 	seatsGone := item.seatsUnknown && slices.ContainsFunc(item.nights, hasNewChart)
 	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: item.OrderReference}, nil)
@@ -262,7 +253,7 @@ func (m *importer) rejected(ctx context.Context, item *importing, cause error) I
 		return result
 	}
 
-	// Look for the earlier import. If the read fails, the item stays failed.
+	// If the read fails, the item stays failed.
 	item.booking.Order = order
 	_ = txn.Local(ctx, item.nights[0], func(v txn.View) error {
 		known := v.Office.Known(v.No, &item.booking)
@@ -278,9 +269,8 @@ func (m *importer) rejected(ctx context.Context, item *importing, cause error) I
 	return result
 }
 
-// results returns the result of each item, with the warnings for the new bookings.
 func (m *importer) results(ctx context.Context) []ImportResult {
-	overridden := make(map[string][]chart.Problem) // by event id
+	overridden := make(map[string][]chart.Problem)
 	results := make([]ImportResult, len(m.items))
 	for i := range m.items {
 		item := &m.items[i]

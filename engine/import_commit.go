@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// importBytes is how much of a command's size a batch uses, so that it always fits.
+	// importBytes limits a batch so that its command always fits.
 	importBytes = boxoffice.MaxCommand / 2
-	// importNights is how many events the items of a batch have together, which bounds how long claims wait for it.
+	// importNights limits a batch's events, which bounds how long claims wait for it.
 	importNights = 4 * boxoffice.MaxImport
-	// importGrace is how long an import that has begun to book reserved orders goes on after its caller has given up.
+	// importGrace is how long the booking of reserved orders outlasts the caller's context.
 	importGrace = 30 * time.Second
 )
 
-// run imports the orders. An order of several bookings may be in several groups, so its seats are first reserved everywhere. It is
-// then booked, or released if one reservation has failed.
+// run imports the orders. An order of several bookings may span groups, so its seats are first reserved everywhere, and then
+// booked, or released if a reservation has failed.
 func (m *importer) run(ctx context.Context, orders []importOrder) error {
 	var several []*importing
 	canReserve := m.e.replicas.Supports(boxoffice.ImportedStaysVersion) // during an upgrade, the prediction must do
@@ -46,7 +46,6 @@ func (m *importer) run(ctx context.Context, orders []importOrder) error {
 		return err
 	}
 
-	// Take the last step of each item.
 	var reserved, others []*importing
 	for _, order := range orders {
 		step := boxoffice.ImportBook
@@ -73,14 +72,12 @@ func (m *importer) run(ctx context.Context, orders []importOrder) error {
 	return m.commit(ctx, others)
 }
 
-// importBatch holds items of one group that go into one command.
 type importBatch struct {
 	items  []*importing
 	size   int // of the encoded items, in bytes
 	nights int
 }
 
-// commit takes the step of each item, in as few commands as possible.
 func (m *importer) commit(ctx context.Context, items []*importing) error {
 	mixesEvents := m.e.replicas.Supports(boxoffice.ImportedStaysVersion)
 	var batches []*importBatch
@@ -115,8 +112,8 @@ func (b *importBatch) hasRoomFor(size, nights int) bool {
 	return len(b.items) < boxoffice.MaxImport && b.size+size <= importBytes && b.nights+nights <= importNights
 }
 
-// commitBatch proposes one command. It then pauses for as long as that has taken, so that imports use at most half of the time of the
-// group's Raft log, and claims are not starved.
+// commitBatch proposes one command, and then pauses for as long as that took, so that imports leave at least half of the log's
+// time to claims.
 func (m *importer) commitBatch(ctx context.Context, b *importBatch) error {
 	first := b.items[0].nights[0]
 	cmd := &boxoffice.ImportBookings{Event: first.No, Items: convert(b.items, func(item *importing) boxoffice.ImportedBooking { return item.booking })}
@@ -142,7 +139,6 @@ func (m *importer) commitBatch(ctx context.Context, b *importBatch) error {
 	}
 }
 
-// setOutcome stores what the log has reported about an item.
 func (item *importing) setOutcome(g inventory.Granted, conflicts []inventory.Conflict) {
 	ref := item.night(g.Event)
 	switch {
@@ -159,13 +155,11 @@ func (item *importing) setOutcome(g inventory.Granted, conflicts []inventory.Con
 	}
 }
 
-// setSeatsTaken fails an item whose seats were not available at this version of an event.
 func (item *importing) setSeatsTaken(ref *catalog.Event, conflicts []inventory.Conflict, version uint64) {
 	item.fail(rejection(ref, &shard.Result{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}, nil))
 }
 
-// setBooking stores the result of an item whose order reference has a booking. match says how the item compares with an earlier import
-// of that reference, if there was one.
+// setBooking records that the item's reference has the booking id. match compares the item with any earlier import of that reference.
 func (item *importing) setBooking(id string, match uint64) {
 	switch match {
 	case boxoffice.ImportOther:

@@ -16,9 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// prepare checks an item, and converts it to its form in the log. It decides an item that only the engine can recognize as imported.
+// prepare checks an item and converts it for the log. It decides an item that only the engine can recognize as imported.
 func (m *importer) prepare(ctx context.Context, item *importing) error {
-	// The events must be open, and have the item's seats and areas.
 	places, err := m.findNights(ctx, item)
 	if err != nil {
 		return err
@@ -34,7 +33,6 @@ func (m *importer) prepare(ctx context.Context, item *importing) error {
 		return placesErr
 	}
 
-	// The order needs a reference that no other item of the request has for these events.
 	booking := &item.booking
 	booking.Order, err = m.convertOrder(ctx, places, item.ImportItem)
 	if err != nil {
@@ -52,7 +50,6 @@ func (m *importer) prepare(ctx context.Context, item *importing) error {
 		booking.Override = booking.Override || m.request.Override && ref.Settings.Guarantees()
 	}
 
-	// Fill in the time of the booking, its holder and its payment.
 	first := item.nights[0]
 	now := m.e.replicas.Reader(first.Group).Now()
 	booking.BookedAt = item.BookedAt.UnixMilli()
@@ -73,14 +70,12 @@ func (m *importer) prepare(ctx context.Context, item *importing) error {
 	return m.findEarlierArrival(ctx, item)
 }
 
-// hasInvalidEmail reports whether the address of an item is one that a booking would be refused for, such as "N/A".
 func (it *ImportItem) hasInvalidEmail() bool {
 	_, err := billing.Email(it.Email)
 	return err != nil
 }
 
-// convertOrder returns the order of an item. An invalid address moves into the metadata, if that has room for it: the seats are
-// sold whatever the address is.
+// convertOrder moves an invalid address into the metadata, if there is room: the seats are sold whatever the address is.
 func (m *importer) convertOrder(ctx context.Context, nights []ImportNight, it *ImportItem) (boxoffice.Order, error) {
 	details := billing.OrderDetails(it.OrderDetails)
 	seats := convert(nights, func(n ImportNight) billing.OrderSeats {
@@ -98,10 +93,8 @@ func (m *importer) convertOrder(ctx context.Context, nights []ImportNight, it *I
 	return billing.ConvertOrder(ctx, m.e.catalog, &details, seats)
 }
 
-// checkNotSold guards against importing Usher's own export again: it rejects an item whose original booking the event still has.
-// Usually the duplicate would fail anyway, because its seats are taken. It would succeed if it has only standing places, or if the
-// original has moved to other seats. The original's id is in the item's metadata as booking_id, or is the item's order reference if the
-// original had no reference.
+// checkNotSold rejects Usher's own export of a booking that the event still has. Its seats would not conflict if it has only
+// standing places, or has since moved. The original's id is booking_id in the metadata, or else the order reference.
 func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportItem) error {
 	id, _ := it.Metadata["booking_id"].(string)
 	id = cmp.Or(id, it.OrderReference)
@@ -122,7 +115,6 @@ func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportI
 	return nil
 }
 
-// setPayment validates what an item says about money, and gives its booking the tickets' prices, the total and the payment id.
 func (item *importing) setPayment() error {
 	if a := item.Amount; a != nil {
 		if a.Amount < 0 || !payment.IsCurrency(a.Currency) {
@@ -133,7 +125,6 @@ func (item *importing) setPayment() error {
 		}
 	}
 
-	// Divide the amount among the tickets.
 	tickets := convert(item.Tickets, func(t ImportTicket) billing.ImportedTicket { return billing.ImportedTicket(t) })
 	if err := billing.ImportTickets(item.nights, tickets, item.Amount, &item.booking); err != nil {
 		return err

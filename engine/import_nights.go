@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// findNights sets item.nights, and returns the places that the item wants on each.
 func (m *importer) findNights(ctx context.Context, item *importing) ([]ImportNight, error) {
 	places, err := m.listedNights(ctx, item.ImportItem)
 	if err == nil && item.Through != "" {
@@ -37,7 +36,6 @@ func (m *importer) findNights(ctx context.Context, item *importing) ([]ImportNig
 	return places, nil
 }
 
-// listedNights returns an item's own event and its LaterNights, in the order of their series.
 func (m *importer) listedNights(ctx context.Context, item *ImportItem) ([]ImportNight, error) {
 	nights := append([]ImportNight{{EventID: item.EventID, SeatIDs: item.SeatIDs, Areas: item.Areas}}, item.LaterNights...)
 	if len(nights) > shard.MaxItems {
@@ -63,8 +61,7 @@ func hasNight(nights []ImportNight, eventID string) bool {
 	return slices.ContainsFunc(nights, func(n ImportNight) bool { return n.EventID == eventID })
 }
 
-// spanNights makes an item's booking a span, and returns its nights: the listed ones if the item has LaterNights, and otherwise all
-// of the span.
+// spanNights makes the booking a span. It returns the listed nights if the item has LaterNights, and otherwise all of the span.
 func (m *importer) spanNights(ctx context.Context, item *importing, listed []ImportNight) ([]ImportNight, error) {
 	first := m.events[listed[0].EventID]
 	lastID := item.Through
@@ -93,8 +90,8 @@ func (m *importer) spanNights(ctx context.Context, item *importing, listed []Imp
 	}), nil
 }
 
-// orderSeen returns a copy of what Catalog.BeforeOrder has returned for a series, after which this node knew all its events. The log
-// then rejects a span into which an event has come since.
+// orderSeen returns a copy of Catalog.BeforeOrder's result, taken before this node caught up with the series' events. The log
+// rejects a span that has gained an event since.
 func (m *importer) orderSeen(ctx context.Context, series catalog.Series) (*boxoffice.OrderSeen, error) {
 	const directoryGroup = 0
 	if m.series[series] == nil {
@@ -110,7 +107,7 @@ func (m *importer) orderSeen(ctx context.Context, series catalog.Series) (*boxof
 	return new(*m.series[series]), nil
 }
 
-// resolve gives the booking its events and their seats. If some places are invalid, it still lists all events.
+// resolve gives the booking its events and seats. It lists all events even if some places are invalid.
 func (item *importing) resolve(places []ImportNight) (failure error) {
 	booking := &item.booking
 	tickets := 0
@@ -131,8 +128,8 @@ func (item *importing) resolve(places []ImportNight) (failure error) {
 	return failure
 }
 
-// findEarlierArrival decides an item whose reference was imported before, as a booking that begins before the item's first night and
-// includes it. The log would not recognize that booking, because only its first night has the order.
+// findEarlierArrival decides an item that was already imported as a later night of a booking. The log would not recognize that
+// booking, because only its first night has the order.
 func (m *importer) findEarlierArrival(ctx context.Context, item *importing) error {
 	first := item.nights[0]
 	if first.Settings.Series == "" {
@@ -140,7 +137,7 @@ func (m *importer) findEarlierArrival(ctx context.Context, item *importing) erro
 	}
 	var known boxoffice.OrderAt
 	var match uint64
-	var knownID string // of known.Event
+	var knownID string
 	err := txn.Local(ctx, first, func(v txn.View) error {
 		if _, cached := m.before[first.ID]; !cached {
 			m.before[first.ID] = v.Office.ImportedBefore(v.No)
@@ -163,12 +160,10 @@ func (m *importer) findEarlierArrival(ctx context.Context, item *importing) erro
 	return err
 }
 
-// night returns the item's event that has this number.
 func (item *importing) night(event uint32) *catalog.Event {
 	return item.nights[slices.IndexFunc(item.nights, func(ref *catalog.Event) bool { return ref.No == event })]
 }
 
-// bookingID returns the id of a booking that begins on one of the item's nights.
 func (item *importing) bookingID(first boxoffice.OrderAt) string {
 	return item.night(first.Event).BookingID(first.Booking)
 }

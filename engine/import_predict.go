@@ -10,13 +10,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// plannedPlace identifies a seat or a standing area of an event, by the code that boxoffice.TicketPlace returns.
+// plannedPlace identifies a seat or an area by its code from boxoffice.TicketPlace.
 type plannedPlace struct {
 	eventID string
 	place   uint32
 }
 
-// dryRun finds out what run would do.
 func (m *importer) dryRun(ctx context.Context, orders []importOrder) error {
 	for _, order := range orders {
 		if err := m.predict(ctx, order); err != nil {
@@ -29,8 +28,7 @@ func (m *importer) dryRun(ctx context.Context, orders []importOrder) error {
 	return nil
 }
 
-// predict decides the items of an order that are known or would fail. The others stay undecided, and their places count as taken for
-// the later orders.
+// predict decides the items that are known or would fail. The places of the others count as taken for later orders.
 func (m *importer) predict(ctx context.Context, order importOrder) error {
 	taken := make(map[plannedPlace]uint32) // what m.planned will have if the order succeeds
 	for _, item := range order.undecided() {
@@ -52,7 +50,6 @@ func (m *importer) predict(ctx context.Context, order importOrder) error {
 	return nil
 }
 
-// predictNight decides an item if the night of v shows that it is known or would fail. Otherwise it adds the night's places to taken.
 func (m *importer) predictNight(v txn.View, item *importing, part shard.ImportPart, taken map[plannedPlace]uint32) {
 	if v.No == item.nights[0].No {
 		if known := v.Office.Known(v.No, &item.booking); known.Booking != 0 {
@@ -61,7 +58,6 @@ func (m *importer) predictNight(v txn.View, item *importing, part shard.ImportPa
 		}
 	}
 
-	// The places must be free now, and not be planned for an earlier order.
 	var out shard.Result
 	out.Err = v.Seats().RefuseImport(v.Now, &item.booking.Import, part, &out)
 	if out.Err == nil {
@@ -80,7 +76,6 @@ func (m *importer) predictNight(v txn.View, item *importing, part shard.ImportPa
 	}
 }
 
-// plannedConflicts returns the seats and area codes that earlier orders would take.
 func (m *importer) plannedConflicts(v txn.View, seats []uint32) (conflicts []inventory.Conflict) {
 	ev := v.Inventory()
 	terms := inventory.Terms{Channel: ev.ChannelIn(seats)} // If the seats are reserved for a channel, its standing places count too.

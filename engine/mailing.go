@@ -21,13 +21,11 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// newMailing returns the service that sends the engine's mail.
 func (e *instance) newMailing() *mailing.Service {
 	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn}
 	s.Renewals = &renewals.Reporter{Catalog: e.catalog, Link: s.Link, AddHold: addRenewalHold}
 	s.Limits = e.cfg.MailLimits
 	if sender := e.cfg.Mail; sender != nil {
-		// Send contacts nobody if the engine runs on an isolated copy of the data, and survives a panic of the application's sender.
 		s.Send = func(ctx context.Context, m *mail.Message) error {
 			switch err := e.isolation.Check(ctx); {
 			case errors.Is(err, isolation.ErrIsolated):
@@ -36,7 +34,7 @@ func (e *instance) newMailing() *mailing.Service {
 				return err
 			}
 			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
-			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // This message is the likely cause, so reject it, and let the others go on.
+			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // This message is the likely cause, so reject it and let the others go on.
 				return &mail.RejectedError{Code: 451, Reason: "the sender panicked"} // RFC 5321: local error in processing
 			}
 			return err
@@ -45,7 +43,7 @@ func (e *instance) newMailing() *mailing.Service {
 	return s
 }
 
-// countMail counts a code or a link that the caller asks for against the caller's network. Staff and shops' keys are not counted.
+// countMail counts a requested code or link against the caller's network. Staff and shops' keys are exempt.
 func (e *instance) countMail(ctx context.Context, to string) error {
 	c := CallerFrom(ctx)
 	if i := c.Identity; i != nil && i.Role != access.Buyer && i.Role != access.Nobody {
@@ -54,8 +52,7 @@ func (e *instance) countMail(ctx context.Context, to string) error {
 	return e.mail.CountRequest(ctx, c.Address, to)
 }
 
-// mailOrder describes a booking for a message, with its receipt, tickets and refunds. signed adds the text of each ticket's QR
-// code. It implements mailing.Service.Order.
+// mailOrder implements mailing.Service.Order. signed adds the text of each ticket's QR code.
 func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (order mail.Order, _ *ledger.Ledger, _ error) {
 	booking, err := readBooking(ctx, ref.Event, ref.Number, txn.Fresh, currentState)
 	if err != nil {
@@ -66,7 +63,6 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		mailing.SetReceipt(&order, booking.Ledger)
 	}
 
-	// Add the passes. Only the tickets that no pass stands for need codes of their own.
 	onPass, err := e.addMailPasses(ctx, &order, ref)
 	if err != nil {
 		return order, nil, err
@@ -79,7 +75,6 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		}
 	}
 
-	// Describe each event, with its tickets and with the places that are listed for resale or were resold.
 	resale, err := readResale(ctx, ref.Event, ref.Number, txn.AsIs)
 	if err != nil {
 		return order, nil, err
@@ -119,7 +114,6 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	return order, booking.Ledger, nil
 }
 
-// mailTicketCodes returns the text of the QR code of each ticket that no pass stands for, by ticket id.
 func (e *instance) mailTicketCodes(ctx context.Context, booking *Booking, onPass map[string]bool) (map[string]string, error) {
 	withoutPass := slices.DeleteFunc(slices.Clone(booking.Tickets), func(t Ticket) bool { return onPass[t.TicketID] })
 	signed, err := e.sign(ctx, withoutPass, booking.Code)
@@ -130,7 +124,7 @@ func (e *instance) mailTicketCodes(ctx context.Context, booking *Booking, onPass
 	return codes, err
 }
 
-// addMailTickets adds to an event those of a booking's tickets that are for it. The keys of codes and onPass are ticket ids.
+// addMailTickets adds the event's tickets to ev. codes and onPass are keyed by ticket id.
 func addMailTickets(ev *mail.Event, ref *catalog.Event, all []Ticket, codes map[string]string, onPass map[string]bool) {
 	for _, t := range all {
 		if t.EventID == ref.ID {
@@ -141,13 +135,13 @@ func addMailTickets(ev *mail.Event, ref *catalog.Event, all []Ticket, codes map[
 	}
 }
 
-// mailedEventIDs returns the events of a booking in the order of its records, which is that of its mail log.
+// mailedEventIDs returns a booking's events in the order of its records, as its mail log has them.
 func mailedEventIDs(ctx context.Context, ref records.Ref, b *Booking) (ids []string, _ error) {
 	if b.Through == "" {
 		return slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)), nil
 	}
 
-	// The items of a stay are ordered by date, so the order must come from the records.
+	// The items of a stay are ordered by date instead.
 	err := records.EachPart(ctx, ref, func(v txn.View, _ uint32) error {
 		ids = append(ids, v.ID)
 		return nil
@@ -155,7 +149,6 @@ func mailedEventIDs(ctx context.Context, ref records.Ref, b *Booking) (ids []str
 	return ids, err
 }
 
-// addMailResale adds the place of a ticket to its event, if the ticket is for resale or was resold.
 func addMailResale(ev *mail.Event, ref *catalog.Event, it *ResaleItem) {
 	place := tickets.Ticket{SeatID: it.SeatID, AreaID: it.AreaID}
 	if seat, ok := ref.Chart.Find(it.SeatID); ok {
@@ -170,7 +163,7 @@ func addMailResale(ev *mail.Event, ref *catalog.Event, it *ResaleItem) {
 	}
 }
 
-// addMailPasses adds a booking's passes to its order, and returns the ids of the tickets that they stand for.
+// addMailPasses returns the ids of the tickets that the passes stand for.
 func (e *instance) addMailPasses(ctx context.Context, o *mail.Order, ref records.Ref) (map[string]bool, error) {
 	if o.Package.Name == "" && !o.IsSpan {
 		return nil, nil

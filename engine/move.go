@@ -22,36 +22,33 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Package bookings plans a move. If the new tickets cost more, the move is made only once the difference, the surcharge, has been paid.
+// A move to more expensive tickets is made only once the difference, the surcharge, has been paid.
 
-// MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
-// changed ones get new ids, and keep their names and check-ins. They cost what they would if they were bought that way: their
-// current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
-// place have the same current price, nothing is charged or refunded. An old seat or place returns to its channel, if it has one.
+// MoveBooking gives tickets other seats or types, atomically. The changed tickets get new ids, and keep their names and
+// check-ins. They cost their current price, with the fees and the voucher of the sale, and the buyer pays or is refunded the
+// difference. If the old and the new place have the same current price, no money moves. An old place returns to its channel.
 //
-// In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
-// taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
+// In an exchange for another night, the tickets keep the voucher, channel and fees of their sale, but have that night's taxes and
+// count against its limit per holder. The booking gains an item. Checked-in tickets give a *CheckedInError.
 //
-// With Through or Nights, the request says what a stay is to have afterwards, and only the difference is changed, charged or refunded.
-// Tickets that stay keep their prices, new ones cost today's, and those that end give back what they have cost. The fees per booking
-// do not change, and a voucher for a fixed amount still counts once. A percentage voucher applies to new tickets that replace others,
-// and to further ones as far as its limits on their night allow. A night that gains places must be on sale, and a
-// *SpanUnavailableError names those whose places are taken. The booking must be of a span, or of one event of a series.
+// With Through or Nights, the request says what a stay is to have afterwards, and only the difference is changed. Tickets that
+// stay keep their prices, new ones cost today's, and those that end refund what they cost. The fees per booking do not change,
+// and a fixed voucher still counts once. A percentage voucher applies to tickets that replace others, and to further ones within
+// its limits on their night. A night that gains places must be on sale, and a *SpanUnavailableError names those whose places are
+// taken. The booking must be of a span, or of one event of a series.
 //
-// The orphan policy does not apply, and without Through neither does the sale period.
-// If the tickets then break a ticket rule, Booking.Warnings says so.
+// The orphan policy does not apply, and without Through neither does the sale period. Booking.Warnings reports broken ticket rules.
 //
-// A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
-// MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought another move or the booking itself, the
-// error is an *AlreadyBookedError. The same reference with another amount is another payment, but if that request is rejected, the
-// error is an *AlreadyBookedError too.
+// A surcharge that the caller has taken itself is identified by its method and reference. If it has already bought this move,
+// MoveBooking returns the booking, whatever the idempotency key. If it has bought another move or the booking itself, the error
+// is an *AlreadyBookedError. The same reference with another amount is another payment, but its rejection is an
+// *AlreadyBookedError too. See also ErrRemembered.
 //
-// Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
-// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
-// idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
-// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *invalid.UnknownSeatError; *InvalidError, also for a
-// booking over events of different series, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
-// See ErrRemembered for payments that the caller has taken itself.
+// Errors: *SeatsUnavailableError; *PaymentRequiredError if a surcharge is due and the request has no payment;
+// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry with the idempotency key for a pending
+// result); ErrPaymentOpen while another move of the booking is being paid; ErrHoldExpired if the payment took too long;
+// ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *invalid.UnknownSeatError; *InvalidError, also for a
+// booking over several series, or a part of a table that is sold whole; ErrEventCancelled; idempotency and consensus errors.
 func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
 	e := instanceOf(eng)
 	ref, change, err := e.findMove(ctx, &r)
@@ -71,7 +68,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 		}
 	}
 
-	// Plan and commit the move. A rejected request may be the retry of a move that its payment has already bought.
+	// A rejected request may be the retry of a move that its payment has already bought.
 	op := txn.Op[shard.Result]{
 		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
 		Prepaid:  change.Prepaid,
@@ -82,8 +79,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 		return e.movedBefore(ctx, ref, change, err)
 	}
 
-	// A move with a surcharge has only begun, and has a number by which to wait for its payment. The event's version in the result
-	// is out of date by then, so the response has none.
+	// A move with a surcharge has only begun. The result's version is out of date once it is paid, so the response has none.
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version = 0
 		err = e.awaitMovePayment(ctx, ref, move)
@@ -158,7 +154,6 @@ type MoveRequest struct {
 	Nights []StayNight
 }
 
-// findMove returns the booking's first event, and the request as a change of its tickets.
 func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event, *bookings.Change, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
@@ -182,7 +177,6 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 		return ref, change, err
 	}
 
-	// An exchange names another night, which must be in the same series.
 	if r.EventID == "" {
 		return ref, change, nil
 	}
@@ -218,13 +212,11 @@ type AreaMove struct {
 	Quantity int    `json:"quantity"`
 }
 
-// awaitMovePayment waits until this node's replica knows how a move ended that had to be paid. It returns nil if the move
-// was made.
+// awaitMovePayment waits until this replica knows how a move with a surcharge ended. It returns nil if the move was made.
 func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, move uint32) error {
 	var info boxoffice.MoveInfo
 	var outcome error
 
-	// ended reads the move into info, and reports whether it has ended. It sets outcome if the move has failed.
 	ended := func() bool {
 		outcome = txn.Local(ctx, ref, func(v txn.View) error {
 			info, _ = v.Office.Move(move)
@@ -240,7 +232,7 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 	}
 
 	if !ended() {
-		// A server may limit how many calls run at once. Give up this call's turn, which it still has after a retried search.
+		// Give up this call's turn among a server's concurrent calls, which it still has after a retried search.
 		replicas.Pause(ctx)
 		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {
 			return pendingError(pending)
@@ -249,7 +241,6 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 	return outcome
 }
 
-// unpaidMoveError says why a move was not paid. checkout is the number of the log's record of its payment.
 func unpaidMoveError(v txn.View, checkout uint32) error {
 	c, known := v.Seats().Checkout(checkout)
 	switch {
@@ -301,16 +292,15 @@ func (r *MoveRequest) fields() []string {
 	return out
 }
 
-// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the nights on
-// which they are taken. It returns any other error unchanged.
+// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, and returns other errors unchanged.
 func (e *instance) nameAddedNightsInTheWay(ctx context.Context, event *catalog.Event, change *bookings.Change, err error) error {
 	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
 	if !isRefusal || change.Stay == nil {
 		return err
 	}
 
-	// Plan the change again on this node's replica, only to see which nights are in the way. The plan is never committed, so it
-	// needs no idempotency key. The refusal stands whatever the replica shows, so an error here only leaves the list shorter.
+	// Plan again, only to see which nights are in the way, so no idempotency key is needed. The refusal stands regardless: an
+	// error here only shortens the list.
 	refusal := &SpanUnavailableError{EventIDs: []string{taken.EventID}, Cause: taken}
 	_ = e.replicas.AwaitWrites(ctx, event.Group)
 	_ = change.WithNights(ctx, event, func(v txn.View) error {

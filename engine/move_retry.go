@@ -23,26 +23,24 @@ import (
 
 var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for could not be made, and the ledger has its refund. A new move needs another reference", ErrBookingChanged)
 
-// surcharges is what a booking has recorded under the method and the reference of a prepaid payment.
+// surcharges is what a booking has recorded under a prepaid payment's method and reference.
 type surcharges struct {
-	boughtWithAnyAmount bool // some payment has bought a move, whatever its amount
-	boughtWithAmount    bool // a payment with the receipt's amount has bought a move
-	boughtBooking       bool // the payment of the sale itself has the receipt's reference and amount
-	refunded            bool // a payment with the receipt's amount is refunded, because its move was not made
+	boughtWithAnyAmount bool // a payment of any amount has bought a move
+	boughtWithAmount    bool // one with the receipt's amount has
+	boughtBooking       bool // the sale's own payment matches the receipt
+	refunded            bool // the receipt's payment is refunded, because its move was not made
 }
 
 func (s surcharges) isSpent() bool { return s.boughtWithAmount || s.boughtBooking }
 
-// movedBefore decides the response to a move that was rejected. If an earlier request with the same prepaid payment has made the
-// move, it returns the booking. If the payment has bought other tickets, it returns an *AlreadyBookedError. Otherwise it returns
-// rejection.
+// movedBefore responds to a rejected move: with the booking if the same prepaid payment has already made the move, with an
+// *AlreadyBookedError if it has bought other tickets, and otherwise with rejection.
 func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *bookings.Change, rejection error) (Booking, error) {
 	paid := e.receiptOf(change)
 	if paid.Reference == "" || errors.Is(rejection, ErrIdempotencyMismatch) {
 		return Booking{}, rejection
 	}
 
-	// Let an earlier request with this payment finish, and see what the payment has bought.
 	if err := e.awaitPrepaidMove(ctx, ref, change.Booking, &paid); err != nil {
 		return Booking{}, err
 	}
@@ -66,11 +64,8 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 	return Booking{}, rejection
 }
 
-// refuseReusedPayment rejects a planned move whose prepaid payment is spent, or has bought nothing and is being refunded. movedBefore
-// then tells whether the request is a retry.
-//
-// It must run after the move has been planned: if an earlier request completes after this check, the plan is then out of date, and the
-// log rejects it.
+// refuseReusedPayment rejects a move whose prepaid payment is spent or being refunded. It must run after planning: if an earlier
+// request completes after this check, the plan is out of date, and the log rejects it.
 func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
 	paid := e.receiptOf(change)
 	if paid.Reference == "" {
@@ -88,8 +83,6 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 	return nil
 }
 
-// receiptOf returns the method, reference and amount of a move's prepaid payment. The Reference is empty if the request names no
-// such payment.
 func (e *instance) receiptOf(change *bookings.Change) checkout.Receipt {
 	return e.payments.Receipt(string(change.Payment.Method), change.Payment.Options)
 }
@@ -100,7 +93,6 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 		return err
 	}
 
-	// Find the move of the booking that is being paid, if any.
 	var move uint32
 	var payment shard.CheckoutInfo
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -114,8 +106,7 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 		return err
 	}
 
-	// Wait for that move only if it uses this payment. Either its checkout, the log's record of the payment, is still being paid with
-	// this receipt (IsPaying), or the checkout has already recorded the receipt's method and reference (Names).
+	// Wait for the booking's open move only if it uses this payment.
 	awaitsCapture := paid.Names(payment.Method, payment.Payment)
 	if !paid.IsPaying(&payment) && !awaitsCapture {
 		return nil
@@ -123,7 +114,7 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 	return e.awaitMovePayment(ctx, ref, move)
 }
 
-// readSurcharges returns what booking n has recorded of a payment. The booking is read only if the payment has bought a move.
+// readSurcharges returns what booking n has recorded of a payment. It reads the booking only if the payment has bought a move.
 func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *checkout.Receipt) (earlier surcharges, booking Booking, err error) {
 	money, err := txn.Get(ctx, ref, func(v txn.View) (*account.Booking, error) {
 		if !v.Seats().BookingIsShown(v.No, n) {
@@ -141,7 +132,7 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 	for _, payment := range money.Payments[1:] {
 		sameReference := paid.Names(payment.EnteredAs, payment.Entry.PaymentID)
 		sameReferenceAndAmount := paid.Matches(payment.EnteredAs, payment.Entry.PaymentID, *billing.Money(payment.Entry.Amount, payment.Currency))
-		if payment.Spent { // the payment has bought a move
+		if payment.Spent {
 			earlier.boughtWithAnyAmount = earlier.boughtWithAnyAmount || sameReference
 			earlier.boughtWithAmount = earlier.boughtWithAmount || sameReferenceAndAmount
 		} else if payment.Cancelled && sameReferenceAndAmount {
@@ -149,26 +140,25 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 		}
 	}
 	if earlier.boughtWithAnyAmount {
-		const asSold = false // the booking as it is now
+		const asSold = false
 		booking, err = readBooking(ctx, ref, n, txn.AsIs, asSold)
 	}
 	return earlier, booking, err
 }
 
-// hasMoved reports whether a booking's tickets have the night, the places and the types that a move asks for.
+// hasMoved reports whether a booking already has the night, places and types that a move asks for.
 func hasMoved(booking *Booking, change *bookings.Change) bool {
 	if change.Stay != nil && !hasNightsOfStay(booking, change.Stay) {
 		return false
 	}
 
-	// Collect the places and types that the booking has on the nights in question.
 	nights := change.EventIDs
 	if change.To != nil {
 		nights = []string{change.To.ID}
 	}
 	places := make(map[string]bool)
 	types := make(map[string]bool)
-	present := make(map[string]bool) // the ids of tickets and seats that the booking still has
+	present := make(map[string]bool) // by ticket id and seat id
 	for _, t := range booking.Tickets {
 		present[t.TicketID] = true
 		if len(nights) == 0 || slices.Contains(nights, t.EventID) {
@@ -178,7 +168,6 @@ func hasMoved(booking *Booking, change *bookings.Change) bool {
 		}
 	}
 
-	// Every target of the move must be among them.
 	moved := len(places) > 0
 	for _, to := range change.Seats {
 		moved = moved && places[to]
@@ -195,8 +184,8 @@ func hasMoved(booking *Booking, change *bookings.Change) bool {
 	return moved && !hasUnmovedTicket(booking, change)
 }
 
-// hasUnmovedTicket reports whether a booking still has a ticket that a move would have changed. That tells a second move from a retry
-// if both have the same target, such as an area or a type. A request that names only an area to take from cannot be told apart.
+// hasUnmovedTicket tells a second move from a retry when both have the same target, such as an area or a type. A request that
+// names only an area to take from cannot be told apart.
 func hasUnmovedTicket(booking *Booking, change *bookings.Change) bool {
 	if change.Stay != nil { // hasNightsOfStay has told the two apart
 		return false

@@ -20,7 +20,6 @@ type StayNight struct {
 	Tickets []TicketRequest // each names a seat or an area. The other places have no type
 }
 
-// stayOf returns what a request with Through or Nights asks of a stay. It rejects a request that no booking could accept.
 func stayOf(r *MoveRequest) (*bookings.Stay, error) {
 	namesChanges := len(r.Seats)+len(r.Areas)+len(r.TicketTypes) > 0
 	switch {
@@ -53,7 +52,7 @@ func stayOf(r *MoveRequest) (*bookings.Stay, error) {
 	return stay, nil
 }
 
-// places returns one element for each ticket of the night, at most limit. field names the night in errors.
+// places returns one element for each ticket, at most limit.
 func (n *StayNight) places(field string, limit int) (places []bookings.StayPlace, _ error) {
 	counts := slices.Concat(convert(n.SeatIDs, func(id string) AreaRequest { return AreaRequest{id, 1} }), n.Areas)
 	for _, a := range counts {
@@ -79,7 +78,6 @@ func (n *StayNight) places(field string, limit int) (places []bookings.StayPlace
 	return places, nil
 }
 
-// hasNightsOfStay reports whether a booking has the nights that a move asks for: their ends, or else all with the places that it names.
 func hasNightsOfStay(booking *Booking, stay *bookings.Stay) bool {
 	if stay.Nights == nil {
 		return booking.Through == stay.LastID && (stay.FirstID == "" || booking.EventID == stay.FirstID)

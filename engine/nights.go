@@ -9,10 +9,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A catalog.Package represents both a package and a span. It holds this node's cached copy of each night, which is out of date once the
-// night's settings have changed.
+// A catalog.Package, which also represents a span, has this node's cached copy of each night. It is out of date once a night's
+// settings change.
 
-// findNights returns the package with a name or, if name is empty, the span from eventID through lastID.
 func (e *instance) findNights(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {
 	if name != "" {
 		return e.catalog.Package(ctx, eventID, name)
@@ -20,7 +19,6 @@ func (e *instance) findNights(ctx context.Context, eventID, name, lastID string)
 	return e.catalog.Span(ctx, eventID, lastID)
 }
 
-// nightsToSell finds a package or a span for a claim or a quote. All its nights must be in the caller's scope.
 func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {
 	pkg, err := e.findNights(ctx, eventID, name, lastID)
 	if err != nil {
@@ -32,8 +30,7 @@ func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID strin
 	return pkg, nil
 }
 
-// checkSpanIsOpen returns a *SaleOverError or an *EventCancelledError if a night of a span sells no more; pkg.Closed is the first
-// such night. Reads check this before they look at seats, because that night may have been evicted from memory.
+// checkSpanIsOpen must precede reading seats, because a night that sells no more may have been evicted.
 func checkSpanIsOpen(pkg *catalog.Package) error {
 	if pkg.Closed == nil {
 		return nil
@@ -42,8 +39,8 @@ func checkSpanIsOpen(pkg *catalog.Package) error {
 	return saleOver(pkg.Closed, now)
 }
 
-// readNights reads from a package or a span: it calls read with the result of find. It calls both again if a night has changed in
-// between. If read rejects the request and this replica may be behind, it catches up with the leader and tries once more.
+// readNights calls read with the result of find. It calls both again if a night has changed in between, and once after catching
+// up if a rejection may be stale.
 func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package, error), read func(*catalog.Package) error) error {
 	caughtUp := false
 	for try := 1; ; try++ {
@@ -51,7 +48,7 @@ func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package
 		if err != nil {
 			return err
 		}
-		group := pkg.Nights[0].Group // all nights of a series are in one Raft group
+		group := pkg.Nights[0].Group // a series is in one group
 		if err := e.replicas.AwaitFreshness(ctx, group); err != nil {
 			return err
 		}
@@ -59,7 +56,6 @@ func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package
 			err = read(pkg)
 		}
 
-		// Try again only if newer state could change the result.
 		nightHasChanged := errors.Is(err, ErrSettingsChanged) || errors.Is(err, ErrUnknownEvent)
 		mayBeStale := !caughtUp && e.replicas.MayBeBehind(ctx, err)
 		worthRetrying := nightHasChanged || mayBeStale
@@ -73,7 +69,7 @@ func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package
 	}
 }
 
-// eachPackageNight calls fn with a view of each night. The error is ErrSettingsChanged if pkg is out of date.
+// eachPackageNight returns ErrSettingsChanged if pkg is out of date.
 func eachPackageNight(ctx context.Context, pkg *catalog.Package, fn func(i int, v txn.View) error) error {
 	for i, night := range pkg.Nights {
 		if err := txn.Local(ctx, night, func(v txn.View) error {
@@ -88,7 +84,7 @@ func eachPackageNight(ctx context.Context, pkg *catalog.Package, fn func(i int, 
 	return nil
 }
 
-// eventsOfSpan returns the numbers of the events that a hold has, or nil if it is not the hold of a span.
+// eventsOfSpan returns nil if the hold is not of a span.
 func eventsOfSpan(v txn.View, hold uint32) []uint32 {
 	if !v.Office.PriceTerms(v.No, hold).Package.IsSpan() {
 		return nil

@@ -15,15 +15,13 @@ import (
 
 // A package has a price of its own, and a span costs what its nights do. c.parts[i] is the part for c.pkg.Nights[i].
 
-// quoteNights returns what a package or a span would cost now. It builds a claim, but does not commit it.
+// quoteNights builds a claim, but does not commit it.
 func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (quote Quote, _ error) {
 	wanted := r.claim()
 	if err := wanted.checkNights(); err != nil {
 		return Quote{}, err
 	}
 
-	// Check the caller's admission on each night, and price the nights. readNights may run the function several times, and c is
-	// the claim of the last run.
 	var c *claim
 	find := func() (*catalog.Package, error) { return e.nightsToSell(ctx, r.EventID, r.Package, r.Through) }
 	err := e.readNights(ctx, find, func(pkg *catalog.Package) error {
@@ -47,7 +45,6 @@ func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteReque
 		return c.priceNights(ctx, wanted, &quote)
 	})
 
-	// If the seats are not available, say on which nights.
 	if err != nil && c != nil {
 		err = c.nameNightsInTheWay(ctx, &wanted, err)
 	}
@@ -57,13 +54,11 @@ func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteReque
 	return quote, nil
 }
 
-// priceNights adds the seats and the price to a quote.
 func (c *claim) priceNights(ctx context.Context, r HoldRequest, quote *Quote) (err error) {
 	if err := c.checkOneCurrency(); err != nil {
 		return err
 	}
 
-	// Choose the seats, and plan and check each night's part as a real claim would.
 	if r.Best != nil {
 		if err := c.addBestOfNights(ctx, &r, nil); err != nil {
 			return err
@@ -82,7 +77,6 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, quote *Quote) (e
 		}
 	}
 
-	// Price the parts.
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
 	}
@@ -91,8 +85,7 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, quote *Quote) (e
 	return err
 }
 
-// priceOfParts returns what the planned parts cost together. old lists the nights of the hold that they replace, and is nil for a
-// new hold.
+// priceOfParts sums the planned parts. old is nil unless they replace a hold.
 func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money, price *pricing.Price, _ error) {
 	err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
 		sale, err := c.quotePart(v, i, old)
@@ -104,8 +97,7 @@ func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money
 	return amount, price, err
 }
 
-// quotePart returns what part i would cost now. If the log has yet to search for its seats, it prices other seats of their
-// category. old is nil unless the claim replaces a hold.
+// quotePart prices part i, with stand-ins for the seats that the log has yet to search for.
 func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, error) {
 	part := &c.parts[i]
 	seats := part.item.Seats
@@ -113,9 +105,8 @@ func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, err
 		seats = slices.Concat(sampleOfBest(part.ref, best), seats)
 	}
 
-	// The channel is the one whose key the claim has, or else that of the hold being replaced.
 	channel := v.Inventory().ChannelWithKey(part.item.Channel)
-	var replaced uint32 // the number of the hold being replaced, or 0 for a new hold
+	var replaced uint32
 	if old != nil {
 		replaced = old[i].Number
 		channel = cmp.Or(channel, v.Office.PriceTerms(v.No, replaced).Channel.Name)
@@ -123,11 +114,10 @@ func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, err
 	return billing.Quote(v, seats, part.terms.HoldTerms, channel, replaced)
 }
 
-// sampleOfBest returns stand-ins for the seats that a search for the best seats will find: one seat of the wanted category,
-// repeated for the wanted quantity. They cost the same as the real seats if canPriceBest is true. It returns nil if the category
-// has no seats; the search then fails anyway.
+// sampleOfBest returns stand-ins for the best seats, which cost the same if canPriceBest is true. It returns nil for a category
+// without seats, where the search fails anyway.
 func sampleOfBest(ref *catalog.Event, best *seating.Best) []uint32 {
-	// best.Category counts from 1. The value 0 means any category, so the first will do.
+	// Category counts from 1. 0 means any, so the first will do.
 	index := max(best.Category, 1) - 1
 	category := ref.Chart.Chart().Categories[index].Name
 	for seat := range uint32(ref.Chart.Len()) {
@@ -138,9 +128,8 @@ func sampleOfBest(ref *catalog.Event, best *seating.Best) []uint32 {
 	return nil
 }
 
-// needsSpanTotal reports whether the price of one night of a span depends on what the other nights cost. That is the case with a
-// voucher of a fixed amount, which is spread over all nights, and with a booking fee that depends on the total. The caller must
-// have planned the parts.
+// needsSpanTotal reports whether a night's price depends on the other nights', as with a fixed voucher or a booking fee that
+// varies with the total. The parts must have been planned.
 func (c *claim) needsSpanTotal() bool {
 	if !c.pkg.IsSpan() {
 		return false
@@ -150,13 +139,13 @@ func (c *claim) needsSpanTotal() bool {
 	return billing.VoucherOf(first.ref.Prices.Settings, terms).Amount != nil || first.ref.Prices.For(terms).BookingFeesVary()
 }
 
-// canPriceBest reports whether the terms of the planned parts can be completed before the seats are known.
+// canPriceBest reports whether the terms can be completed before the seats are known.
 func (c *claim) canPriceBest(best *BestRequest) bool {
 	if !c.needsSpanTotal() {
 		return true
 	}
 
-	// The total must be the same for any seats that the search may find: they need one category, and no special prices.
+	// The total must be the same for any seats that the search may find.
 	if best.Category == "" && len(c.parts[0].ref.Chart.Chart().Categories) != 1 {
 		return false
 	}
@@ -167,14 +156,13 @@ func (c *claim) canPriceBest(best *BestRequest) bool {
 	})
 }
 
-// shareSpanPrice writes into the terms of a span's nights the amounts that depend on the other nights. Each night can then be
-// priced by itself, even when the others are evicted. old is nil unless the claim replaces a hold.
+// shareSpanPrice writes the amounts that depend on other nights into each night's terms, so that a night can be priced even when
+// the others are evicted.
 func (c *claim) shareSpanPrice(ctx context.Context, old []heldNight) error {
 	if !c.needsSpanTotal() {
 		return nil
 	}
 
-	// Add up the prices of each night's places.
 	sums := make([]int64, len(c.parts))
 	currency := ""
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
@@ -191,7 +179,6 @@ func (c *claim) shareSpanPrice(ctx context.Context, old []heldNight) error {
 		return err
 	}
 
-	// Divide the voucher among the nights, and give each night its share.
 	first := &c.parts[0]
 	voucher := billing.VoucherOf(first.ref.Prices.Settings, &first.terms.HoldTerms).Voucher
 	for i, share := range pricing.ShareSpan(sums, voucher, currency) {

@@ -17,8 +17,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A seat of a package or a span is left only if it is free on every night. Like the map of one event, their combined map has an epoch and
-// a version: the version is the sum of the nights' counts of seat changes, and the epoch is a hash of everything else.
+// In the combined map of a package or a span, the version is the sum of the nights' versions, and the epoch is a hash of
+// everything else.
 
 // PackageSeatsQuery asks which seats can be had as a package.
 type PackageSeatsQuery struct {
@@ -42,7 +42,6 @@ func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (*Seat
 	return e.nightsSeatMap(ctx, find, channelChoice{q.ChannelKey, q.Channels}, q.VersionOnly)
 }
 
-// nightsSeatMap returns the map of the package or span that find returns. versionOnly leaves out the seats and areas.
 func (e *instance) nightsSeatMap(ctx context.Context, find func() (*catalog.Package, error), channel channelChoice, versionOnly bool) (m *SeatMap, _ error) {
 	err := e.readNights(ctx, find, func(p *catalog.Package) error {
 		stock, err := readNightsStock(ctx, p, channel, versionOnly)
@@ -62,8 +61,6 @@ func (e *instance) nightsSeatMap(ctx context.Context, find func() (*catalog.Pack
 	return m, err
 }
 
-// nightsEpoch returns the epoch of a combined map. It hashes each night's own epoch, the version of its settings, and its reach:
-// which seats the caller's channel allows.
 func nightsEpoch(pkg *catalog.Package, reaches []inventory.Reach) string {
 	epoch := sha256.New()
 	for i, night := range pkg.Nights {
@@ -72,14 +69,11 @@ func nightsEpoch(pkg *catalog.Package, reaches []inventory.Reach) string {
 	return hex.EncodeToString(epoch.Sum(nil)[:16])
 }
 
-// packNights returns the statuses of a package's seats as in SeatMap.Packed: two bits for each seat, in chart order. free holds the
-// seats that are free on all nights.
 func packNights(pkg *catalog.Package, free seating.SeatSet) []byte {
 	firstChart := pkg.Nights[0].Chart
 	inPackage := pkg.Seats()
 
-	// Four seats fit in a byte, and a seat whose bits stay 0 is available. position is a seat's index in the chart that callers see,
-	// and seat is the number by which the sets know it.
+	// position is a seat's index in the chart that callers see, and seat is its number in the sets.
 	packed := make([]byte, (firstChart.Shown().Len()+3)/4)
 	for position := range uint32(firstChart.Shown().Len()) {
 		seat := firstChart.Number(position)
@@ -95,17 +89,15 @@ func packNights(pkg *catalog.Package, free seating.SeatSet) []byte {
 	return packed
 }
 
-// channelChoice is how a caller asks for a channel, a set of reserved seats: by its key, or by the names of the channels that the
-// caller belongs to. The zero value is the general sale.
+// channelChoice names a channel by its key, or by the caller's channels. The zero value is the general sale.
 type channelChoice struct {
 	key   string
 	names []string
 }
 
 // reach returns which seats of a night the caller may have. Without a key it takes the first of the caller's channels that the
-// night has, beginning with the channel whose presale is next.
+// night has, preferring the one whose presale is next.
 func (c channelChoice) reach(caller *access.Identity, v txn.View) (inventory.Reach, error) {
-	// Find the hash of the channel's key, by which a claim's item names its channel.
 	var item inventory.Item
 	switch {
 	case c.key != "":
@@ -121,30 +113,27 @@ func (c channelChoice) reach(caller *access.Identity, v txn.View) (inventory.Rea
 		return inventory.Reach{}, nil
 	}
 
-	// Apply the rule that a claim with this item would follow.
 	return new(claim).reach(v, &item), nil
 }
 
-// nightsStock is what is free on all nights of a package or a span at one moment. Seats and areas are those of the first night.
+// nightsStock is what is free on all nights at one moment. Seats and areas are those of the first night.
 type nightsStock struct {
-	now     int64             // log time, in unix ms
-	version uint64            // the sum of the versions of the nights' seats
-	reaches []inventory.Reach // by night: which seats the caller may have, given their channel
-	plan    *seating.Plan     // the layout of the seats; nil if the first night has none
-	seats   seating.SeatSet   // the seats that are free on every night
-	areas   []AreaCount       // in chart order
+	now     int64 // log time, in unix ms
+	version uint64
+	reaches []inventory.Reach // by night
+	plan    *seating.Plan     // nil if the first night has no seats
+	seats   seating.SeatSet
+	areas   []AreaCount // in chart order
 }
 
-// readNightsStock reads all nights with one lock of their group. versionOnly leaves out the seats and areas. The error is
-// ErrSettingsChanged if pkg is out of date.
+// readNightsStock reads all nights under one lock. It returns ErrSettingsChanged if pkg is out of date.
 func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelChoice, versionOnly bool) (*nightsStock, error) {
 	stock := &nightsStock{reaches: make([]inventory.Reach, len(pkg.Nights))}
 	seats := make([]seating.SeatSet, len(pkg.Nights))
 	places := make([][]uint32, len(pkg.Nights))
 	caller := identityFrom(ctx)
-	var closed *catalog.Event // a night that turns out to be cancelled, which the cached list of the series may not know yet
+	var closed *catalog.Event // cancelled, which the cached series may not know yet
 
-	// Copy each night's free seats and places while the group is locked.
 	err := txn.Local(ctx, pkg.Nights[0], func(v txn.View) (err error) {
 		stock.now = v.Now
 		stock.plan = v.Inventory().Plan()
@@ -156,7 +145,7 @@ func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelC
 				closed = ref
 				return nil
 			}
-			v.Event = ref // all nights are in the locked group, so the view can be pointed at each in turn
+			v.Event = ref // all nights are in the locked group
 			stock.reaches[i], err = channel.reach(caller, v)
 			if err != nil {
 				return err
@@ -180,7 +169,7 @@ func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelC
 		return stock, err
 	}
 
-	// Combine the nights. That takes a scan of all seats if their charts differ, so it is done without the lock.
+	// Combining scans all seats if the charts differ, so it is done without the lock.
 	stock.seats = pkg.Seats()
 	for i := range pkg.Nights {
 		pkg.Intersect(stock.seats, i, seats[i])
@@ -189,8 +178,7 @@ func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelC
 	return stock, nil
 }
 
-// fewestPlaces returns the areas of the first night, each with the fewest free places of any night. places holds the free places by
-// night, and then by the area's number on that night.
+// fewestPlaces gives each area the fewest free places of any night. places is by night, and then by that night's area number.
 func fewestPlaces(pkg *catalog.Package, ofFirst []AreaCount, places [][]uint32) (areas []AreaCount) {
 	for _, area := range ofFirst {
 		if !pkg.Sells("", area.AreaID) {
@@ -208,8 +196,8 @@ func fewestPlaces(pkg *catalog.Package, ofFirst []AreaCount, places [][]uint32) 
 	return areas
 }
 
-// markUnavailable marks those of a package's offers that the public cannot get now. They stay in the list, because a hold or a
-// channel may still have such places. If a night has just been changed or deleted, it marks nothing.
+// markUnavailable marks the offers that the public cannot get now. They stay listed, because a hold or a channel may still have
+// such places.
 func markUnavailable(ctx context.Context, pkg *catalog.Package, offers []PackageOffer) error {
 	types, err := typesOffSale(ctx, pkg)
 	var left map[string]bool
@@ -229,9 +217,8 @@ func markUnavailable(ctx context.Context, pkg *catalog.Package, offers []Package
 	return nil
 }
 
-// typesOffSale returns the status of each ticket type that some night of a package does not sell now.
 func typesOffSale(ctx context.Context, pkg *catalog.Package) (map[string]TicketTypeStatus, error) {
-	precedence := []TicketTypeStatus{TypeSoldOut, TypeUpcoming, TypeEnded} // of two nights' statuses, the later in this list wins
+	precedence := []TicketTypeStatus{TypeSoldOut, TypeUpcoming, TypeEnded} // the later one wins
 	types := make(map[string]TicketTypeStatus)
 	return types, eachPackageNight(ctx, pkg, func(_ int, v txn.View) error {
 		for name, state := range typeStates(v, v.Settings.TicketTypeInfo) {
@@ -243,7 +230,6 @@ func typesOffSale(ctx context.Context, pkg *catalog.Package) (map[string]TicketT
 	})
 }
 
-// categoriesLeft returns the categories of a package's first night that have a seat or a place on general sale on all nights.
 func categoriesLeft(ctx context.Context, pkg *catalog.Package) (map[string]bool, error) {
 	first := pkg.Nights[0].Chart
 	const versionOnly = false

@@ -41,9 +41,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
-// Start wires the internal services together, opens the replicas, and starts the background jobs. Close undoes that in the opposite
-// order. An engine usually runs one node, but without a cluster it may keep several in its process.
-
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
 // Other errors: *InvalidError for an invalid cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.
 func Open(ctx context.Context, cfg Config) (*Engine, error) {
@@ -73,7 +70,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		return nil, err
 	}
 
-	// Guard the embedder's code, such as payment providers, so that its panics do not end the process.
+	// A panic in the embedder's code, such as a payment provider, must not end the process.
 	alarms := metrics.NewAlarms()
 	barrier := new(isolation.Barrier)
 	panicGuard := cfg.guarded(alarms.Inc, barrier)
@@ -86,9 +83,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		cfg.Clock = clock.System()
 	}
 
-	// Create the instance with its set of replicas, which is still empty.
 	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, panicGuard), guard: panicGuard, opened: make(chan struct{}), done: make(chan struct{})}
-	e.impl = e // lets instanceOf find the instance from its embedded Engine
+	e.impl = e
 	withoutCluster := cfg.Cluster == nil
 	e.replicas = replicas.New(e, withoutCluster)
 	barrier.Replicas = e.replicas
@@ -96,20 +92,18 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.plaintextUndecided = plaintextUndecided
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 
-	// Background work runs until Close. The jobs of leaders also end when an error stops the engine.
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
 	e.jobs = scheduler.NewRunner(e.ctx)
 	e.leaderJobs = scheduler.NewRunner(running)
 	e.stopLeading = stop
 
-	// Create the services, and then open the data directory and the replicas.
 	e.createServices(alarms)
 	if err := e.open(ctx); err != nil {
 		return nil, errors.Join(err, e.Close())
 	}
 
-	// Create what needs the replicas or the outbox, and start the background work.
+	// The rest needs the replicas or the outbox.
 	e.backstage = e.newBackstage()
 	e.payments.Open()
 	e.queues.ReceiveHealth()
@@ -118,12 +112,10 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	return &e.Engine, nil
 }
 
-// createServices creates the engine's internal services and connects them. None of them reads a replica yet.
+// createServices must not read a replica: none is open yet.
 func (e *instance) createServices(alarms prometheus.Counter) {
 	cfg := e.cfg
 
-	// These services authenticate callers, coordinate reservations over several events (bundles), erase personal data, and choose
-	// the mode in which a claim competes for seats.
 	e.filer = auditlog.NewFiler(e.ctx, e.replicas)
 	e.access = access.New(e.ctx, e.replicas, e.filer, e.check, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
@@ -132,8 +124,6 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 	e.heat = watch.NewHeat()
 	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
 
-	// These services manage charts, waiting rooms and events. The catalog caches the events, and calls back into the services that
-	// are built on it.
 	e.charts = catalog.NewChartStore(e.replicas)
 	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.caughtUp, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
 	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.caughtUp, Identity: identityFrom}
@@ -147,7 +137,6 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 	e.catalog.Finish = e.events.Finish
 	e.catalog.TellGroups = e.bundles.TellGroups
 
-	// These services take payments and send mail.
 	e.payments = checkout.New(checkout.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
 		Providers: cfg.Payments, Stateless: cfg.stateless, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
@@ -162,7 +151,6 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 	}
 }
 
-// open registers the metrics, and opens the replicas and the outbox.
 func (e *instance) open(ctx context.Context) error {
 	node := raftfsm.Config{
 		Dir: e.cfg.Dir, InMemory: e.cfg.inMemory, Groups: e.cfg.Groups, LogStore: store.Kind(e.cfg.LogStore),
@@ -175,7 +163,6 @@ func (e *instance) open(ctx context.Context) error {
 		node.Tuning = *e.cfg.tuning
 	}
 
-	// Register the metrics.
 	var err error
 	addMetrics := e.registered.Add
 	e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames())
@@ -189,7 +176,6 @@ func (e *instance) open(ctx context.Context) error {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
 
-	// Open the replicas. A new node of a cluster waits here until it has joined.
 	cfg := replicas.NodeConfig{Node: node, Replicas: e.cfg.Replicas, Assembling: e.cfg.Assembling}
 	if c := e.cfg.Cluster; c != nil {
 		cfg.Cluster = &replicas.Cluster{
@@ -204,7 +190,6 @@ func (e *instance) open(ctx context.Context) error {
 		return ownError(err)
 	}
 
-	// Open the outbox, which sends webhooks and mail, and the continuous backup.
 	outbox := webhooks.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Catalog: e.catalog, Networks: e.cfg.WebhookNetworks,
 		Hooks:  convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }),
@@ -221,15 +206,12 @@ func (e *instance) open(ctx context.Context) error {
 	return e.openShipper()
 }
 
-// settingsChanged tells the caches that the settings of some events have changed. It is called as raftfsm.Config.OnSettingsChanged.
 func (e *instance) settingsChanged(group int, events []uint32) {
 	e.catalog.SettingsChanged(group, events)
 	e.warmer.Changed(group, events)
 }
 
-// startJobs starts all background work.
 func (e *instance) startJobs() {
-	// This work runs on every node.
 	e.warmer.Start()
 	for _, n := range e.replicas.Nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
@@ -237,8 +219,7 @@ func (e *instance) startJobs() {
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
 	e.wg.Go(func() { e.isolation.Announce(e.ctx, e.cfg.Logger, e.WaitReady) })
 
-	// The shipper writes the continuous backup. It is not a job, because it follows real time, and because a test that drains the
-	// engine's jobs must not wait for the backup's store.
+	// The shipper is not a job: it follows real time, and a test that drains the jobs must not wait for the backup's store.
 	if e.shipper != nil {
 		e.wg.Go(func() { e.shipper.Run(e.ctx) })
 	}
@@ -250,7 +231,6 @@ func (e *instance) startJobs() {
 	e.jobs.Every(queue.SampleEvery, e.queues.Sample)
 	e.filer.WatchOutboxes(e.jobs)
 
-	// These jobs stop as soon as the engine does.
 	e.payments.Refunds.Watch(e.leaderJobs)
 	e.payments.WatchDisputes(e.leaderJobs)
 	e.erasures.Start(e.leaderJobs)
@@ -258,7 +238,6 @@ func (e *instance) startJobs() {
 		e.outbox.WatchVenues()
 	}
 
-	// These jobs run for each group while this node leads it. Their runner, term, stops them when the node loses the leadership.
 	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		e.replicas.KeepUpgraded(term, g)
 		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
@@ -274,7 +253,6 @@ func (e *instance) startJobs() {
 	})
 }
 
-// endIfStopped ends the engine if replica n stops.
 func (e *instance) endIfStopped(n *raftfsm.Node) {
 	select {
 	case <-n.Done():
@@ -297,24 +275,21 @@ func (eng *Engine) Close() (err error) {
 	return err
 }
 
-// If Close is blocked for this long, e.g. by a payment provider that ignores its context, a node of a cluster leaves its groups
-// to the others without waiting further.
+// If Close is blocked for this long, as by a payment provider that ignores its context, a node of a cluster leaves its groups to
+// the others.
 const (
 	flushGrace = 5 * time.Second // for the audit log and the continuous backup; longer than their own timeouts together
 	jobsGrace  = time.Second     // for cancelled jobs, which may still commit their results
 )
 
-// leaveCluster stops this node, so that the other nodes take over its groups. It does nothing for an engine without a cluster,
-// since no other process could take over.
+// leaveCluster stops this node, if there are other processes to take over its groups.
 func (e *instance) leaveCluster() {
 	if nodes := e.replicas.Nodes(); !e.replicas.Alone() && len(nodes) > 0 {
 		nodes[0].Stop()
 	}
 }
 
-// close does the work of Close, once.
 func (e *instance) close() error {
-	// If one of the steps below blocks, the timer makes the node leave its cluster anyway.
 	watchdog := time.AfterFunc(flushGrace, e.leaveCluster)
 	defer watchdog.Stop()
 
@@ -322,7 +297,6 @@ func (e *instance) close() error {
 	e.access.AwaitEnds()
 	e.shipper.Finish()
 
-	// Stop the background work.
 	watchdog.Reset(jobsGrace)
 	e.end(ErrClosed)
 	e.cancel()
@@ -331,7 +305,6 @@ func (e *instance) close() error {
 	e.queues.AwaitEnd()
 	e.outbox.Close()
 
-	// Close all nodes at once, and unlock the data directory.
 	errs := make([]error, len(e.replicas.Nodes()))
 	var wg sync.WaitGroup
 	for i, n := range e.replicas.Nodes() {
@@ -343,15 +316,14 @@ func (e *instance) close() error {
 		errs = append(errs, e.lock.Close())
 	}
 
-	// Free the caches, and wake the callers who still watch events.
 	e.registered.Forget()
 	e.forgetEvents()
 	e.watchers.WakeAll()
 	return errors.Join(errs...)
 }
 
-// forgetEvents clears all caches of events, so that a closed engine keeps little memory and an engine that
-// is no longer ready does not serve from them.
+// forgetEvents clears the caches of events, so that a closed engine keeps little memory and one that is no longer ready does not
+// serve from them.
 func (e *instance) forgetEvents() {
 	e.catalog.Forget()
 	e.warmer.Forgotten() // a suspended node may resume
@@ -385,7 +357,6 @@ func init() {
 	}
 }
 
-// newBackstage returns what package boxoffice may use of an engine whose replicas and outbox are open.
 func (e *instance) newBackstage() *backstage.Engine[Booking] {
 	return &backstage.Engine[Booking]{
 		Steps: e.steps(),

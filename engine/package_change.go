@@ -14,21 +14,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The command that changes a hold of a package or a span has one change for each night. A change that only gives seats back is planned
-// by shrink. Any other is planned like a new claim, by plan.
+// A change of a package or a span that only gives seats back is planned by shrink. Any other is planned like a new claim, by plan.
 
-// packageChange is the planned change of a hold on several nights. The embedded claim has the nights that the hold keeps, in
-// pkg.Nights. The slices old and nights have one element for each of these nights, in the same order.
+// packageChange is the change of a hold on several nights. old and nights are parallel to pkg.Nights, the nights that the hold keeps.
 type packageChange struct {
 	*claim
-	r      *HoldChange            // the caller's request
-	old    []heldNight            // what the hold has now
-	wanted HoldRequest            // what the hold is to have on every night after the change
-	nights []boxoffice.ChangeHold // the commands that are being built
+	r      *HoldChange
+	old    []heldNight
+	wanted HoldRequest // on every night, after the change
+	nights []boxoffice.ChangeHold
 }
 
-// preparePackageChange returns the command that changes the hold of a package or a span. first is the hold's first night, and base
-// is the command that a hold on one event would get.
+// preparePackageChange builds its command from base, the command that a hold on one event would get.
 func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *heldNight, base *boxoffice.ChangeHold) (*boxoffice.ChangePackageHold, error) {
 	cmd := &boxoffice.ChangePackageHold{Event: first.ref.No, Hold: base.Hold, Token: base.Token, Key: base.Key}
 	held, err := txn.Get(ctx, first.ref, func(v txn.View) ([]shard.Part, error) { return v.Seats().HoldParts(v.No, base.Hold), nil })
@@ -36,7 +33,6 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		return nil, err
 	}
 
-	// Plan the change into cmd. readNights runs the function again if a night's settings change meanwhile.
 	c.renewal = first.Renewal
 	find := func() (*catalog.Package, error) { return c.nightsOfHold(ctx, first, held) }
 	return cmd, c.e.readNights(ctx, find, func(p *catalog.Package) error {
@@ -50,7 +46,6 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 			return errNoSeatsLeft
 		}
 
-		// Try the simple way first, which only gives seats back.
 		keepsAllNights := len(change.nights) == len(held)
 		if keepsAllNights && r.Best == nil && !change.sharesPrice() {
 			if done, err := change.shrink(ctx); done {
@@ -79,7 +74,6 @@ func (c *claim) nightsOfHold(ctx context.Context, first *heldNight, held []shard
 	return p, p.CheckOnSale()
 }
 
-// spanOfParts returns the span with the events of a hold's parts, which are in first's group.
 func spanOfParts(ctx context.Context, first *catalog.Event, parts []shard.Part) (*catalog.Package, error) {
 	nights, err := first.Catalog.InGroup(ctx, first.Group, eventsOfParts(parts))
 	if err != nil {
@@ -89,14 +83,13 @@ func spanOfParts(ctx context.Context, first *catalog.Event, parts []shard.Part) 
 	return span, span.CheckScope(ctx)
 }
 
-// sharesPrice reports whether the terms of a span's nights contain amounts that depend on the seats of all nights: a share of a
-// voucher (Off), or the span's total. These amounts must be worked out again even if the change only gives seats back.
+// sharesPrice reports whether the nights' terms depend on the seats of all nights, and so must be recomputed even if the change
+// only gives seats back.
 func (c *packageChange) sharesPrice() bool {
 	return slices.ContainsFunc(c.old, func(night heldNight) bool { return night.terms.Package.Off != 0 || night.terms.Package.Total != 0 })
 }
 
-// checkSameNights rejects the change of a hold whose package has gained or lost nights, since the hold would then buy only some of
-// the package.
+// checkSameNights rejects a change if the package has gained or lost nights, since the hold would buy only some of it.
 func checkSameNights(pkg *catalog.Package, first *heldNight) error {
 	pricesWhenHeld, err := first.ref.PricesAt(first.Number)
 	if err != nil || len(pkg.Nights) == 0 {
@@ -111,9 +104,8 @@ func checkSameNights(pkg *catalog.Package, first *heldNight) error {
 	return nil
 }
 
-// read reads what the hold has on each night, and works out what it is to have.
 func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard.Part, base *boxoffice.ChangeHold) error {
-	var waived []string // the fees that were waived on any night; the nights may have different fees
+	var waived []string
 	if err := eachPackageNight(ctx, c.pkg, func(_ int, v txn.View) error {
 		index := slices.IndexFunc(held, func(part shard.Part) bool { return part.Event == v.No })
 		hold := held[index].Hold
@@ -152,7 +144,6 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 			return false, nil
 		}
 
-		// Check the rule for companion seats on the seats that remain, and complete the night's command.
 		companionErr := c.pairCompanions(ctx, old.ref, &inventory.Item{Seats: seats}, old.Seats, c.r.AtCounter)
 		prepareErr := reduction.prepare(ctx, &nights[i], c.r.AtCounter)
 		if err := cmp.Or(companionErr, prepareErr); err != nil {
@@ -163,11 +154,8 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 	return true, nil
 }
 
-// plan completes the commands by running the steps of a new claim. It checks the admission, searches for the best seats, and works out
-// each night's terms and channel. It then divides a span's voucher among the nights, and checks that the kept seats have not become
-// more expensive.
 func (c *packageChange) plan(ctx context.Context) error {
-	// A change that adds seats needs the admission that a claim needs, on every night. A renewal does not.
+	// Adding seats needs an admission on every night, except in a renewal.
 	seats, err := resolvePlaces(c.old[0].ref, c.wanted.SeatIDs, c.wanted.Areas)
 	_, added := inventory.Difference(c.old[0].Seats, seats)
 	addsSeats := len(added) > 0 || c.r.Best != nil
@@ -176,7 +164,6 @@ func (c *packageChange) plan(ctx context.Context) error {
 		err = c.admitOnAllNights(ctx)
 	}
 
-	// Choose the seats, and work out each night's channel and price.
 	c.wanted.Best = c.r.Best
 	if err == nil && c.r.Best != nil {
 		err = c.addBestOfNights(ctx, &c.wanted, c.old)
@@ -197,7 +184,6 @@ func (c *packageChange) plan(ctx context.Context) error {
 		return err
 	}
 
-	// Copy the planned terms and channels into the commands.
 	for i := range c.parts {
 		p := &c.parts[i]
 		c.nights[i].Terms = p.termsOrUsual()
@@ -206,7 +192,6 @@ func (c *packageChange) plan(ctx context.Context) error {
 	return nil
 }
 
-// admitOnAllNights checks that the caller may get more seats on each night, and adds the admissions to the commands.
 func (c *packageChange) admitOnAllNights(ctx context.Context) error {
 	approvedBefore := c.approved
 	for i := range c.nights {
@@ -218,10 +203,9 @@ func (c *packageChange) admitOnAllNights(ctx context.Context) error {
 	return nil
 }
 
-// openChannelsOfNewSeats puts the planned seats into the commands, and gives each part the channel of the seats that its night
-// gains. The seats that the hold has already need no channel's key.
+// openChannelsOfNewSeats puts the planned seats into the commands. Only the seats that a night gains need a channel's key.
 func (c *packageChange) openChannelsOfNewSeats(ctx context.Context) error {
-	// openChannels looks at the seats of each part, so leave only the new seats there for the call.
+	// Hide the old seats from openChannels.
 	for i := range c.parts {
 		item := &c.parts[i].item
 		c.nights[i].Seats = item.Seats
@@ -234,7 +218,6 @@ func (c *packageChange) openChannelsOfNewSeats(ctx context.Context) error {
 	return err
 }
 
-// refuseRise returns a *PricesChangedError if the seats that the hold has already would now cost more on some night.
 func (c *packageChange) refuseRise(ctx context.Context) error {
 	risen := false
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
@@ -248,7 +231,6 @@ func (c *packageChange) refuseRise(ctx context.Context) error {
 	return cmp.Or[error](err, &PricesChangedError{EventID: c.pkg.Nights[0].ID, Amount: amount})
 }
 
-// nightOr returns the claim's event with the number no, or ref if the claim has no such event.
 func (c *claim) nightOr(ref *catalog.Event, no uint32) *catalog.Event {
 	if i := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.No == no }); i >= 0 {
 		return c.parts[i].ref
@@ -256,8 +238,6 @@ func (c *claim) nightOr(ref *catalog.Event, no uint32) *catalog.Event {
 	return ref
 }
 
-// readChangedHold returns the new hold with which a change has replaced the hold number old of the event ref. res is the result of
-// the change's command.
 func readChangedHold(ctx context.Context, ref *catalog.Event, old uint32, res *shard.Result) (h Hold, _ error) {
 	newHold := res.Number
 	firstEvent, err := txn.Get(ctx, ref, func(v txn.View) (uint32, error) {

@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Every night stores a package's definition in its own settings, and a catalog.Season gathers the definitions of a whole series.
+// Every night stores a package's definition in its own settings.
 
 // PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
 // [eventspec.Package] has the fields.
@@ -106,7 +106,6 @@ func (eng *Engine) PutPackage(ctx context.Context, r PackageChange) (Package, er
 		return Package{}, err
 	}
 
-	// Read the package back. It is stored by now, so an error from here on is marked as applied.
 	var pkg Package
 	season, err = e.catalog.Season(ctx, r.EventID)
 	if err == nil {
@@ -125,7 +124,6 @@ func (eng *Engine) DeletePackage(ctx context.Context, id PackageID) error {
 	return e.events.DeletePackage(ctx, season, id.Name)
 }
 
-// seasonToChange validates a package's name, and reads its series with all the writes that have been committed so far.
 func (e *instance) seasonToChange(ctx context.Context, id PackageID) (*catalog.Season, error) {
 	if err := e.checkReady(ctx, input.CheckID("name", id.Name)); err != nil {
 		return nil, err
@@ -177,14 +175,12 @@ func describeNight(night *catalog.Event) PackageNight {
 	return PackageNight{night.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt}
 }
 
-// describePackage returns a package of a season as the caller may see it.
 func describePackage(ctx context.Context, season *catalog.Season, name string) (Package, error) {
 	pkg, err := season.Package(ctx, name)
 	if err != nil {
 		return Package{}, err
 	}
 
-	// List the nights that are still to come. The package goes on sale when the last of them does.
 	out := Package{Name: name, Status: PackageOpen, Nights: []PackageNight{}, Offers: []PackageOffer{}}
 	for _, night := range pkg.Nights {
 		set := &night.Settings
@@ -197,7 +193,6 @@ func describePackage(ctx context.Context, season *catalog.Season, name string) (
 		}
 	}
 
-	// Only an open package has offers.
 	spec := season.Packages[name]
 	types := commonTypes(identityFrom(ctx), pkg.Nights)
 	switch {
@@ -213,8 +208,7 @@ func describePackage(ctx context.Context, season *catalog.Season, name string) (
 		}
 	}
 
-	// Copy the definition, which is shared, without the ticket types that the caller may not see. Staff see all types. spec.Night
-	// is the index of the night that stores this copy of the definition.
+	// The definition is shared, so it is copied. spec.Night is the index of the night that stores it.
 	out.PackageSpec = PackageSpec{DisplayName: spec.DisplayName, EventIDs: slices.Clone(spec.EventIDs), Prices: maps.Clone(spec.Prices), TicketTypes: maps.Clone(spec.TicketTypes)}
 	for typeName, prices := range out.TicketTypes {
 		out.TicketTypes[typeName] = maps.Clone(prices)
@@ -225,7 +219,7 @@ func describePackage(ctx context.Context, season *catalog.Season, name string) (
 	return out, nil
 }
 
-// commonTypes returns the ticket types that the caller may have on every one of the nights, sorted by name.
+// commonTypes returns the sorted ticket types that the caller may have on every night.
 func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []string) {
 	for i, night := range nights {
 		visible := typesFor(caller, night)
@@ -240,8 +234,7 @@ func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []stri
 	return types
 }
 
-// typesFor returns the ticket types of an event that a caller may see, with their prices. The result is shared, and must not be
-// changed.
+// typesFor returns the ticket types that a caller may see. The result is shared, and must not be changed.
 func typesFor(caller *access.Identity, event *catalog.Event) map[string]map[string]Money {
 	switch s := &event.Settings; {
 	case len(s.ReservedTypes) == 0 || caller.IsStaffOf(event.ID):
@@ -253,9 +246,9 @@ func typesFor(caller *access.Identity, event *catalog.Event) map[string]map[stri
 	}
 }
 
-// packageOffers returns a package's offers without a ticket type, and those with one of the given types, which must be sorted.
+// packageOffers returns the offers without a type or with one of types, which must be sorted.
 func packageOffers(p *catalog.Package, types []string) []PackageOffer {
-	prices := p.Prices(pricePackagePlaces) // computed once, and then cached in p
+	prices := p.Prices(pricePackagePlaces)
 	offers := make([]PackageOffer, 0, len(prices))
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: p.Nights[0].Prices.Currency} }
 	for _, price := range prices {
@@ -270,7 +263,6 @@ func packageOffers(p *catalog.Package, types []string) []PackageOffer {
 	return offers
 }
 
-// pricePackagePlaces prices each category with each ticket type, including the reserved ones.
 func pricePackagePlaces(p *catalog.Package) (prices []catalog.PackagePrice) {
 	types := append([]string{""}, commonTypes(nil, p.Nights)...) // "" stands for no type, and a nil caller sees all types
 	for _, c := range p.Nights[0].Chart.Shown().Chart().Categories {
@@ -283,12 +275,12 @@ func pricePackagePlaces(p *catalog.Package) (prices []catalog.PackagePrice) {
 	return prices
 }
 
-// pricePackagePlace prices one place on all nights. categories holds the place's category on each night.
+// pricePackagePlace prices one place, whose category on night i is categories[i].
 func pricePackagePlace(p *catalog.Package, categories []string, ticketType string) catalog.PackagePrice {
 	sum := catalog.PackagePrice{Category: categories[0], TicketType: ticketType}
 	for i, night := range p.Nights {
 		places := []pricing.Place{{Category: categories[i], Type: ticketType}}
-		terms := &boxoffice.HoldTerms{Package: p.Share(i)} // selects this night's share of the package's price
+		terms := &boxoffice.HoldTerms{Package: p.Share(i)}
 		bill := billing.PriceOn(night.Prices, places, terms)
 		sum.Price += bill.Places[0].Price.Amount
 		sum.Gross += bill.Amount.Amount

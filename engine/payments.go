@@ -22,8 +22,8 @@ type PaymentQuery struct {
 
 // Payment is a hold's checkout as operators see it.
 type Payment struct {
-	// CheckoutID is the hold's id, with suffixes that tell the hold's payments and refunds apart. For example, the second attempt to
-	// pay adds ".1", and an earlier refund of 500 minor units adds ":500".
+	// CheckoutID is the hold's id, with suffixes that tell its payments and refunds apart: ".1" for the second attempt to pay,
+	// ":500" after a refund of 500 minor units.
 	CheckoutID string `json:"checkout_id"`
 	EventID    string `json:"event_id"`
 	HoldID     string `json:"hold_id"`
@@ -51,8 +51,7 @@ type OpenPayment struct {
 type OpenPaymentPage struct {
 	Items []OpenPayment `json:"items"`
 	Next  string        `json:"next,omitempty"` // empty on the last page
-	// FailedRefunds lists refunds that failed after their payments were completed: the buyers must be refunded some other way. The
-	// list is not paged: all of it comes with the first page.
+	// FailedRefunds lists refunds that failed after their payments were completed. All of them come with the first page.
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitempty"`
 	// FailedRefundsProblem says why FailedRefunds may be incomplete; empty if it is complete.
 	FailedRefundsProblem string `json:"failed_refunds_problem,omitempty"`
@@ -77,9 +76,8 @@ type EndedPaymentPage struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// OpenPayments lists the payments that need another step by their provider. A payment that takes a step while the pages
-// are read may be listed twice. Providers that can list failed refunds are asked for them, for at most 5 s. Errors:
-// *InvalidError, read errors.
+// OpenPayments lists the payments that need another step by their provider. A payment that takes a step while the pages are read
+// may be listed twice. Providers get at most 5 s to list failed refunds. Errors: *InvalidError, read errors.
 func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPaymentPage, err error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
@@ -98,13 +96,11 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 			item.ToReturn = billing.Money(info.Owes(), info.Currency)
 		}
 
-		// While the payment is disputed, its refund waits. Withheld is the text that tells staff so.
 		if info.Disputes.Open {
 			item.Problem = checkout.Withheld
 		}
 	}
 
-	// The first page also lists the refunds that have failed at the providers.
 	if err != nil || q.After != "" {
 		return page, err
 	}
@@ -130,7 +126,6 @@ func (a *Admin) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedPa
 	for i, listed := range found {
 		ended := &listed.Item
 
-		// Rebuild as much of the checkout as Describe needs for the payment's ids and state.
 		info := shard.CheckoutInfo{State: ended.State, Hold: ended.Hold, Booking: ended.Booking, Try: ended.Try, Returned: ended.Step, Method: ended.Method, Payment: ended.Payment}
 		page.Items[i] = EndedPayment{Payment: Payment(checkout.Describe(listed.Event, &info)), By: ended.By, Reason: ended.Reason, At: unixMilli(ended.At)}
 		if ended.Amount > 0 {
@@ -150,8 +145,7 @@ func (a *Admin) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (
 	}
 	page, err := e.payments.Reconcile(ctx, q)
 
-	// A cluster that was restored only for a rehearsal is isolated, and may not call providers. isolation.AsInvalid turns that refusal
-	// into an *InvalidError, since a retry would fail too.
+	// An isolated copy may not call providers. That is an *InvalidError, since a retry would fail too.
 	return page, isolation.AsInvalid(err)
 }
 
@@ -200,12 +194,11 @@ type NoticeResult struct {
 	Repeated bool `json:"repeated"` // the same webhook was handled before
 }
 
-// PaymentNotice handles a webhook from a payment provider. body must be the request's body, byte for byte. It returns
-// once what the webhook reports is in the log. Errors: *InvalidError for a method without webhooks; one that wraps
-// payment.ErrBadNotice if the webhook is not authentic. After any other error, the provider should send it again.
+// PaymentNotice handles a provider webhook, and returns once what it reports is in the log. body must be the request's body, byte
+// for byte. Errors: *InvalidError for a method without webhooks; payment.ErrBadNotice, wrapped, if the webhook is not authentic.
+// After any other error, the provider should send it again.
 //
-// A webhook is only a hint: Usher asks the provider for the payment's current state. Webhooks may therefore be
-// duplicated, reordered or lost without harm.
+// Usher asks the provider for the payment's current state, so webhooks may be duplicated, reordered or lost without harm.
 func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Header, body []byte) (NoticeResult, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
