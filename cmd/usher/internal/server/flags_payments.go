@@ -15,11 +15,6 @@ import (
 	"github.com/usherhq/usher/engine/payment/stripe"
 )
 
-// This file turns the flags of usher serve into payment providers and outgoing webhooks. Webhooks go in two directions. A provider
-// webhook, or notice, is a message from a payment provider to Usher. A hook (--hook) is a URL to which Usher posts changes of
-// bookings. Both kinds are signed with secrets from files. Secrets.read returns the lines of such a file, and calls the function
-// that it is given whenever the file changes later.
-
 const (
 	methodSandbox  = "sandbox"
 	methodExternal = "external"
@@ -29,14 +24,12 @@ const (
 	maxStripeRate  = 10_000 // requests per second, the limit of stripe.Config.Rate
 )
 
-// These constants say how many secrets a file may hold.
 const (
 	oneSecret       = 1
 	oldAndNewSecret = 2 // during a rotation
 )
 
-// PaymentFlags set the payment methods and the webhooks. Secrets come only from files, because
-// every user of the machine can see command lines.
+// PaymentFlags take secrets only from files, because every user of the machine can see command lines.
 type PaymentFlags struct {
 	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (charges nothing), external (the shop collects the payment), cash and card (at a counter), stripe. Default: cash, card, and sandbox for direct callers on this machine. If you name any, the others are off."`
 	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after it expires while its payment is in progress (30s), at most 1h; 0: not at all."`
@@ -59,7 +52,6 @@ type PaymentFlags struct {
 	HookSetAsideAfter         time.Duration `group:"Webhooks" default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is dead-lettered (10m); 0: forever. Later messages wait until then. See usher hooks."`
 }
 
-// Fill copies the flags into an engine's configuration. It reads secret files through secrets, which reloads them on a change.
 func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
 	cfg.PaymentGrace = f.PaymentGrace
 	if f.PaymentGrace == 0 {
@@ -82,14 +74,12 @@ func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
 	return err
 }
 
-// providers returns the payment methods. A flag for a method that is not in use is an error.
 func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider, error) {
 	names := f.Payments
 	if len(names) == 0 {
 		names = []string{methodSandbox, methodCash, methodCard}
 	}
 
-	// Refuse the options of methods that are not enabled.
 	rate := ""
 	if f.StripeRate != 0 {
 		rate = strconv.Itoa(f.StripeRate)
@@ -109,7 +99,6 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 		}
 	}
 
-	// Create a provider for each method.
 	all := make(map[string]payment.Provider)
 	for _, name := range names {
 		if _, twice := all[name]; twice {
@@ -143,8 +132,6 @@ func (f *PaymentFlags) provider(name string, secrets *Secrets) (payment.Provider
 	return nil, fmt.Errorf("--payments: %q is not %s, %s, %s, %s or %s", name, methodSandbox, methodExternal, methodCash, methodCard, methodStripe)
 }
 
-// takeNotices makes a provider accept the provider webhooks that are signed with the secrets in a file. It does nothing if path is
-// empty. The file may hold two secrets during a rotation.
 func takeNotices(p interface{ TakeNotices(...signed.Secret) error }, flag, path string, secrets *Secrets) error {
 	if path == "" {
 		return nil
@@ -160,16 +147,15 @@ func takeNotices(p interface{ TakeNotices(...signed.Secret) error }, flag, path 
 	if err != nil {
 		return err
 	}
-	return use(lines, nil) // apply the first secrets; use does not need the engine
+	return use(lines, nil)
 }
 
-// stripe returns the Stripe provider. When its key or its webhook secret changes on disk, the provider gets the new value.
 func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 	if f.StripeKeyFile == "" {
 		return nil, errors.New("--payments stripe needs --stripe-key-file")
 	}
 
-	// The functions that reload the secrets use p, which is assigned at the end, before any file is polled.
+	// The functions that reload the secrets use p, which is assigned before any file is polled.
 	var p *stripe.Provider
 	keys, err := secrets.read("--stripe-key-file", f.StripeKeyFile, oneSecret, func(lines []string, _ *engine.Engine) error {
 		return inFile("--stripe-key-file", f.StripeKeyFile, p.UseAPIKey(lines[0]))
@@ -209,7 +195,6 @@ func stripeMethods(names []string) ([]string, error) {
 	return types, nil
 }
 
-// inFile adds flag and file to a provider's error about a secret.
 func inFile(flag, path string, err error) error {
 	if err == nil {
 		return nil
@@ -217,7 +202,6 @@ func inFile(flag, path string, err error) error {
 	return fmt.Errorf("%s: %s: %s", flag, path, strings.TrimPrefix(err.Error(), "stripe: "))
 }
 
-// hooks returns the outgoing webhooks with their secrets.
 func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	urls := cli.URLList(f.Hook)
 	files := cli.PathList(f.HookSecretFile)
@@ -238,7 +222,6 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 		return nil, fmt.Errorf("--hook-set-aside-after %v is negative", f.HookSetAsideAfter)
 	}
 
-	// Build the webhooks. A file that several of them share is read only once.
 	secretsByFile := make(map[string][]signed.Secret)
 	var all []engine.Hook
 	for i, u := range urls {
@@ -265,10 +248,8 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	return all, nil
 }
 
-// secretFileOf returns the secret file of the hook at an index. files holds one file for each hook, or a single file for all.
 func secretFileOf(hook int, files []string) string { return files[min(hook, len(files)-1)] }
 
-// urlsOf returns the URLs whose messages are signed with the secrets in path.
 func urlsOf(path string, urls, files []string) (all []string) {
 	for i, u := range urls {
 		if secretFileOf(i, files) == path {
@@ -278,8 +259,6 @@ func urlsOf(path string, urls, files []string) (all []string) {
 	return all
 }
 
-// hookSecrets reads the secrets that sign the messages to the given URLs, and arranges for the engine to get new ones when the file
-// changes.
 func hookSecrets(path string, urls []string, secrets *Secrets) ([]signed.Secret, error) {
 	const flag = "--hook-secret-file"
 	lines, err := secrets.read(flag, path, oldAndNewSecret, func(lines []string, e *engine.Engine) error {
@@ -300,7 +279,6 @@ func hookSecrets(path string, urls []string, secrets *Secrets) ([]signed.Secret,
 	return webhookSecrets(flag, path, lines)
 }
 
-// webhookSecrets parses the lines of a file: secrets of Standard Webhooks.
 func webhookSecrets(flag, path string, lines []string) (secrets []signed.Secret, err error) {
 	secrets = make([]signed.Secret, len(lines))
 	for i, line := range lines {

@@ -9,8 +9,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// PeopleFlags configure bot protection: a challenge that buyers must solve before they join a queue or hold seats. --check-url and
-// the flags after it select an external CAPTCHA service.
+// PeopleFlags configure bot protection.
 type PeopleFlags struct {
 	CheckPeople     []string `placeholder:"join,hold" help:"Bot protection: require a challenge before buyers join queues, hold seats, or both. The challenge is a proof of work in the browser, or the one that --check-url verifies."`
 	CheckURL        string   `name:"check-url" placeholder:"URL" help:"The verification endpoint of Turnstile, hCaptcha, reCAPTCHA or a compatible service."`
@@ -22,7 +21,6 @@ type PeopleFlags struct {
 	CheckHostname   []string `placeholder:"HOST" help:"A host whose pages may show its widget, such as shop.example. Repeatable. Default: any."`
 }
 
-// People returns the settings of bot protection. It reads the CAPTCHA secret through secrets, which reloads it on a change.
 func (f *PeopleFlags) People(secrets *Secrets) (check transport.PeopleCheck, err error) {
 	for _, given := range f.CheckPeople {
 		switch strings.ToLower(strings.TrimSpace(given)) {
@@ -35,7 +33,6 @@ func (f *PeopleFlags) People(secrets *Secrets) (check transport.PeopleCheck, err
 		}
 	}
 
-	// The rest concerns an external service.
 	serviceFlags := f.CheckURL + f.CheckName + f.CheckSiteKey + f.CheckSecretFile + f.CheckAction + strings.Join(f.CheckHostname, "")
 	switch {
 	case serviceFlags == "" && f.CheckMinScore == nil:
@@ -60,7 +57,6 @@ func (f *PeopleFlags) People(secrets *Secrets) (check transport.PeopleCheck, err
 		check.Verifier.Hostnames = append(check.Verifier.Hostnames, host)
 	}
 
-	// Read the service's secret, and keep it current when its file changes.
 	check.Verifier.Secret, err = secrets.current("--check-secret-file", f.CheckSecretFile)
 	if err != nil {
 		return check, err

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/oidc"
 )
 
-// SignInFlags say how people sign in to the console.
 type SignInFlags struct {
 	NoConsole       bool          `name:"no-console" help:"Do not serve the console or the chart designer's script. The API stays the same, but one-time links need the --console-url of another node."`
 	SessionLength   time.Duration `default:"12h" placeholder:"DURATION" help:"How long a person stays signed in to the console, up to 720h (12h)."`
@@ -26,15 +25,13 @@ type SignInFlags struct {
 	OIDCName        string        `name:"oidc-name" placeholder:"NAME" help:"The provider's name on the sign-in button. Default: the issuer's host."`
 }
 
-// SignIn returns the settings for signing in to the console. domains are the values of --acme-domain, of which the first is the
-// console's default address.
+// SignIn returns the settings for signing in to the console. domains are the values of --acme-domain.
 func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.SignIn, err error) {
 	if f.SessionLength < time.Second || f.SessionLength > access.MaxSessionLength {
 		return s, fmt.Errorf("--session-length %v: want 1s to 720h", f.SessionLength)
 	}
 	s.SessionLength = f.SessionLength
-	// s.URL is the console's address, to which one-time sign-in links lead. It defaults to this node's own domain or address. With
-	// --no-console, links to this node would not work, so there is no default.
+	// With --no-console, sign-in links to this node would not work, so the URL has no default.
 	s.URL = OriginOf(f.ConsoleURL)
 	s.RequireURL = f.NoConsole
 	if s.URL == "" && len(domains) > 0 && !f.NoConsole {
@@ -44,7 +41,6 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 		return s, fmt.Errorf("--console-url %s: want an address without a path, such as https://office.example.com", f.ConsoleURL)
 	}
 
-	// OpenID Connect is optional. Once any of its flags is given, three of them are required.
 	others := f.OIDCClientID + f.OIDCSecretFile + f.OIDCGroupsClaim + f.OIDCNameClaim + f.OIDCName + strings.Join(f.OIDCGroup, "") + strings.Join(f.OIDCScope, "")
 	switch {
 	case f.OIDCIssuer == "" && others == "":
@@ -56,7 +52,6 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	return s, err
 }
 
-// isOrigin reports whether an address consists of http:// or https://, and a host with nothing after it.
 func isOrigin(address string) bool {
 	scheme, host, _ := strings.Cut(address, "://")
 	if scheme != "http" && scheme != "https" {

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/web"
 )
 
-// SiteFlags are the flags of the HTTP server, which usher serve and usher gateway share.
 type SiteFlags struct {
 	MonitorListen string   `group:"Listeners" placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
 	AllowedOrigin []string `group:"Callers" placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
@@ -25,8 +24,6 @@ type SiteFlags struct {
 	TraceFlags    `group:"Logs and traces"`
 }
 
-// Server returns the HTTP server's configuration: its page, origins, proxies and limits. stripeKey and methods are the values of
-// --stripe-publishable-key and --stripe-method.
 func (f *SiteFlags) Server(stripeKey string, methods []string) (cfg transport.Config, err error) {
 	cfg.NoCalls = f.NoCalls
 	if f.SlowRequest < 0 {
@@ -53,7 +50,6 @@ func (f *SiteFlags) Server(stripeKey string, methods []string) (cfg transport.Co
 	return cfg, err
 }
 
-// page returns the page for buyers, which pays through Stripe if Stripe's publishable key is given.
 func page(stripeKey string, methods []string) (http.Handler, error) {
 	methods, err := stripeMethods(methods)
 	if err != nil {

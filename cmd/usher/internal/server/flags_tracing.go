@@ -19,14 +19,12 @@ import (
 
 const tracesPath = "/v1/traces"
 
-// TraceFlags are the flags for OpenTelemetry traces.
 type TraceFlags struct {
 	OTLPEndpoint string `secret:"" name:"otlp-endpoint" placeholder:"URL" help:"Send traces to this OpenTelemetry collector, as OTLP over HTTP, e.g. http://localhost:4318. Default: the collector of OTEL_EXPORTER_OTLP_TRACES_ENDPOINT or OTEL_EXPORTER_OTLP_ENDPOINT, else no traces."`
 	TraceSample  string `default:"1%" placeholder:"SHARE" help:"The share of requests that are traced, such as 0.05 or 5% (1%). A request with a traceparent header follows that instead."`
 }
 
-// Traces returns the provider of a process's spans, or nil if tracing is off. Call stop before the process ends. The collector is
-// --otlp-endpoint, or else the one that OpenTelemetry's standard variables name.
+// Traces returns nil if tracing is off. Call stop before the process ends.
 func (f *TraceFlags) Traces(ctx context.Context, service, instance string, log *slog.Logger) (_ trace.TracerProvider, stop func(), err error) {
 	c := exportConfig{Service: service, Version: cli.ThisBuild().Version(), Instance: instance, Log: log}
 	c.Ratio, err = f.ratio()
@@ -51,7 +49,6 @@ func (f *TraceFlags) Traces(ctx context.Context, service, instance string, log *
 	return startExport(ctx, c)
 }
 
-// ratio parses --trace-sample, a fraction or a percentage, and returns a share from 0 to 1.
 func (f *TraceFlags) ratio() (float64, error) {
 	number, percent := strings.CutSuffix(strings.TrimSpace(f.TraceSample), "%")
 	ratio, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
@@ -65,7 +62,7 @@ func (f *TraceFlags) ratio() (float64, error) {
 	return ratio, nil
 }
 
-// url returns the address for traces. It accepts an endpoint with or without /v1/traces, since vendors document both.
+// url accepts an endpoint with or without /v1/traces, since vendors document both.
 func (f *TraceFlags) url() (string, error) {
 	collector, err := client.At("--otlp-endpoint", f.OTLPEndpoint, "http://localhost:4318")
 	if err != nil {
@@ -82,8 +79,6 @@ func (f *TraceFlags) url() (string, error) {
 func collectorFromEnv() (string, error) {
 	env := func(name string) string { return strings.TrimSpace(os.Getenv(name)) }
 
-	// The variable for traces holds a complete URL, and takes precedence. The general variable holds a base URL, to which the path
-	// for traces is added.
 	const base, traces = "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"
 	name := traces
 	if env(name) == "" {
@@ -105,7 +100,6 @@ func collectorFromEnv() (string, error) {
 	return env(name), nil
 }
 
-// isCollectorURL reports whether u is an http or https URL with a host and without credentials.
 func isCollectorURL(u *url.URL) bool {
 	isHTTP := u.Scheme == "http" || u.Scheme == "https"
 	return isHTTP && u.Host != "" && u.User == nil

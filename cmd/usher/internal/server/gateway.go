@@ -9,8 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/gateway"
 )
 
-// Gateway is the server behind usher gateway. It has no engine of its own, and relies on its upstreams, which are nodes or other
-// gateways. The embedded Site holds its listeners.
+// Gateway is the server behind usher gateway.
 type Gateway struct{ *Site }
 
 // Open starts to connect to the upstreams, and does not wait for them. It replaces cfg.Server by the site's configuration.
@@ -26,7 +25,6 @@ func (g Gateway) Open(cfg gateway.Config) (err error) {
 	return nil
 }
 
-// Serve serves requests until ctx ends, then closes all listeners and the connections to the upstream.
 func (g Gateway) Serve(ctx context.Context) error {
 	err := g.serve(ctx, func(string) {}) // warnings are logged too, and a gateway has no status that could show them
 	return errors.Join(err, g.monitor.close())
@@ -34,7 +32,7 @@ func (g Gateway) Serve(ctx context.Context) error {
 
 const readyInterval = 10 * time.Millisecond
 
-// WaitReady waits until /readyz responds with 200, which means that an upstream has been reached. The only error is ctx's.
+// WaitReady waits until an upstream has been reached. The only error is ctx's.
 func (g Gateway) WaitReady(ctx context.Context) error {
 	probe, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/readyz", http.NoBody)
 	if err != nil {
@@ -55,7 +53,6 @@ func (g Gateway) WaitReady(ctx context.Context) error {
 	}
 }
 
-// statusWriter keeps only the status of a response.
 type statusWriter int
 
 func (*statusWriter) Header() http.Header         { return http.Header{} }

@@ -14,8 +14,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// NewSite returns a Site with a main listener that is already open. It opens the monitoring listener, unless that address is empty.
-// After an error, it closes the main listener.
+// NewSite is like [Listen] with a main listener that is already open, which it closes after an error.
 func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, error) {
 	monitor, err := openMonitor(monitoring, log)
 	if err != nil {
@@ -25,10 +24,8 @@ func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, err
 	return &Site{Log: log, Listener: main, monitor: monitor}, nil
 }
 
-// Handler returns the API and the page of a node that is open.
 func (n *Node) Handler() http.Handler { return n.server.Handler() }
 
-// OpsHandler returns what the operations listener of an open node serves.
 func (n *Node) OpsHandler() http.Handler { return n.server.OpsHandler() }
 
 // CloseHandlers closes the websockets of a node whose handlers were mounted in another server.
@@ -59,7 +56,6 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...str
 		listener = netutil.LimitListener(listener, most)
 	}
 
-	// Serve, and keep the certificates up to date.
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -77,7 +73,6 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...str
 	case <-ctx.Done():
 	}
 
-	// Give the requests in flight some time to finish, and then close their connections.
 	draining, stopDraining := context.WithTimeout(context.Background(), transport.DefaultLimits().Drain)
 	defer stopDraining()
 	if serving.Shutdown(draining) != nil {
@@ -86,15 +81,14 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...str
 	return nil
 }
 
-// HandlerConnections returns how many connections ServeHandler accepts. boundConnections yields the number of sockets that the process
-// can afford, after a reserve for the files of a node in this process. Half of those go to visitors, because each proxied request
-// needs a second socket to the protected website.
+// HandlerConnections returns how many connections ServeHandler accepts: half of the affordable sockets, because each proxied
+// request needs a second one to the protected website.
 func HandlerConnections(log *slog.Logger) int {
 	return boundConnections(log, transport.Limits{}).OpenFiles / 2
 }
 
-// shedConnections closes the new connections of a server that has most. So that the idle connections of a crowd keep nobody out, it turns
-// keep-alive off at a third of most, and on again at a sixth. The rest is for websockets and for requests in flight.
+// shedConnections closes new connections beyond most. So that a crowd's idle connections keep nobody out, it turns keep-alive off
+// well before that, which leaves room for websockets and requests in flight.
 func shedConnections(server *http.Server, most int) {
 	many := most / 3
 	var mu sync.Mutex

@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// KeepKey returns the secret of the API key that is stored in a file. If the file is missing or its key is no longer valid, it creates
-// a key and saves the secret there. The engine must be ready.
+// KeepKey returns the secret of the API key in a file. If the file is missing or its key is no longer valid, it creates a key and
+// saves it there. The engine must be ready.
 func (n *Node) KeepKey(ctx context.Context, path string, wanted access.NewKey) (string, error) {
 	secret, err := client.ReadKey(path)
 	if err == nil {
@@ -40,8 +40,8 @@ type unsavedKeyError struct{ error }
 
 func (e *unsavedKeyError) Unwrap() error { return e.error }
 
-// KeepGatewayKey is KeepKey for --gateway-key-out. It waits for the engine, and retries, because a new cluster may still change its
-// leaders. It logs its errors, since the node can sell without gateways.
+// KeepGatewayKey is KeepKey for --gateway-key-out. It retries, because a new cluster may still change its leaders, and only logs
+// errors, since the node can sell without gateways.
 func (n *Node) KeepGatewayKey(ctx context.Context, path string) {
 	for n.Engine.WaitReady(ctx) == nil {
 		_, err := n.KeepKey(ctx, path, access.NewKey{Name: "gateways", Role: access.Gateway})

@@ -10,8 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
-// This file opens TCP listeners for the addresses in flags, with errors that name the flag and say what to do.
-
 // IsLoopback reports whether only this machine can reach an address. A name other than
 // localhost counts as reachable from elsewhere.
 func IsLoopback(addr string) (bool, error) {
@@ -30,7 +28,6 @@ func IsLoopback(addr string) (bool, error) {
 // its ports, so a node that is started right away finds them taken.
 const portTimeout = 2 * time.Second
 
-// listen opens addr. If the port is in use, it retries until the timeout. what is the flag's name, with which errors begin.
 func listen(what, addr string, timeout time.Duration) (net.Listener, error) {
 	if _, _, err := net.SplitHostPort(addr); err != nil {
 		return nil, fmt.Errorf("%s: address %q: want HOST:PORT", what, addr)
@@ -52,8 +49,7 @@ func listen(what, addr string, timeout time.Duration) (net.Listener, error) {
 	return ln, nil
 }
 
-// ListenAdmin opens the operations listener, or returns nil for "" and "off". If the default port is taken, as by
-// another node on this machine, it chooses a free one and says so.
+// ListenAdmin opens the operations listener, or returns nil for "" and "off".
 func ListenAdmin(addr string, say func(string)) (net.Listener, error) {
 	if addr == "" || addr == "off" {
 		return nil, nil
@@ -61,11 +57,9 @@ func ListenAdmin(addr string, say func(string)) (net.Listener, error) {
 	return ListenNear("--admin-listen", addr, defaultAdmin, say)
 }
 
-// defaultAdmin is the default of --admin-listen.
 const defaultAdmin = "127.0.0.1:9090"
 
-// ListenNear opens addr. If that fails and addr is only the default, it chooses any free port and reports that through say, so that
-// a demo can run beside a server.
+// ListenNear falls back to any free port if addr fails and is only the default, so that a demo can run beside a server.
 func ListenNear(what, addr, defaultAddr string, say func(string)) (net.Listener, error) {
 	ln, err := listen(what, addr, 0)
 	if err == nil || addr != defaultAddr {
@@ -85,7 +79,6 @@ func URLOf(ln net.Listener) string {
 	return "http://" + net.JoinHostPort(host, fmt.Sprint(addr.Port)) + "/"
 }
 
-// CloseListeners closes the listeners that are not nil.
 func CloseListeners(all ...net.Listener) {
 	for _, ln := range all {
 		if ln != nil {
@@ -94,8 +87,8 @@ func CloseListeners(all ...net.Listener) {
 	}
 }
 
-// listenTCP opens a listener whose connections get TCP keep-alive probes only after a minute of silence. Websockets are pinged more
-// often than that, so healthy ones are never probed. With Go's default, every idle client would get a probe every 15 s.
+// listenTCP sends keep-alive probes only after a minute of silence, so healthy websockets, which are pinged more often, get none.
+// Go's default would probe every idle client every 15 s.
 func listenTCP(addr string) (net.Listener, error) {
 	c := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: time.Minute}}
 	return c.Listen(context.Background(), "tcp", addr)

@@ -11,13 +11,12 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// Exposure says how a node is reached.
 type Exposure struct {
-	Listen       string             // the value of --listen
+	Listen       string
 	Public       bool               // other machines can reach a listener of the API
 	Certificates https.Certificates // nil for plain HTTP
 	HTTPSByProxy bool
-	Proxies      int // how many networks --trusted-proxy names
+	Proxies      int
 }
 
 // CheckLinks refuses to mail real people links that they cannot open. An address in --public-url is the operator's choice, and is

@@ -22,12 +22,12 @@ const maxMonitorConns = 256
 type monitor struct {
 	ln      net.Listener
 	server  *http.Server
-	handler atomic.Pointer[http.Handler] // replaced by serveFrom once the real server exists
-	why     atomic.Pointer[string]       // the response to probes while there is no engine
-	ended   chan struct{}                // closed when serve has returned
+	handler atomic.Pointer[http.Handler]
+	why     atomic.Pointer[string] // the response to probes while there is no engine
+	ended   chan struct{}
 }
 
-// openMonitor starts to serve on addr, with responses that say that the server is starting. It returns nil if addr is "" or "off".
+// openMonitor returns nil if addr is "" or "off". Until serveFrom is called, probes are told that the server is not ready.
 func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 	if addr == "" || addr == "off" {
 		return nil, nil
@@ -38,8 +38,6 @@ func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 	}
 	m := &monitor{ln: ln, ended: make(chan struct{})}
 
-	// Until serveFrom is called, a placeholder handler from transport.Starting answers the probes. It reports that the server is not
-	// ready, with the reason in m.why.
 	m.note("starting")
 	_, starting := transport.Starting(func() string { return *m.why.Load() })
 	probes := http.NewServeMux()
@@ -65,14 +63,12 @@ func (m *monitor) serve(log *slog.Logger) {
 	}
 }
 
-// note sets the reason that probes are given while the engine is starting.
 func (m *monitor) note(why string) {
 	if m != nil {
 		m.why.Store(&why)
 	}
 }
 
-// serveFrom replaces the placeholder handler. From now on, s answers the probes and serves the metrics.
 func (m *monitor) serveFrom(s *transport.Server) {
 	if m != nil {
 		h := s.MonitorHandler()
@@ -80,7 +76,6 @@ func (m *monitor) serveFrom(s *transport.Server) {
 	}
 }
 
-// close ends all connections at once.
 func (m *monitor) close() error {
 	if m == nil {
 		return nil

@@ -12,15 +12,14 @@ import (
 	"github.com/usherhq/usher/transport/console"
 )
 
-// Node is the server behind usher serve: an engine, and a Site, which holds the listeners and the HTTP server. Call Open, Serve and
-// Close in this order.
+// Node is the server behind usher serve. Call Open, Serve and Close in this order.
 type Node struct {
 	*Site
 	Engine    *engine.Engine
 	NoConsole bool
 }
 
-// Open starts the engine. The engine need not be ready when Open returns.
+// Open starts the engine, which need not be ready when Open returns.
 func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 	n.openRegistry()
 	cfg.Registerer = n.Registry
@@ -44,13 +43,11 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 	return nil
 }
 
-// start starts the engine. Until the other nodes of a new cluster respond, requests get a 503 with the reason.
 func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, error) {
 	if cfg.Cluster == nil {
 		return engine.Start(ctx, cfg)
 	}
 
-	// Temporary servers borrow the listeners while the engine waits for its cluster.
 	temporary := serveStarting(n.Log, n.tls(), n.Listener, n.API, n.Operators)
 	cfg.Assembling = func(why string) {
 		temporary.note(why)
@@ -59,7 +56,6 @@ func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, er
 	}
 	e, err := engine.Start(ctx, cfg)
 	if stopErr := temporary.close(); stopErr != nil {
-		// The node cannot serve without its listeners, so an engine that has started is closed again.
 		if err == nil {
 			err = e.Close()
 		}
@@ -68,8 +64,7 @@ func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, er
 	return e, err
 }
 
-// Serve serves requests until ctx ends or the engine has to stop, then closes the listeners. The error says why the
-// engine had to stop, or what failed. The caller still has to close the node.
+// Serve serves requests until ctx ends or the engine has to stop, then closes the listeners. The caller still has to close the node.
 func (n *Node) Serve(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -88,8 +83,7 @@ func (n *Node) Serve(ctx context.Context) error {
 // could not be restarted.
 const closeTimeout = 20 * time.Second
 
-// Close stops the engine, then the monitoring listener. It returns an error if the engine does not stop in time; the process
-// should exit even then.
+// Close returns an error if the engine does not stop in time. The process should exit even then.
 func (n *Node) Close() error {
 	closed := make(chan error, 1)
 	go func() { closed <- n.Engine.Close() }()

@@ -16,25 +16,23 @@ import (
 
 const maxSecretFile = 4 << 10
 
-// flagFile is a file of secrets that a flag names, such as an API key of a payment provider. It holds 1 to maxSecrets secrets, one
-// per line. The node polls the file, so that a secret can be rotated without a restart.
+// flagFile is a file of secrets, one per line, that a flag names.
 type flagFile struct {
 	flag, path string
 	maxSecrets int
 	use        func(lines []string, e *engine.Engine) error // replaces the secrets in use
 
-	// Secrets.poll keeps its state between polls in these fields.
-	inUse   []string // the secrets that are in use
-	last    string   // what the last poll found: the lines, or an error message
-	problem string   // why the file's present content is not in use; "" if it is
+	// The state of Secrets.poll.
+	inUse   []string
+	last    string // what the last poll found: the lines, or an error message
+	problem string // why the file's present content is not in use; "" if it is
 }
 
-// secretStart matches the beginning of a Stripe key or a webhook secret. It detects that an operator has put the secret itself into a
-// flag, instead of the name of a file. Error messages must then not quote the flag's value.
+// secretStart detects a Stripe key or a webhook secret that was given in place of a file name. Errors must then not quote the
+// flag's value.
 var secretStart = regexp.MustCompile(`^\s*(sk|rk|whsec)_`)
 
-// lines reads the file, and ignores empty lines. It refuses a file that everybody can write to. Errors never contain the
-// file's text.
+// lines returns the file's secrets. Errors never contain its text.
 func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	file, err := os.Open(f.path)
 	if err != nil && secretStart.MatchString(f.path) {
@@ -63,7 +61,6 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 		return nil, 0, fmt.Errorf("%s: %s has more than %d bytes, so it is not a secret file", f.flag, f.path, maxSecretFile)
 	}
 
-	// Each line that is not empty is a secret.
 	var lines []string
 	for line := range strings.Lines(string(raw)) {
 		line = strings.TrimSpace(line)
@@ -77,7 +74,7 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	return lines, mode, nil
 }
 
-// linesAgain rereads the file. It fails if the file has become a pipe or a device, since opening that might block forever.
+// linesAgain fails if the file has become a pipe or a device, since opening that might block forever.
 func (f *flagFile) linesAgain() ([]string, fs.FileMode, error) {
 	if info, err := os.Stat(f.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, 0, fmt.Errorf("%s: %s is not a regular file any more", f.flag, f.path)

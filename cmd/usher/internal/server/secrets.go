@@ -18,14 +18,14 @@ import (
 // Secrets reads the secret files that flags name. [Secrets.Watch] polls them, and applies changes without a restart.
 type Secrets struct {
 	log   *slog.Logger
-	every time.Duration // the polling interval
+	every time.Duration
 	files []*flagFile
 }
 
 // NewSecrets returns a Secrets that logs to log, but never what is in a file.
 func NewSecrets(log *slog.Logger) *Secrets { return &Secrets{log: log, every: time.Second} }
 
-// read reads a file for the first time, and registers it for Watch, which calls use whenever its content changes.
+// read registers a file for Watch, which calls use on later changes of its content.
 func (s *Secrets) read(flag, path string, maxSecrets int, use func(lines []string, e *engine.Engine) error) ([]string, error) {
 	f := &flagFile{flag: flag, path: path, maxSecrets: maxSecrets, use: use}
 	lines, mode, err := f.lines()
@@ -57,7 +57,7 @@ func (s *Secrets) current(flag, path string) (func() string, error) {
 	return func() string { return *secret.Load() }, nil
 }
 
-// warnIfOpen logs a warning if everybody can read a file. That is not an error, because containers get their secrets that way.
+// warnIfOpen only warns of a file that everybody can read, because containers get their secrets that way.
 func (s *Secrets) warnIfOpen(f *flagFile, mode fs.FileMode) {
 	if system.AnybodyReads(mode) {
 		s.log.Warn("anybody on this machine can read a secret", "flag", f.flag, "file", f.path, "mode", fmt.Sprintf("%04o", mode.Perm()))
@@ -84,8 +84,8 @@ func (s *Secrets) Watch(ctx context.Context, e *engine.Engine) {
 	}
 }
 
-// poll reads a file, and puts changed secrets into use. It acts only once two polls in a row have found the same content, because a
-// file that is edited in place is empty or half written for a moment.
+// poll acts only once two polls in a row have found the same content, because a file that is edited in place is empty or half
+// written for a moment.
 func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 	lines, mode, err := f.linesAgain()
 	found := strings.Join(lines, "\n")
@@ -106,8 +106,6 @@ func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 	s.reportProblem(f, e, err)
 }
 
-// reportProblem logs a file's problem, and shows it as a warning of e, when it appears, changes or ends. err is nil if the file can
-// be used.
 func (s *Secrets) reportProblem(f *flagFile, e *engine.Engine, err error) {
 	problem := ""
 	if err != nil {

@@ -18,15 +18,14 @@ import (
 	"github.com/usherhq/usher/transport/web"
 )
 
-// Site is the HTTP server of a node or a gateway, with its listeners.
 type Site struct {
 	Log       *slog.Logger
 	Listener  net.Listener       // of the API and the page; closed by Open on an error, else by Serve
 	API       net.Listener       // the API-only listener, or nil; closed with Listener
 	Operators net.Listener       // the operations listener, or nil; closed with Listener
 	HTTPS     https.Certificates // for Listener and API; nil if they serve plain HTTP
-	// Config is completed by the Open method of [Node] or [Gateway], which adds the engine, the logger, TLS, the registry and the
-	// limits on connections. If it has no Page, buyers get a page on which they pay in the sandbox.
+	// Config is completed by the Open method of [Node] or [Gateway]. If it has no Page, buyers get a page on which they pay in
+	// the sandbox.
 	Config transport.Config
 
 	Registry *prometheus.Registry // set by Open
@@ -64,7 +63,6 @@ func Listen(log *slog.Logger, main, api, operators, monitoring string) (*Site, e
 
 func (s *Site) closeListeners() { CloseListeners(s.Listener, s.API, s.Operators) }
 
-// openRegistry creates the registry, with the metrics of the process.
 func (s *Site) openRegistry() {
 	s.Registry = prometheus.NewRegistry()
 	s.Registry.MustRegister(cli.ThisBuild().Metric(), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -73,7 +71,6 @@ func (s *Site) openRegistry() {
 	}
 }
 
-// serverConfig returns the complete configuration, except for the engine.
 func (s *Site) serverConfig() transport.Config {
 	cfg := s.Config
 	if cfg.Page == nil {
@@ -87,8 +84,6 @@ func (s *Site) serverConfig() transport.Config {
 	return cfg
 }
 
-// serve serves requests and renews the certificates until ctx ends, then closes the listeners. It calls warn with problems of the
-// certificates, and with "" when they are over.
 func (s *Site) serve(ctx context.Context, warn func(text string)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
@@ -102,7 +97,7 @@ func (s *Site) serve(ctx context.Context, warn func(text string)) error {
 	var api errgroup.Group
 	if s.API != nil {
 		api.Go(func() error {
-			defer cancel() // if this listener fails, the whole server stops
+			defer cancel()
 			return s.server.ServeAPI(ctx, s.API)
 		})
 	}

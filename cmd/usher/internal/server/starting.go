@@ -13,18 +13,15 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// A node of a new cluster may wait a long time for its peers before its engine runs. This file answers requests in the meantime,
-// with a 503 that says why. Temporary HTTP servers borrow the node's listeners, and give them back still open.
-
-// starting is the set of temporary servers.
+// starting is a set of temporary servers that respond with a 503 while a node of a new cluster waits for its peers. They borrow
+// the node's listeners, and give them back still open.
 type starting struct {
-	why     atomic.Pointer[string] // the reason that the responses give
+	why     atomic.Pointer[string]
 	servers []*http.Server
 	lent    []*lentListener // lent[i] is the listener of servers[i]
-	done    chan error      // receives the result of each server's Serve
+	done    chan error
 }
 
-// serveStarting starts a temporary server on each listener that is not nil. If secure is not nil, main and api use HTTPS.
 func serveStarting(log *slog.Logger, secure *tls.Config, main, api, ops net.Listener) *starting {
 	l := &starting{done: make(chan error, 3)}
 	l.note("starting")
@@ -51,17 +48,13 @@ func serveStarting(log *slog.Logger, secure *tls.Config, main, api, ops net.List
 	return l
 }
 
-// note sets the reason that the responses give.
 func (l *starting) note(why string) { l.why.Store(&why) }
 
-// close stops serving and leaves the listeners open for the next server.
 func (l *starting) close() error {
 	var errs []error
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 
-	// Stop the servers one at a time. Giving a listener back makes its Serve return, and Shutdown then waits for the requests in
-	// flight.
 	for i, s := range l.servers {
 		l.lent[i].giveBack()
 		err := <-l.done
@@ -85,7 +78,6 @@ type lentListener struct {
 	given atomic.Bool
 }
 
-// Accept fails once the listener was given back.
 func (l *lentListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
 	if l.given.Load() {
@@ -97,7 +89,6 @@ func (l *lentListener) Accept() (net.Conn, error) {
 	return c, err
 }
 
-// Close leaves the listener open.
 func (l *lentListener) Close() error { return nil }
 
 func (l *lentListener) deadline(t time.Time) error {
@@ -107,11 +98,9 @@ func (l *lentListener) deadline(t time.Time) error {
 	return nil
 }
 
-// giveBack makes the current and all later calls of Accept fail, without closing the listener.
 func (l *lentListener) giveBack() {
 	l.given.Store(true)
 	_ = l.deadline(time.Unix(1, 0)) // a past deadline unblocks Accept; it cannot fail for a TCP listener
 }
 
-// rearm removes the deadline that giveBack has set, so that the next server can accept connections.
 func (l *lentListener) rearm() error { return l.deadline(time.Time{}) }

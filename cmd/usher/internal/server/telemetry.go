@@ -16,32 +16,29 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// This file sends a process's traces to an OpenTelemetry collector, as OTLP over HTTP. Only this package imports the
-// SDK and an exporter, so applications that embed Usher link neither.
+// Only this package imports the OpenTelemetry SDK and an exporter, so that applications that embed Usher link neither.
 
 const (
-	// maxFollowed limits the tracing that callers can ask for, in spans per second. A request is normally traced if its traceparent
-	// header says that the caller traces it. Anyone can send that header, so without a limit a crowd could have all its claims traced.
+	// maxFollowed limits, in spans per second, the tracing that callers ask for with a traceparent header. Anyone can send that
+	// header, so a crowd could otherwise have all its claims traced.
 	maxFollowed = 2000
 	// maxQueued is how many spans may wait for the collector. Further spans are dropped.
-	maxQueued = 16384
-	// exportEvery is the longest time that a span waits for its batch to fill.
+	maxQueued   = 16384
 	exportEvery = time.Second
 	// exportCloseTimeout is how long the last spans may delay the end of the process.
 	exportCloseTimeout = 2 * time.Second
 )
 
-// exportConfig says where spans go, and whose they are.
 type exportConfig struct {
 	URL   string  // of the collector, with the path for traces
 	Ratio float64 // the share, 0 to 1, of requests without a traceparent that are sampled
-	// Service, Version and Instance describe the process. Without an Instance, the host's name and the process id are used.
+	// Instance defaults to the host's name and the process id.
 	Service, Version, Instance string
 	Log                        *slog.Logger
 }
 
-// startExport returns a provider, and a function that sends the remaining spans. It does not contact the collector, and no request
-// ever waits for it. The standard variables OTEL_EXPORTER_OTLP_HEADERS, OTEL_SERVICE_NAME and so on apply.
+// startExport returns a provider, and a function that sends the remaining spans. It does not contact the collector, and no
+// request ever waits for it. The standard OTEL_ variables apply.
 func startExport(ctx context.Context, c exportConfig) (_ trace.TracerProvider, stop func(), _ error) {
 	host, _ := os.Hostname() // only a label, so it may be empty
 	process, err := resource.New(ctx, resource.WithAttributes(
@@ -56,8 +53,6 @@ func startExport(ctx context.Context, c exportConfig) (_ trace.TracerProvider, s
 		return nil, nil, err
 	}
 
-	// A span without a parent is sampled at c.Ratio. A span with a parent follows its parent's decision, but at most maxFollowed
-	// times a second if the parent is in another process.
 	provider := sdk.NewTracerProvider(
 		sdk.WithResource(process),
 		sdk.WithSampler(sdk.ParentBased(sdk.TraceIDRatioBased(c.Ratio), sdk.WithRemoteParentSampled(limited{rate.NewLimiter(maxFollowed, maxFollowed)}))),
@@ -72,7 +67,6 @@ func startExport(ctx context.Context, c exportConfig) (_ trace.TracerProvider, s
 	}, nil
 }
 
-// limited is a sampler that samples every span, up to a rate.
 type limited struct{ *rate.Limiter }
 
 func (l limited) ShouldSample(p sdk.SamplingParameters) sdk.SamplingResult {

@@ -1,6 +1,5 @@
-// Package system hides the differences between operating systems from the commands, with a file for each system. A function that a
-// system does not support returns [errors.ErrUnsupported]. Package raftfsm/syserr classifies system errors, and raftfsm/disk writes
-// durable files.
+// Package system hides the differences between operating systems from the commands. A function that a system does not support
+// returns [errors.ErrUnsupported]. Package raftfsm/syserr classifies system errors, and raftfsm/disk writes durable files.
 package system
 
 import (
@@ -20,7 +19,6 @@ func Memory() (uint64, error) { return memory() }
 // FileLimit returns how many files and sockets the process may have open. Go has already raised the soft limit as far as it can.
 func FileLimit() (uint64, error) { return fileLimit() }
 
-// Clock says whether the system clock is synchronized.
 type Clock struct {
 	Kept  bool          // a time service keeps it synchronized
 	Error time.Duration // the greatest error that the kernel expects
@@ -57,11 +55,10 @@ func FileKey(path string) string {
 	return path
 }
 
-// AnybodyReads reports whether a regular file's mode lets all users of the machine read it. It is false on Windows, where an
-// access control list decides, and Go makes the mode up.
+// AnybodyReads is false on Windows, where an access control list decides, and Go makes the mode up.
 func AnybodyReads(mode fs.FileMode) bool { return hasModes && mode.IsRegular() && mode&0o004 != 0 }
 
-// AnybodyWrites reports whether a regular file's mode lets all users of the machine write to it. It is always false on Windows.
+// AnybodyWrites is always false on Windows.
 func AnybodyWrites(mode fs.FileMode) bool { return hasModes && mode.IsRegular() && mode&0o002 != 0 }
 
 // ScratchFile creates a file that the system deletes when it is closed, even if the process is killed. It is in dir, or in the

@@ -8,13 +8,12 @@ import (
 )
 
 const (
-	// FileLimitSettings names the settings that raise the limit on open files. Go raises the limit up to kern.maxfilesperproc.
+	// Go raises the limit on open files up to kern.maxfilesperproc.
 	FileLimitSettings = "sysctl kern.maxfilesperproc and kern.maxfiles, shell: ulimit -n"
 
-	// ListsRoots is false, because macOS verifies certificates itself, and Go cannot list its root certificates.
+	// macOS verifies certificates itself.
 	ListsRoots = false
 
-	// ignoresCase is true, because file names on macOS are usually case-insensitive.
 	ignoresCase = true
 )
 

@@ -8,12 +8,9 @@ import (
 )
 
 const (
-	// FileLimitSettings names the settings that raise [FileLimit].
 	FileLimitSettings = "systemd: LimitNOFILE=, containers: ulimits, shell: ulimit -n"
-	// ListsRoots reports whether [crypto/x509.SystemCertPool] contains the system's root certificates. On other systems, Go asks
-	// the system to verify a certificate, and cannot tell whether there are any roots.
-	ListsRoots = true
-	// ignoresCase reports whether file names are usually case-insensitive.
+	// ListsRoots reports whether [crypto/x509.SystemCertPool] contains the system's root certificates.
+	ListsRoots  = true
 	ignoresCase = false
 )
 

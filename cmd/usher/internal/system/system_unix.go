@@ -11,10 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hasModes reports that the permission bits of files are meaningful on this system.
 const hasModes = true
 
-// PortDenied says what to do if a port may not be opened.
 const PortDenied = "docs/operations/server.md explains how to allow it, under HTTPS"
 
 func cpuTime() time.Duration {
@@ -29,7 +27,6 @@ func fileLimit() (uint64, error) {
 	return limit.Cur, err
 }
 
-// device returns the id of the file system that holds path.
 func device(path string) (uint64, error) {
 	var st unix.Stat_t
 	if err := unix.Stat(path, &st); err != nil {
@@ -38,7 +35,6 @@ func device(path string) (uint64, error) {
 	return uint64(st.Dev), nil
 }
 
-// scratchFile creates a temporary file and unlinks it, so that it disappears when it is closed.
 func scratchFile(dir, prefix string) (*os.File, error) {
 	f, err := os.CreateTemp(dir, prefix)
 	if err != nil {

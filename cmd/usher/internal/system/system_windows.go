@@ -14,19 +14,15 @@ import (
 )
 
 const (
-	// FileLimitSettings is shown as advice on raising the limit on open files.
 	FileLimitSettings = "Windows has no setting for it"
 
-	// ListsRoots is false, because Windows verifies certificates itself, and Go cannot list its root certificates.
+	// Windows verifies certificates itself.
 	ListsRoots = false
 
-	// ignoresCase is true, because file names are usually case-insensitive.
 	ignoresCase = true
 
-	// PortDenied says why a port may not be opened.
 	PortDenied = "another program has it exclusively, or Windows has reserved it (netsh interface ipv4 show excludedportrange protocol=tcp)"
 
-	// hasModes is false, because access control lists decide, and not permission bits.
 	hasModes = false
 )
 

@@ -15,15 +15,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file is usher bench api. It measures up to four ways of calling the API, one after the other: single HTTP requests to the
-// main port or to the API-only port, batches, and a websocket. A plain claim names one seat and nothing else. A "real" claim
-// (--real) has all the features of a real on-sale. The clients are in api_load.go.
-//
-// Each client records the seats that it is granted in a ledger. At the end, an audit compares that ledger with the engine's seat maps.
-// Fault returns an error if its condition is true, and Profiled runs a function under the CPU profiler if --cpuprofile is given.
-
-// APICmd measures claims through the API: HTTP requests, batches, and calls over one websocket. The server and its
-// clients are in this process, with real sockets between them.
+// APICmd measures claims through the API. The server and its clients are in this process, with real sockets between them.
 type APICmd struct {
 	engineFlags `set:"nodes=1"`
 
@@ -39,7 +31,6 @@ type APICmd struct {
 	TLS      string        `json:"tls" name:"tls" enum:"off,kept,new,resumed" default:"off" placeholder:"HOW" help:"Use HTTPS: kept (connections are reused), new (each claim over http and api-port has a new connection and a full handshake), resumed (the same with session resumption). Default: off."`
 }
 
-// Help is the detailed help.
 func (*APICmd) Help() string {
 	return `With --real, each claim comes from a new buyer. Over http and api-port the buyer sends its own JWT; batches and the websocket come from a shop with a key. Buyers are admitted one event at a time, with the clock stopped.
 
@@ -58,21 +49,19 @@ type apiReport struct {
 	SoldOut bool `json:"sold_out"` // before the time was up
 }
 
-// apiSpeed holds the results of one way to call the API.
 type apiSpeed struct {
 	ClaimsPerSecond float64 `json:"claims_per_second"`
 	Latency
 	CPUPerClaim float64 `json:"cpu_us_per_claim"` // of the whole process
 	Claims      int64   `json:"claims"`
 	Duration    float64 `json:"duration_s"`
-	// Limit is a baseline: the same clients' requests per second to an empty net/http handler. Only for plain claims over HTTP.
+	// Limit is the result of httpLimit, for plain claims over HTTP only.
 	Limit float64 `json:"limit_per_second,omitempty"`
 }
 
-// maxAPIRate is an upper bound on the claims per second. It determines how many events are created.
-const maxAPIRate = 500_000 // claims a second
+// maxAPIRate is an upper bound on the claims per second, for which events are created.
+const maxAPIRate = 500_000
 
-// Run measures and reports; it fails on any error or double allocation.
 func (c *APICmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -97,7 +86,6 @@ func (c *APICmd) validate() error {
 func (c *APICmd) batchSenders() int { return cmp.Or(c.Senders, 2) }
 func (c *APICmd) websockets() int   { return cmp.Or(c.Senders, 1) }
 
-// newLoad prepares the clients, and creates the API key and the stage (the set of events on sale) that their claims need.
 func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err error) {
 	l = &apiLoad{resume: c.TLS == "resumed"}
 	var shop access.Created
@@ -123,14 +111,12 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 	return l, err
 }
 
-// measure serves the engine on a port of this machine, and lets clients claim seats in each way.
 func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport, err error) {
 	load, err := c.newLoad(ctx, e)
 	if err != nil {
 		return nil, err
 	}
 
-	// Start a server with two listeners: the main port, and the API-only port.
 	cfg := transport.Config{Engine: transport.View(e)}
 	cfg.Limits.Callers = transport.CallerLimits{AddressCalls: maxAPIRate, AddressHolds: maxRealSeats} // all buyers have one address
 	if c.TLS != "off" {
@@ -160,7 +146,6 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		err = errors.Join(err, <-served, <-served)
 	}()
 
-	// Measure each way in turn.
 	rep = &apiReport{Bench: "api", APICmd: *c}
 	single := httpCaller{once: c.TLS == "new" || c.TLS == "resumed"}
 	err = c.Profiled(func() (err error) {
@@ -190,7 +175,6 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		return nil, err
 	}
 
-	// For plain claims over HTTP without TLS, also measure an empty handler as a baseline.
 	wantsBaseline := rep.HTTP != nil && !c.Real && load.tls == nil
 	if wantsBaseline {
 		rep.HTTP.Limit, err = load.httpLimit(ctx, min(c.Duration, time.Second), c.Clients)
@@ -199,7 +183,6 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		}
 	}
 
-	// Compare what the clients were granted with the engine's seat maps.
 	rep.Seats = len(load.SeatIDs)
 	rep.Attempts = load.claims
 	rep.faults = load.faults
@@ -208,7 +191,6 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 	return rep, err
 }
 
-// Print writes the report as text.
 func (r *apiReport) Print(t *cli.Term) {
 	what := "Claims of one seat each"
 	switch {

@@ -11,13 +11,10 @@ import (
 	"time"
 )
 
-// This file measures the baseline that usher bench api prints beside its HTTP result. apiLoad is that benchmark's set of clients.
-
 // responseBytes is about as long as the body of a claim's response.
 const responseBytes = 300
 
-// httpLimit measures the upper bound that net/http sets: the requests per second that the same clients make to a handler which only
-// reads the claim and sends a response of the usual size.
+// httpLimit measures the upper bound that net/http sets: the same clients' requests per second to a handler that does no work.
 func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (float64, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -34,9 +31,8 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(listener) }()
 
-	// Run the usual clients against it. dry tells them not to record their claims as granted.
 	baseline := &apiLoad{stage: l.stage, address: listener.Addr().String(), dry: true}
-	speed, _ := baseline.run(ctx, d, clients, httpCaller{}) // run returns an error only from admitting buyers, and there are none
+	speed, _ := baseline.run(ctx, d, clients, httpCaller{}) // run fails only in admitting buyers, and there are none
 	err = errors.Join(baseline.Err(), server.Close())
 	<-served
 	return speed.ClaimsPerSecond, err

@@ -14,28 +14,20 @@ import (
 	"time"
 )
 
-// This file holds the clients of usher bench api. There is one apiCaller for each way to call the API: HTTP requests, batches, and
-// a websocket. Plain claims take the next free seat. With --real, claims come from buyers who were admitted by a waiting room
-// beforehand, in waves of one event each.
-//
-// The embedded stage holds the events on sale, and a ledger of the seats that clients were granted, which is audited at the end.
-// The embedded load runs the client goroutines, called workers. Its Take method hands out consecutive numbers, each of which
-// stands for one seat or, with --real, for one buyer of the wave.
-
-// apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
-// and of a response only the id, the status and the seats are read. Each client is one goroutine with one connection.
+// apiLoad simulates clients of the API, each a goroutine with one connection. To cost little, they assemble requests from
+// prepared text, and read only the id, the status and the seats of a response.
 type apiLoad struct {
 	*stage
-	*load   // runs the workers of the current apiCaller, and counts their results
+	*load
 	address string
-	headers string      // added to each HTTP request that is not a buyer's own; includes the line ends
+	headers string      // for each request that is not a buyer's own, with line ends
 	tls     *tls.Config // nil: plain HTTP
 	resume  bool        // clients resume their TLS sessions
 
 	sale *apiSale   // nil without --real
 	wave []apiBuyer // with --real: the admitted buyers of the current event
 
-	dry bool // set by httpLimit, whose server sells nothing: grants are not recorded
+	dry bool // for httpLimit: grants are not recorded
 
 	// Sums over all apiCallers.
 	claims  int64
@@ -43,18 +35,16 @@ type apiLoad struct {
 	soldOut bool
 }
 
-// apiCaller is a way to call the API. It claims seats over a connection until the time is up or something fails.
+// apiCaller claims seats over a connection until the time is up or something fails.
 type apiCaller interface {
 	call(l *apiLoad, c net.Conn, w worker) error
 }
 
-// run measures one way of calling for d, with the given number of clients.
 func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (*apiSpeed, error) {
 	l.load = &load{}
 	work := func(ctx context.Context, w worker) error { return l.client(ctx, d, way, w) }
 	runWorkers := func(limit time.Duration) { l.Run(ctx, clients, limit, work) }
 	if l.sale == nil {
-		// Plain claims need a single run of the workers.
 		l.Take(int(l.claims)) // skips the seats that earlier ways have sold
 		runWorkers(d)
 		l.soldOut = l.SoldOut(l.load)
@@ -62,15 +52,13 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 		return nil, err
 	}
 
-	// Add the results to the sums over all ways.
 	t := l.Totals()
 	l.claims += t.Wins
 	l.faults.AddErrors(l.load)
 	return &apiSpeed{ClaimsPerSecond: t.WinsPerSecond, Latency: t.Won, CPUPerClaim: microsEach(l.CPU, t.Wins), Claims: t.Wins, Duration: t.Seconds}, nil
 }
 
-// runWaves calls runWorkers for one wave of real buyers after the other, until the runs together have taken d. Only the claims are
-// timed: admitting the buyers and checking their seats are not.
+// runWaves times only the claims, not admitting the buyers or checking their seats.
 func (l *apiLoad) runWaves(ctx context.Context, d time.Duration, way apiCaller, runWorkers func(limit time.Duration)) (err error) {
 	_, buyersCallDirectly := way.(httpCaller)
 	for l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
@@ -84,8 +72,7 @@ func (l *apiLoad) runWaves(ctx context.Context, d time.Duration, way apiCaller, 
 		}
 		runWorkers(d - l.Elapsed)
 
-		// The time may have run out within the wave, so check only the buyers whose numbers were handed out. Rewind returns how many
-		// those are, and resets the counter for the next wave.
+		// The time may have run out within the wave.
 		handedOut := l.Rewind()
 		served := l.wave[:min(handedOut, len(l.wave))]
 		if l.Err() == nil {
@@ -95,8 +82,7 @@ func (l *apiLoad) runWaves(ctx context.Context, d time.Duration, way apiCaller, 
 	return nil
 }
 
-// client opens one connection after another, until the run ends. Only the mode with a new TLS handshake for each claim needs more
-// than one.
+// client needs more than one connection only if each claim has a new TLS handshake.
 func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w worker) error {
 	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 	secure := l.tls.Clone()
@@ -111,7 +97,7 @@ func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w 
 	}
 }
 
-// connect opens a connection for use. The TLS handshake is part of its first write, and so of that claim's latency.
+// connect leaves the TLS handshake to the first write, and so to that claim's latency.
 func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Config, use func(net.Conn) error) error {
 	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", l.address)
 	if err != nil {
@@ -128,15 +114,13 @@ func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Conf
 	return use(c)
 }
 
-// apiClaim is a claim in flight.
 type apiClaim struct {
 	event *Event
 	seat  int
 	buyer *apiBuyer // of a real claim, instead of event and seat
 }
 
-// claim picks the next free seat, and appends the body of a claim for it. It returns false if the time is up or all
-// seats are sold.
+// claim appends the body of the next claim. It returns false if the time is up or all seats are sold.
 func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 	if !l.Running() {
 		return to, apiClaim{}, false
@@ -160,7 +144,6 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 	return to, apiClaim{event: event, seat: seat}, true
 }
 
-// granted records the response to a claim. Any status but 201 Created is an error.
 func (l *apiLoad) granted(claim apiClaim, status int, response []byte) error {
 	if status != 201 {
 		return fmt.Errorf("%d: %.300s", status, response)
@@ -174,7 +157,6 @@ func (l *apiLoad) granted(claim apiClaim, status int, response []byte) error {
 	return nil
 }
 
-// httpCaller sends each claim as a request, and waits for its response.
 type httpCaller struct {
 	once bool // each claim has a new connection
 }
@@ -212,7 +194,6 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	}
 }
 
-// appendPost appends an HTTP/1.1 POST request with a JSON body.
 func appendPost(to []byte, path, headers string, body []byte) []byte {
 	to = append(append(to, "POST "...), path...)
 	to = append(append(to, " HTTP/1.1\r\nHost: localhost\r\n"...), headers...)
@@ -224,8 +205,7 @@ func appendPost(to []byte, path, headers string, body []byte) []byte {
 // callBytes is room for a real claim in a batch or a frame, so that buffers need not grow while the clock runs.
 const callBytes = 768
 
-// appendCall appends the next claim as a JSON call for a batch or a websocket frame. The server repeats id in its response.
-// appendCall returns false if the run has ended.
+// appendCall appends the next claim as a call of a batch or a frame. It returns false if the run has ended.
 func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 	to = strconv.AppendInt(append(to, `{"id":`...), int64(id), 10)
 	to, claim, ok := l.claim(append(to, `,"call":"POST /v1/reservations","body":`...))
@@ -237,7 +217,7 @@ func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 
 var idField, statusField, seatsField = []byte(`{"id":`), []byte(`,"status":`), []byte(`seat_ids":[`)
 
-// readResponse reads the id and the status of the first response in text, and returns what follows them.
+// readResponse reads the start of the first response in text.
 func readResponse(text []byte) (id, status int, rest []byte, ok bool) {
 	at := bytes.Index(text, idField)
 	if at < 0 {
@@ -249,7 +229,6 @@ func readResponse(text []byte) (id, status int, rest []byte, ok bool) {
 	return id, status, rest, ok
 }
 
-// leadingNumber parses the decimal digits at the start of text.
 func leadingNumber(text []byte) (n int, rest []byte) {
 	for len(text) > 0 && text[0] >= '0' && text[0] <= '9' {
 		n = 10*n + int(text[0]-'0')
@@ -258,7 +237,6 @@ func leadingNumber(text []byte) (n int, rest []byte) {
 	return n, text
 }
 
-// batchCaller sends one batch after the other.
 type batchCaller struct{ size int }
 
 func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
@@ -270,7 +248,6 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	for {
 		begun := time.Now()
 
-		// Fill a batch. The id of each call is its index in claims.
 		body = append(body[:0], `{"calls":[`...)
 		for claims = claims[:0]; len(claims) < b.size; {
 			longer, claim, ok := l.appendCall(body, len(claims))
@@ -283,7 +260,6 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 			return nil
 		}
 
-		// Close the list in place of its last comma, and send the batch.
 		body = append(body[:len(body)-1], "]}"...)
 		out = appendPost(out[:0], "/v1/batch", l.headers, body)
 		if _, err := c.Write(out); err != nil {
@@ -309,7 +285,6 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	}
 }
 
-// socketCaller keeps a number of claims in flight on a websocket. For each response it sends another claim.
 type socketCaller struct{ inFlight int }
 
 func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
@@ -318,7 +293,7 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		return err
 	}
 
-	// Each claim in flight occupies a slot of claims and begun. The index of the slot is the id of its call.
+	// The id of a call is its index in claims and begun.
 	claims := make([]apiClaim, s.inFlight)
 	unanswered := 0
 	begun := make([]time.Time, s.inFlight)
@@ -326,7 +301,6 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	out := make([]byte, 0, s.inFlight*callBytes)
 	frame := []byte(nil)
 
-	// send buffers a new claim in the slot id, unless the run has ended.
 	send := func(id int) {
 		var ok bool
 		frame, claims[id], ok = l.appendCall(frame[:0], id)
@@ -340,7 +314,7 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		send(id)
 	}
 	for unanswered > 0 {
-		// Write the buffered claims only when no more responses are waiting, so that many frames share a system call.
+		// Write only when no more responses are waiting, so that many frames share a system call.
 		if in.Buffered() == 0 && len(out) > 0 {
 			if _, err := c.Write(out); err != nil {
 				return err
@@ -348,7 +322,6 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 			out = out[:0]
 		}
 
-		// Record the next response, and reuse its slot for a new claim.
 		text, err := readFrame(in)
 		if err != nil {
 			return err
@@ -368,7 +341,6 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	return nil
 }
 
-// openWebsocket upgrades the connection to a websocket.
 func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
 	request := "GET /v1/live HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" + l.headers +
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
@@ -383,14 +355,13 @@ func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
 	return err
 }
 
-// These values occur in the first two bytes of a websocket frame (RFC 6455).
 const (
 	finalTextFrame = 0x81
 	maskedBit      = 0x80
 	extendedLength = 126 // two more bytes hold the real length
 )
 
-// appendFrame appends a final text frame. A client must mask its frames, so the frame has a mask of zeros, which changes nothing.
+// appendFrame appends a final text frame. A client must mask its frames (RFC 6455), so it has a mask of zeros, which changes nothing.
 func appendFrame(to, text []byte) []byte {
 	if len(text) < extendedLength {
 		to = append(to, finalTextFrame, maskedBit|byte(len(text)))
@@ -407,7 +378,6 @@ func readFrame(in *bufio.Reader) ([]byte, error) {
 		return nil, err
 	}
 
-	// The first byte is the frame's type, and the second its length.
 	kind := head[0]
 	length := int(head[1])
 	skip := 2

@@ -11,18 +11,12 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file prepares the buyers of usher bench api --real. Each buyer makes one realistic claim for a pair of seats, with an
-// admission token from the waiting room. Buyers are prepared in waves, one event at a time, so that the measured clients only send
-// ready-made text.
-
-// apiSale prepares the buyers of usher bench api --real, and checks the seats that they get.
 type apiSale struct {
 	*realStage
 	shop access.Created // signs the buyers' tokens, and sends batches and frames for them
 	best bool           // buyers ask for the best available seats instead of naming them
 }
 
-// apiBuyer is a buyer whose claim is ready to be sent.
 type apiBuyer struct {
 	realBuyer
 	body    string
@@ -31,9 +25,8 @@ type apiBuyer struct {
 	got     string // the response's seat_ids, without brackets
 }
 
-// nextWave creates an event, and returns its admitted buyers, each of whom wants a pair of seats. If signed is true, the shop signs a
-// buyer token for each, with which the buyer calls the API directly. Otherwise the shop will call for them with its API key. In both
-// cases, a claim carries an admission token and an idempotency key.
+// nextWave creates an event, and returns its admitted buyers, whose claims are ready to be sent. If signed is true, each has a
+// buyer token and calls the API directly. Otherwise the shop calls for them.
 func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error) {
 	event := len(s.Events)
 	if err := s.Open(ctx, 1); err != nil {
@@ -56,7 +49,6 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 	return wave, nil
 }
 
-// claimBody returns the JSON body of the buyer's claim, for named seats or for the best available.
 func claimBody(b *realBuyer) string {
 	if b.best == nil {
 		return buyer.ClaimBody(b.event.ID, b.holder, b.seats[0], b.seats[1])
@@ -65,14 +57,12 @@ func claimBody(b *realBuyer) string {
 		b.event.ID, b.best.Quantity, buyer.ChildTicket, b.holder, int(buyer.HoldTTL.Seconds()))
 }
 
-// record adds the seats that buyers got to the benchmark's own ledger of grants. Each buyer must have got the named pair or, for
-// best available, two adjacent seats in one row.
+// record adds the buyers' seats to the ledger. Each must have got the named pair or, for best available, two adjacent seats in one row.
 func (s *apiSale) record(buyers []apiBuyer) error {
 	for i := range buyers {
 		b := &buyers[i]
 		got := strings.Split(strings.Trim(b.got, `"`), `","`)
 
-		// For best available, the expected pair is the first granted seat and its neighbour, unless that seat ends its row.
 		want := b.seats
 		first, onChart := s.Index.Find(got[0])
 		endsRow := (first+1)%buyer.RowSeats == 0
@@ -87,7 +77,6 @@ func (s *apiSale) record(buyers []apiBuyer) error {
 	return nil
 }
 
-// loopbackTLS returns the configurations of a server and of clients that trust it.
 func loopbackTLS() (server, client *tls.Config, err error) {
 	cert, key, err := Certificate()
 	if err != nil {

@@ -14,8 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// CheckoutCmd is usher bench checkout. It measures sales in the engine, without the API: hold, authorization, booking and capture,
-// each through the Raft log.
+// CheckoutCmd measures whole sales in the engine, without the API.
 type CheckoutCmd struct {
 	engineFlags
 
@@ -26,7 +25,6 @@ type CheckoutCmd struct {
 	NoOrder  bool          `json:"-" help:"Book without an order: no name on the ticket, and no e-mail address."`
 }
 
-// Help says what is measured, and how to read it.
 func (*CheckoutCmd) Help() string {
 	return `Each caller holds a seat and pays for it, with the engine's Hold and Book. Each booking has an order with a name for the seat and an e-mail address of its own, unless --no-order is given. The whole checkout goes through the log: the checkout is written, the payment authorized, the seat booked, the money captured, the capture written. The payment provider is a sandbox in this process, which responds at once unless --delay says otherwise. All events are in one series, so in one group and one log.
 
@@ -65,7 +63,6 @@ type checkoutReport struct {
 	SoldOut bool    `json:"sold_out"` // before the time was up
 }
 
-// Run measures and reports; it fails on any error, double allocation, or sums that differ.
 func (c *CheckoutCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -87,7 +84,6 @@ func (c *CheckoutCmd) validate() error {
 	)
 }
 
-// measure lets the callers buy until the time is up, waits until all payments are captured, and audits seats and money.
 func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *provider, reg prometheus.Gatherer) (*checkoutReport, error) {
 	spec := engine.EventSpec{Prices: map[string]engine.Money{"seat": inEuros(checkoutPrice)}}
 	stage, err := newStage(ctx, e, plainChart(c.Seats), spec, 1, eventsFor(maxCheckoutRate, c.Duration, c.Seats))
@@ -97,7 +93,7 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	report := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
 	callers := &checkoutLoad{stage: stage, orders: report.Orders}
 
-	// Run the buyers. Payments are captured in the background, so wait for them before reading the CPU time.
+	// Payments are captured in the background, so wait for them before reading the CPU time.
 	err = c.Profiled(func() error {
 		entriesBefore := entries(e)
 		start := time.Now()
@@ -106,22 +102,20 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 		sales := callers.Totals()
 		captured, err := awaitCaptures(ctx, reg, sales.Wins)
 
-		// Fill in the rates. The time and CPU time of a captured sale include the wait for the captures.
 		report.Bookings = sales.Wins
 		report.BookingsPerSecond = sales.WinsPerSecond
 		report.Latency = sales.Won
 		report.Seconds = sales.Seconds
 		report.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
 		report.CPU = microsEach(system.CPUTime()-cpuBefore, captured)
-		newEntries := entries(e) - entriesBefore                                                    // of the Raft log
-		report.Entries = math.Round(1e4*float64(newEntries)/float64(max(report.Bookings, 1))) / 1e4 // four decimals
+		newEntries := entries(e) - entriesBefore
+		report.Entries = math.Round(1e4*float64(newEntries)/float64(max(report.Bookings, 1))) / 1e4
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	// Check the seats against the callers' own records, and the bookings against the provider's.
 	report.SoldOut = stage.SoldOut(&callers.load)
 	report.AddErrors(&callers.load)
 	report.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...)
@@ -132,7 +126,6 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	return report, report.auditBookings(ctx, stage)
 }
 
-// Verdict fails for any error or double allocation, and unless the bookings and the money match.
 func (r *checkoutReport) Verdict() error {
 	return cmp.Or(
 		r.faults.Verdict(),
@@ -143,7 +136,6 @@ func (r *checkoutReport) Verdict() error {
 	)
 }
 
-// Print writes the report as text.
 func (r *checkoutReport) Print(t *cli.Term) {
 	t.Printf("%d callers, %s, %.2f s, the provider takes %g ms a call\n", r.Callers, r.Setup(), r.Seconds, r.DelayMS)
 	t.Printf("  bookings  %12.0f /s  (%d; failed %d)\n", r.BookingsPerSecond, r.Bookings, r.Errors)

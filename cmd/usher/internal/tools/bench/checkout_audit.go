@@ -11,14 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file is the audit at the end of usher bench checkout: every booking must have exactly one captured payment of its amount,
-// and the provider must have taken no other money.
-
-// captureTime bounds the wait for the last captures.
 const captureTime = 60 * time.Second
 
-// awaitCaptures waits until want checkouts are captured in the log, at most for captureTime. It
-// returns the engine's own count of captured checkouts. The audit counts them again.
+// awaitCaptures returns the engine's count of captured checkouts, once it reaches want or captureTime is up.
 func awaitCaptures(ctx context.Context, reg prometheus.Gatherer, want int64) (int64, error) {
 	until := time.Now().Add(captureTime)
 	for {
@@ -33,7 +28,6 @@ func awaitCaptures(ctx context.Context, reg prometheus.Gatherer, want int64) (in
 	}
 }
 
-// capturedOf reads the number of captured checkouts from the engine's metrics.
 func capturedOf(reg prometheus.Gatherer) (n int64, err error) {
 	families, err := reg.Gather()
 	for _, f := range families {
@@ -49,19 +43,19 @@ func capturedOf(reg prometheus.Gatherer) (n int64, err error) {
 	return n, err
 }
 
-// moneyAudit compares the engine's bookings with the provider's charges. Amounts are in minor units.
+// moneyAudit checks that every booking has exactly one captured payment of its amount, and that the provider has taken no other
+// money. Amounts are in minor units.
 type moneyAudit struct {
-	Listed        int64 `json:"listed"`        // bookings in the engine's list
-	Captured      int64 `json:"captured"`      // bookings whose payment is captured
-	Booked        int64 `json:"booked_amount"` // of all bookings
-	Taken         int64 `json:"taken_amount"`  // of all charges
-	WrongMoney    int64 `json:"wrong_money"`   // bookings without exactly their payment, and charges without a booking
+	Listed        int64 `json:"listed"`
+	Captured      int64 `json:"captured"`
+	Booked        int64 `json:"booked_amount"`
+	Taken         int64 `json:"taken_amount"`
+	WrongMoney    int64 `json:"wrong_money"` // bookings without exactly their payment, and charges without a booking
 	CapturedTwice int64 `json:"captured_twice"`
 
 	charges map[string]payment.Payment // by hold id; the charges not yet matched to a booking
 }
 
-// newMoneyAudit starts an audit with a copy of the charges that the provider has captured.
 func newMoneyAudit(sandbox *provider) moneyAudit {
 	sandbox.mu.Lock()
 	defer sandbox.mu.Unlock()
@@ -72,7 +66,6 @@ func newMoneyAudit(sandbox *provider) moneyAudit {
 	return a
 }
 
-// auditBookings audits the bookings of all events.
 func (a *moneyAudit) auditBookings(ctx context.Context, s *stage) error {
 	for _, event := range s.Events {
 		q := engine.BookingQuery{EventID: event.ID, Limit: 1000}
@@ -94,7 +87,7 @@ func (a *moneyAudit) auditBookings(ctx context.Context, s *stage) error {
 	return nil
 }
 
-// booking audits one booking and removes its charge, so that no other booking can match the same charge.
+// booking removes the charge that it matches, so that no other booking can match it.
 func (a *moneyAudit) booking(b *engine.Booking) {
 	a.Listed++
 	if b.PaymentStatus == engine.PaymentCaptured {
@@ -110,7 +103,6 @@ func (a *moneyAudit) booking(b *engine.Booking) {
 	}
 }
 
-// paysFor reports whether b is booked, and p is its payment with exactly its amount.
 func paysFor(p payment.Payment, b *engine.Booking) bool {
 	if b.Status != engine.BookingBooked || b.Amount == nil {
 		return false
@@ -118,5 +110,4 @@ func paysFor(p payment.Payment, b *engine.Booking) bool {
 	return p.ID == b.PaymentID && p.Amount.Amount == b.Amount.Amount && p.Amount.Currency == b.Amount.Currency
 }
 
-// countUnbooked counts the charges for which there is no booking.
 func (a *moneyAudit) countUnbooked() { a.WrongMoney += int64(len(a.charges)) }

@@ -10,15 +10,13 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// checkoutLoad simulates the callers of usher bench checkout, each with one sale at a time. The embedded load runs the callers and
-// hands out numbers, and the stage maps each number to a seat of its events.
 type checkoutLoad struct {
 	load
 	*stage
-	orders bool // bookings have a name and an e-mail address
+	orders bool
 }
 
-// caller buys one seat after the other. A refusal is an error here, because no two callers ask for the same seat.
+// caller treats a refusal as an error, because no two callers ask for the same seat.
 func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 	holder := holderName(w)
 	for l.Running() {
@@ -31,7 +29,7 @@ func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 		if err != nil {
 			return err
 		}
-		event.Grant(seat) // in the callers' own ledger, for the audit
+		event.Grant(seat)
 		start := time.Now()
 		if err := l.pay(ctx, h, n); err != nil {
 			return err
@@ -41,7 +39,6 @@ func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 	return nil
 }
 
-// pay books a hold for the buyer with this number.
 func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, no int) error {
 	r := engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}
 	seat := h.SeatIDs[0]
@@ -62,15 +59,13 @@ func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, no int) error {
 
 var firstNames = [...]string{"Ann", "Ben", "Chloé", "David", "Emma", "Farid", "Grace", "Hiro", "Ines", "Jörg", "Kate", "Luis", "Mia"}
 
-// orderOf returns the order of a buyer. Orders are indexed by their words, so these repeat as real ones do: first names
-// often, surnames rarely, and addresses never.
+// orderOf repeats words as real orders do, because orders are indexed by them: first names often, surnames rarely, and addresses never.
 func orderOf(no int, seat string) engine.OrderDetails {
 	name := firstNames[no%len(firstNames)] + " Miller" + strconv.Itoa(no%20_000)
 	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(no) + "@example.org", Names: map[string]string{seat: name}}
 }
 
-// entries returns the length of the Raft log of the benchmark's events, which are all in one group. Group 0, the directory, is
-// skipped.
+// entries returns the length of the Raft log of the benchmark's events, which are all in one group.
 func entries(e *engine.Engine) (n uint64) {
 	for _, s := range e.Admin().Status() {
 		if s.Group > 0 {

@@ -9,8 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// provider is the sandbox payment provider with a delay for each call. It records the captured money independently of the engine,
-// for the audit.
+// provider is the sandbox with a delay for each call. It records the captured money independently of the engine, for the audit.
 type provider struct {
 	*payment.Sandbox
 	delay time.Duration
@@ -26,7 +25,6 @@ func newProvider(payments int, delay time.Duration) *provider {
 	return &provider{Sandbox: payment.NewSandbox(payments), delay: delay, taken: make(map[string]payment.Payment)}
 }
 
-// Authorize calls the sandbox after the delay.
 func (t *provider) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 	if err := t.wait(ctx); err != nil {
 		return payment.Payment{}, err
@@ -34,8 +32,6 @@ func (t *provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	return t.Sandbox.Authorize(ctx, c)
 }
 
-// Capture calls the sandbox after the delay. It records the money of a charge once, however often
-// the charge is captured.
 func (t *provider) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
 	if err := t.wait(ctx); err != nil {
 		return payment.Payment{}, err

@@ -11,9 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// ClaimsCmd is usher bench claims. It measures the path of a claim: engine.Hold or engine.HoldMany, real disks, and real sockets
-// between replicas. A plain claim names one seat (claims_load.go). A real claim has all the features of an on-sale
-// (claims_real.go).
+// ClaimsCmd measures claims in the engine, with real disks and real sockets between replicas. A plain claim names one seat. A
+// real claim has all the features of an on-sale.
 type ClaimsCmd struct {
 	engineFlags
 
@@ -31,7 +30,6 @@ type ClaimsCmd struct {
 	cli.CharsetFlag
 }
 
-// Help is the long description in the command's help.
 func (*ClaimsCmd) Help() string {
 	return `With --real, each claim comes from a new buyer and is the first use of that buyer's admission. Buyers join the waiting room and are admitted in waves, with the clock stopped. An event gets buyers for four fifths of its seats, so every claim can win. A CPU profile includes the joining and admitting; leave most of it out with pprof's -tagignore phase=admit.
 
@@ -40,7 +38,7 @@ With --chart, parties have 1 (20 %), 2 (50 %), 3 (10 %) or 4 (20 %) people, and 
 The CPU time per win is that of the whole process: all replicas and the clients.`
 }
 
-// claimsReport holds the results and the flags of a run. A win is a claim that got its seats.
+// claimsReport calls a claim that got its seats a win.
 type claimsReport struct {
 	Bench string `json:"bench"`
 	totals
@@ -62,13 +60,12 @@ const (
 	maxOnSale           = 1000
 	maxRealOnSale       = 6_000_000 // seats on sale at a time; all their buyers are admitted at once
 
-	// These are upper bounds on the rate of claims. Enough events for them are created before the clock starts.
-	maxClaimRate  = 1_200_000 // claims a second, of all clients
-	maxBatchRate  = 2_500_000 // the same with many claims in a call
-	maxClientRate = 20_000    // claims a second, of one client
+	// These are upper bounds in claims a second, for which events are created before the clock starts.
+	maxClaimRate  = 1_200_000
+	maxBatchRate  = 2_500_000 // with many claims in a call
+	maxClientRate = 20_000    // of one client
 )
 
-// Run measures and reports; it fails on any error or double allocation.
 func (c *ClaimsCmd) Run(ctx context.Context, t *cli.Term) error {
 	c.Clients = clientsOr(c.Clients, c.Batch)
 	if err := c.validate(); err != nil {
@@ -83,7 +80,6 @@ func (c *ClaimsCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// validate checks the flags. Fault returns an error if its condition is true, and cmp.Or picks the first error.
 func (c *ClaimsCmd) validate() error {
 	return cmp.Or(
 		InRange("--clients", *c.Clients, 1, maxClients),
@@ -100,7 +96,7 @@ func (c *ClaimsCmd) validate() error {
 	)
 }
 
-// realChart returns the chart for real claims, or nil if the claims are plain.
+// realChart returns nil if the claims are plain.
 func (c *ClaimsCmd) realChart(t *cli.Term) (venue *chart.Chart, err error) {
 	switch {
 	case !c.Real:
@@ -122,8 +118,7 @@ func (c *ClaimsCmd) realChart(t *cli.Term) (venue *chart.Chart, err error) {
 	return venue, nil
 }
 
-// clientsOr returns wanted, the value of --clients, or the default if wanted is nil. The default is lower with --batch, because
-// each caller then has many claims in flight.
+// clientsOr has a lower default with --batch, because each caller then has many claims in flight.
 func clientsOr(wanted *int, batch int) *int {
 	switch {
 	case wanted != nil:
@@ -134,7 +129,6 @@ func clientsOr(wanted *int, batch int) *int {
 	return new(defaultClients)
 }
 
-// events returns how many events the whole run needs, rounded up to a multiple of --on-sale.
 func (c *ClaimsCmd) events() int {
 	if c.Hot > 0 {
 		return 1
@@ -146,8 +140,6 @@ func (c *ClaimsCmd) events() int {
 	return ceilDiv(eventsFor(rate, c.Duration, c.Seats), c.OnSale) * c.OnSale
 }
 
-// measure runs the load, and then compares the clients' own ledger of grants with the engine's seat maps. If venue is nil, the
-// claims are plain.
 func (c *ClaimsCmd) measure(ctx context.Context, e *engine.Engine, venue *chart.Chart) (r *claimsReport, err error) {
 	r = &claimsReport{Bench: "claims", ClaimsCmd: *c}
 	l := &claimLoad{cmd: c}
@@ -169,7 +161,6 @@ func (c *ClaimsCmd) measure(ctx context.Context, e *engine.Engine, venue *chart.
 	return r, err
 }
 
-// Print writes the report as text.
 func (r *claimsReport) Print(t *cli.Term) {
 	t.Printf("%d clients, %s, %.2f s\n", *r.Clients, r.Setup(), r.Seconds)
 	if r.Batch > 0 {

@@ -10,28 +10,24 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
-// With a single client, usher bench claims also reports the "limit": the latency that the disk and the network alone would cause.
-// This file measures it, by imitating the writes of a Raft leader and one follower without any of Usher's code.
-
 const (
 	limitWrite   = 200     // roughly the bytes that a claim of one seat takes in the log
 	limitFile    = 8 << 20 // bytes of a log file, allocated before use like a segment of the Raft log
 	limitSamples = 50      // samples taken at a time; the client then makes as many claims
 )
 
-// diskLimit measures a lower bound for the latency of a durable claim on this disk. For one node, that is one append with fsync. For
-// several, it is two sequential appends, the leader's and a follower's, and a round trip over loopback.
+// diskLimit measures a lower bound for the latency of a durable claim, without any of Usher's code. For one node, that is one
+// append with fsync. For several, it is two sequential appends, the leader's and a follower's, and a round trip over loopback.
 type diskLimit struct {
-	logs    [2]*os.File      // the leader's and the follower's
-	at      int64            // where the next append goes
-	conn    net.Conn         // to the follower; nil for a single node
-	buf     [limitWrite]byte // the data of each append
+	logs    [2]*os.File // the leader's and the follower's
+	at      int64       // where the next append goes
+	conn    net.Conn    // to the follower; nil for a single node
+	buf     [limitWrite]byte
 	latency Histogram
 
 	spent, cpu time.Duration // the time and CPU time of the sampling, which the benchmark subtracts
 }
 
-// limitMeans describes the limit for the report.
 func limitMeans(nodes int) string {
 	if nodes == 1 {
 		return "one write to this disk"
@@ -39,14 +35,12 @@ func limitMeans(nodes int) string {
 	return "two writes to this disk, one after the other, and a round trip"
 }
 
-// newDiskLimit creates scratch files in dir, or in the temporary directory. They are gone after close.
 func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	l := &diskLimit{latency: NewHistogram()}
 	for i := range l.buf {
 		l.buf[i] = 1
 	}
 
-	// Create the log of the leader and, in a cluster, the log of one follower.
 	for i := range l.logs[:min(nodes, len(l.logs))] {
 		f, err := system.ScratchFile(dir, "usher-bench-limit-")
 		if err != nil {
@@ -58,7 +52,6 @@ func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 		}
 	}
 
-	// Connect to a goroutine that plays the follower.
 	if nodes == 1 {
 		return l, nil
 	}
@@ -79,7 +72,6 @@ func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	return l, nil
 }
 
-// follow appends what it receives and acknowledges it, until the connection ends.
 func (l *diskLimit) follow(c net.Conn) {
 	defer c.Close()
 	var buf [limitWrite]byte
@@ -96,7 +88,6 @@ func (l *diskLimit) follow(c net.Conn) {
 	}
 }
 
-// measure takes limitSamples samples.
 func (l *diskLimit) measure() (err error) {
 	begin := time.Now()
 	used := system.CPUTime()
@@ -110,7 +101,6 @@ func (l *diskLimit) measure() (err error) {
 	return err
 }
 
-// once imitates one commit: the leader's append and then, if there is a follower, a round trip with its append.
 func (l *diskLimit) once() error {
 	if err := appendDurably(l.logs[0], l.buf[:], l.at); err != nil {
 		return err
@@ -134,7 +124,6 @@ func appendDurably(f *os.File, b []byte, at int64) error {
 	return f.Sync()
 }
 
-// nextAppend returns the offset of the append after the one at the given offset. It wraps around before the end of the file.
 func nextAppend(at int64) int64 { return (at + limitWrite) % (limitFile - limitWrite) }
 
 func (l *diskLimit) close() error {

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// claimLoad simulates the clients of usher bench claims, each with one call at a time. The embedded load runs the clients and
-// counts their results. The stage holds the events, each with the clients' own ledger of grants, which is audited at the end. With
-// --hot, all clients compete for the same few seats, and winners release them at once.
 type claimLoad struct {
 	load
 	*stage
@@ -22,7 +19,6 @@ type claimLoad struct {
 	limit *diskLimit // set only for a single client, whose claims alternate with its samples
 }
 
-// measurePlain creates the events, and measures claims of one named seat each.
 func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claimsReport) (err error) {
 	c := l.cmd
 	l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, c.OnSale, c.events())
@@ -30,7 +26,6 @@ func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claim
 		return err
 	}
 
-	// Choose the kind of client. A single client also samples the bare latency of the disk, for comparison.
 	client := l.client
 	if c.Batch > 0 {
 		client = l.batchClient
@@ -58,13 +53,10 @@ func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claim
 
 func holderName(w worker) string { return fmt.Sprintf("client-%d", w.No) }
 
-// client is the loop of one client, which claims one seat with each call until the time is up.
 func (l *claimLoad) client(ctx context.Context, w worker) error {
 	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
 	holder := holderName(w)
 	for n := 0; l.Running(); n++ {
-		// A run with a single client also measures the bare latency of the disk. The client takes limitSamples samples of it, then
-		// makes limitSamples claims, and so on.
 		if l.limit != nil && n%limitSamples == 0 {
 			if err := l.limit.measure(); err != nil {
 				return err
@@ -78,7 +70,6 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 		// No deadline: the engine limits the time of a claim by itself, and a context that can
 		// end slows a caller down by about a sixth.
 		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: buyer.HoldTTL})
-		// Record counts the claim as won or refused. It returns only errors other than a taken seat.
 		if failed := w.Record(time.Since(start), err); failed != nil {
 			return failed
 		}
@@ -86,7 +77,6 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 			continue // the seat was taken
 		}
 
-		// Record the seat in the clients' ledger. A hot seat is given back at once.
 		event.Grant(seat)
 		if l.cmd.Hot > 0 {
 			event.Free(seat)
@@ -96,7 +86,6 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 	return nil
 }
 
-// batchClient claims until the time is up, with --batch claims in each call of HoldMany.
 func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
 	size := l.cmd.Batch
@@ -104,7 +93,6 @@ func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	seats := make([]int, size)
 	requests := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: buyer.HoldTTL}}, size)
 	for l.Running() {
-		// Fill the batch. It stays short if the seats run out.
 		n := 0
 		for ; n < size; n++ {
 			events[n], seats[n] = l.pick(rng)
@@ -118,7 +106,6 @@ func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 			break
 		}
 
-		// Make the claims, and record the seats that were won in the clients' ledger.
 		start := time.Now()
 		results := l.Engine.HoldMany(context.Background(), requests[:n])
 		l.Fail(w.RecordMany(time.Since(start), results))
@@ -134,7 +121,6 @@ func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	return nil
 }
 
-// releaseAll releases the hot seats that a call has won.
 func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engine.HoldResult) error {
 	var releases []engine.ReleaseRequest
 	for k := range results {
@@ -146,8 +132,7 @@ func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engin
 	return cmp.Or(l.Engine.ReleaseMany(ctx, releases)...)
 }
 
-// pick returns the next free seat or, with --hot, a random hot seat. The event is nil if all seats are sold. Take draws the next
-// number from a counter that all clients share, and Seat maps each number to a different seat.
+// pick returns a nil event if all seats are sold.
 func (l *claimLoad) pick(rng *rand.Rand) (e *Event, seat int) {
 	if l.cmd.Hot > 0 {
 		return l.Events[0], rng.IntN(l.cmd.Hot)

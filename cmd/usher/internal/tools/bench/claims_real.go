@@ -14,20 +14,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file is usher bench claims --real. Each claim comes from a new buyer who has an admission from a waiting room. Buyers either
-// want one pair of seats each or, with --chart, sell out a given chart in parties of various sizes.
-//
-// A wave is a set of buyers who are admitted together and then claim. The stage holds the events, and a ledger of the seats that
-// were granted. Its Series field is the number of events on sale at a time, and its Open method creates more events.
-//
-// The embedded load runs the clients. Its Take method hands out indexes into the wave, and Rewind resets that counter and returns its
-// last value. Its Elapsed field sums the measured time, and Fail ends the run unless the error is nil.
-
 const (
 	// claimTimeout is the deadline of a real claim. Claims that come through a server always have one.
 	claimTimeout = 20 * time.Second
-	// maxWave is the most buyers that are admitted at once. A wave is larger only if the events that are on sale together need
-	// more.
+	// maxWave is the most buyers that are admitted at once, unless the events that are on sale together need more.
 	maxWave = 300_000
 	// maxWaveTime keeps the last claim of a wave within buyer.AdmissionTime.
 	maxWaveTime = buyer.AdmissionTime / 3
@@ -35,7 +25,6 @@ const (
 	maxRealSeats = 30_000_000
 )
 
-// sellOutHabits is the crowd that buys all seats of --chart.
 var sellOutHabits = buyer.Habits{Parties: buyer.UsualParties}
 
 // realLoad runs claims --real in waves: it admits buyers with the clock stopped, and then measures their claims. Admitting
@@ -45,12 +34,11 @@ type realLoad struct {
 	sale *realStage
 
 	wave     []realBuyer
-	granted  [][]string    // the seats of each buyer of the wave; nil if the claim was refused or never made
-	admitted time.Duration // time spent on joining and admitting
-	unsold   int           // seats that no party could get, such as accessible ones
+	granted  [][]string // the seats of each buyer of the wave; nil if the claim was refused or never made
+	admitted time.Duration
+	unsold   int // seats that no party could get, such as accessible ones
 }
 
-// measureReal sells wave after wave, until the claims have taken --duration or more events would take too much memory.
 func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venue *chart.Chart, r *claimsReport) error {
 	sale, err := newRealStage(ctx, e, venue, claims.cmd.OnSale, claims.cmd.Tax)
 	if err != nil {
@@ -77,7 +65,6 @@ func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venu
 	})
 }
 
-// sellPairs sells pairs of seats to one wave of buyers. It stops early once all waves together have taken d.
 func (l *realLoad) sellPairs(ctx context.Context, d time.Duration) error {
 	first := len(l.Events)
 	if err := l.Open(ctx, l.eventsOfWave(d)); err != nil {
@@ -93,7 +80,6 @@ func (l *realLoad) eventsOfWave(d time.Duration) int {
 		return l.Series
 	}
 
-	// Extrapolate from the events sold so far, limit the wave's size, and round up to the number of events on sale at a time.
 	events := float64(len(l.Events)) * float64(d-l.Elapsed) / float64(l.Elapsed)
 	const maxWaveEvents = 64
 	buyersPerEvent := buyer.PairsOf(len(l.SeatIDs)).Buyers()
@@ -101,7 +87,6 @@ func (l *realLoad) eventsOfWave(d time.Duration) int {
 	return max(1, int(math.Ceil(events/float64(l.Series)))) * l.Series
 }
 
-// stock is what is left of one category of one event.
 type stock struct {
 	event    *Event
 	category string
@@ -109,7 +94,6 @@ type stock struct {
 	largest  int // the largest party size that may still get seats
 }
 
-// newStocks returns a full stock for each category of each event.
 func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {
 	seats := map[string]int{}
 	for i := range uint32(len(l.SeatIDs)) {
@@ -123,9 +107,8 @@ func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {
 	return stocks
 }
 
-// sellOut opens the next events, and sells them out in waves. The parties of a wave together ask for exactly as many seats as are
-// free. A party that is refused leaves, and later waves bring only smaller parties for that category. The sale ends when no party
-// could get any of the remaining seats.
+// sellOut opens the next events, and sells them out in waves. The parties of a wave ask for exactly the free seats. The sale ends
+// when no party could get any of the rest.
 func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	if err := l.Open(ctx, l.Series); err != nil {
 		return err
@@ -141,7 +124,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 			return err
 		}
 
-		// Update the stocks. A refusal shows that no party of that size fits any more.
+		// A refusal shows that no party of that size fits any more.
 		for i, b := range l.wave {
 			s := stockOf[b.best]
 			s.free -= len(l.granted[i])
@@ -156,8 +139,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	return nil
 }
 
-// partiesFor divides the free seats of each stock among random parties. stockOf maps each party's request to its stock, so that the
-// stock can still be found after the wave is shuffled.
+// partiesFor divides the free seats among random parties. stockOf is keyed by request, because the wave will be shuffled.
 func (l *realLoad) partiesFor(stocks []*stock, rng *rand.Rand) (wave []realBuyer, stockOf map[*engine.BestRequest]*stock) {
 	stockOf = map[*engine.BestRequest]*stock{}
 	for _, s := range stocks {
@@ -172,8 +154,7 @@ func (l *realLoad) partiesFor(stocks []*stock, rng *rand.Rand) (wave []realBuyer
 	return wave, stockOf
 }
 
-// sell admits the buyers, measures their claims for at most d, and records the seats in the ledger. Afterwards l.wave holds only
-// the buyers who made a claim.
+// sell admits the buyers, and measures their claims for at most d. Afterwards l.wave holds only the buyers who made a claim.
 func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) (err error) {
 	start := time.Now()
 	pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { err = l.sale.admit(ctx, wave) })
@@ -182,12 +163,11 @@ func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) 
 	}
 	l.admitted += time.Since(start)
 
-	// Let the clients claim. They take the buyers of the wave by index.
 	l.wave = wave
 	l.granted = make([][]string, len(wave))
 	l.Run(ctx, *l.cmd.Clients, d, l.client)
 
-	// The time may have run out within the wave, so keep only the buyers whose indexes were handed out.
+	// The time may have run out within the wave.
 	handedOut := l.Rewind()
 	l.wave = wave[:min(handedOut, len(wave))]
 	for i, b := range l.wave {
@@ -196,7 +176,6 @@ func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) 
 	return errors.Join(l.Engine.Err(), ctx.Err())
 }
 
-// client claims for the next buyers of the wave until none is left or the time is up.
 func (l *realLoad) client(_ context.Context, w worker) error {
 	size := max(1, l.cmd.Batch)
 	var requests []engine.HoldRequest
@@ -205,8 +184,7 @@ func (l *realLoad) client(_ context.Context, w worker) error {
 		if from >= len(l.wave) {
 			break
 		}
-		// The context derives from Background. If it derived from the run's context, all clients would compete for that context's
-		// mutex.
+		// If the context derived from the run's, all clients would compete for that context's mutex.
 		callCtx, cancel := context.WithTimeout(context.Background(), claimTimeout)
 		if l.cmd.Batch == 0 {
 			start := time.Now()
@@ -230,7 +208,6 @@ func (l *realLoad) client(_ context.Context, w worker) error {
 	return nil
 }
 
-// keep stores the seats that buyer i got. The run fails if their number is wrong.
 func (l *realLoad) keep(i int, h *engine.Hold, err error) {
 	if err != nil {
 		return

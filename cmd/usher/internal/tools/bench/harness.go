@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds what all benchmarks share: their common flags, and runBenchmark, which opens an engine, lets a benchmark measure
-// it, and prints the report.
-
 const (
 	maxClients  = 1 << 16
 	MaxSeats    = 1_000_000 // of an event
@@ -24,7 +21,7 @@ const (
 	CallTimeout = 30 * time.Second
 )
 
-// engineFlags are the flags of every benchmark. A report embeds its command, so the json tags of flags say how they are reported.
+// engineFlags are the flags of every benchmark. They have json tags because a report embeds its command.
 type engineFlags struct {
 	Nodes        int    `json:"nodes" default:"${nodes=3}" placeholder:"N" help:"Replicas in this process: 1, 3 or 5."`
 	LogStore     string `json:"log_store" enum:"wal,bolt" default:"wal" help:"How the Raft log is stored: wal or bolt."`
@@ -34,7 +31,6 @@ type engineFlags struct {
 	backupFlags
 }
 
-// Setup describes the engine for a report.
 func (f *engineFlags) Setup() string {
 	setup := cli.Counted(f.Nodes, "node") + ", log store " + f.LogStore
 	if f.BackupTo != "" {
@@ -43,38 +39,33 @@ func (f *engineFlags) Setup() string {
 	return setup
 }
 
-// RequestsFlag is the flag --requests of the benchmarks that have a waiting room. A person may say which seats they want when they
-// join the room. That is called a request. The engine then tries to hold matching seats as soon as the person is admitted.
+// RequestsFlag is for the benchmarks that have a waiting room.
 type RequestsFlag struct {
 	Requests float64 `json:"requests,omitempty" placeholder:"SHARE" help:"Share of the people who join with a request, so that their admission holds seats: 0 to 1. Default: none."`
 }
 
-// CheckRequests checks the value of the flag.
 func (f RequestsFlag) CheckRequests() error { return InRange("--requests", f.Requests, 0, 1) }
 
-// HasRequest reports whether the person with the given number has a request. It multiplies the number by the golden ratio, and
-// compares the fractional part of the product with the wanted share. That spreads these people evenly and uses no random numbers, so
-// the flag changes nothing else about a crowd.
+// HasRequest spreads the people with a request evenly, by multiples of the golden ratio. It uses no random numbers, so the flag
+// changes nothing else about a crowd.
 func (f RequestsFlag) HasRequest(person int) bool {
 	const goldenRatio = 2654435769 // its fractional part, times 2^32; the overflow of uint32 drops the product's whole part
 	return float64(uint32(person)*goldenRatio) < f.Requests*(1<<32)
 }
 
-// Report holds the results of a benchmark. With --json it is printed as JSON.
 type Report interface {
 	Print(*cli.Term)
 	// Verdict returns an error if the results show a fault, so that scripts need not read them.
 	Verdict() error
 }
 
-// runBenchmark opens an engine that allows inFlight concurrent claims, calls measure with it, and prints the report. The engine has
-// no logger, so if it halts, the reason is returned as the error.
+// runBenchmark measures an engine that allows inFlight concurrent claims, and prints the report. The engine has no logger, so the
+// reason for a halt is returned as the error.
 func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, inFlight int, cfg engine.Config, measure func(*engine.Engine) (R, error)) error {
 	if f.Nodes != 1 && f.Nodes != 3 && f.Nodes != 5 {
 		return fmt.Errorf("--nodes %d: want 1, 3 or 5", f.Nodes)
 	}
 
-	// Open the engine in an empty directory.
 	dir, remove, err := EmptyDir(f.Dir)
 	if err != nil {
 		return err
@@ -93,7 +84,7 @@ func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, in
 		return err
 	}
 
-	// Measure. The results count only if the engine stayed healthy and closes without an error.
+	// The results count only if the engine stayed healthy and closes without an error.
 	var report R
 	err = whileBackingUp(ctx, t, e, func() (err error) {
 		report, err = measure(e)
@@ -113,7 +104,6 @@ func EmptyDir(flag string) (dir string, remove func(), err error) {
 	return cli.DirOrTemporary(flag, "usher-bench-")
 }
 
-// Conclude prints a report, and returns its verdict.
 func Conclude(t *cli.Term, asJSON bool, report Report) error {
 	if asJSON {
 		return errors.Join(t.JSON(report), report.Verdict())
@@ -122,7 +112,6 @@ func Conclude(t *cli.Term, asJSON bool, report Report) error {
 	return report.Verdict()
 }
 
-// problems returns the problems that the replicas report.
 func problems(e *engine.Engine) error {
 	var errs []error
 	for _, s := range e.Admin().Status() {
@@ -133,10 +122,8 @@ func problems(e *engine.Engine) error {
 	return errors.Join(errs...)
 }
 
-// Profiled calls do, and writes a CPU profile of it if --cpuprofile is given.
 func (f *engineFlags) Profiled(do func() error) error { return profiled(f.CPUProfile, do) }
 
-// profiled calls do, and writes a CPU profile of it to path unless that is empty.
 func profiled(path string, do func() error) error {
 	if path == "" {
 		return do()
@@ -152,12 +139,11 @@ func profiled(path string, do func() error) error {
 	return errors.Join(err, file.Close())
 }
 
-// InRange checks the value of a flag.
 func InRange[T cmp.Ordered](flag string, value, low, high T) error {
 	return Fault(!(value >= low && value <= high), "%s %v: want %v to %v", flag, value, low, high)
 }
 
-// Fault returns an error if found is true, and nil otherwise. Callers list several in cmp.Or to get the first.
+// Fault returns an error if found is true. Callers list several in cmp.Or.
 func Fault(found bool, format string, args ...any) error {
 	if found {
 		return fmt.Errorf(format, args...)

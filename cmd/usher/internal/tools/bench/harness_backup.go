@@ -10,8 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// backupFlags run a benchmark with a continuous backup. They ignore environment variables, so that a benchmark on a server's machine
-// does not write to that server's backup location.
+// backupFlags ignore environment variables, so that a benchmark on a server's machine does not write to that server's backup location.
 type backupFlags struct {
 	BackupTo        string   `json:"backup_to,omitempty" env:"-" placeholder:"URL" help:"Run with a continuous backup to this empty location, as usher serve does. It is kept."`
 	BackupPublicKey []string `json:"-" env:"-" placeholder:"KEY" help:"Encrypt the backup for this public key of age."`
@@ -23,8 +22,8 @@ func (f *backupFlags) backup(ctx context.Context, data string) (*engine.Continuo
 	return flags.Backup(ctx, data)
 }
 
-// whileBackingUp calls measure, and reports how far the backup fell behind. It fails unless the backup works before and catches up
-// afterwards, because a broken backup would appear to cost nothing.
+// whileBackingUp fails unless the backup works before measure and catches up afterwards, because a broken backup would appear to
+// cost nothing.
 func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure func() error) error {
 	if !e.BackupStatus().Enabled {
 		return measure()
@@ -41,7 +40,6 @@ func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure 
 		return err
 	}
 
-	// Sample the backup's lag during the measurement and the final flush.
 	watching, stop := context.WithCancel(ctx)
 	worst := make(chan time.Duration, 1)
 	go func() {

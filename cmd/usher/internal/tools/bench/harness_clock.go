@@ -7,17 +7,15 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// fastClock is an engine.Clock that lets a benchmark simulate hours in minutes. Its wall, monotonic and boot clocks all run rate times
-// as fast as real time, and can be stepped forward. Raft's own timers still use real time.
+// fastClock runs rate times as fast as real time, and can be stepped forward. Raft's own timers still use real time.
 //
-// A clock that runs fast is safe for the engine, because timeouts merely expire early. A slow clock would not be, so rate is at least
-// 1.
+// A fast clock is safe for the engine, because timeouts merely expire early. A slow one would not be, so rate is at least 1.
 type fastClock struct {
 	mu     sync.Mutex
 	start  time.Time     // the wall clock when passed was 0
 	passed time.Duration // simulated time since start, as of the last update
 	since  time.Time     // real time when passed was last updated
-	rate   float64       // simulated seconds per real second
+	rate   float64
 }
 
 var _ engine.Clock = (*fastClock)(nil)
@@ -26,14 +24,13 @@ func newFastClock(start time.Time) *fastClock {
 	return &fastClock{start: start.Round(0), since: time.Now(), rate: 1}
 }
 
-// Monotonic returns the clock's time since it was made.
 func (c *fastClock) Monotonic() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.count()
 }
 
-// count brings c.passed up to date, and returns it. The caller holds c.mu.
+// count updates c.passed. The caller holds c.mu.
 func (c *fastClock) count() time.Duration {
 	now := time.Now()
 	c.passed += time.Duration(float64(now.Sub(c.since)) * c.rate)
@@ -41,13 +38,11 @@ func (c *fastClock) count() time.Duration {
 	return c.passed
 }
 
-// Wall returns the start time plus the time that has passed.
 func (c *fastClock) Wall() time.Time { return c.start.Add(c.Monotonic()) }
 
 // Boot describes a machine that booted when the clock was made, and never sleeps.
 func (c *fastClock) Boot() (string, time.Duration) { return "bench", c.Monotonic() }
 
-// Run changes the rate. A rate below 1 counts as 1.
 func (c *fastClock) Run(rate float64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,7 +50,7 @@ func (c *fastClock) Run(rate float64) {
 	c.rate = max(rate, 1)
 }
 
-// AdvanceTo steps the clock forward to the monotonic time at. It never goes back.
+// AdvanceTo takes a monotonic time, and never goes back.
 func (c *fastClock) AdvanceTo(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

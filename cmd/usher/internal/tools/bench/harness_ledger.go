@@ -9,26 +9,22 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file is how a benchmark checks that no seat was sold twice. Clients record each seat that they are granted in a ledger of
-// their own. At the end, an audit compares that ledger with the engine's seat maps. A stage is the set of events of a run.
-
 // maxLag is how long a seat map may lag behind the last response, because any replica may serve a read.
 const maxLag = 5 * time.Second
 
-// Event is an event with the clients' own ledger of it: a bit for each seat that is granted. The ledger does not depend on
-// how the engine stores seats.
+// Event is the clients' own ledger of the seats granted in an event. It is independent of the engine, whose seat maps an audit
+// compares with it.
 type Event struct {
 	ID      string
 	granted []atomic.Uint64 // a bit set, indexed by the seat's position in the chart
 	doubles atomic.Int64    // grants of a seat that was already granted
 }
 
-// NewEvent returns a ledger in which all seats are free.
 func NewEvent(id string, seats int) *Event {
 	return &Event{ID: id, granted: make([]atomic.Uint64, (seats+63)/64)}
 }
 
-// Grant records that a seat was granted, and counts a double allocation if somebody has it already.
+// Grant counts a double allocation if somebody has the seat already.
 func (e *Event) Grant(seat int) {
 	bit := uint64(1) << (seat % 64)
 	before := e.granted[seat/64].Or(bit)
@@ -37,10 +33,10 @@ func (e *Event) Grant(seat int) {
 	}
 }
 
-// Free records that a seat is free. Call it before the seat is released, because another client may get it right after that.
+// Free must be called before the seat is released, because another client may get it right after that.
 func (e *Event) Free(seat int) { e.granted[seat/64].And(^(uint64(1) << (seat % 64))) }
 
-// Grant records that the seats with these ids were granted in e. A seat that is not on the chart counts as a double allocation.
+// Grant counts a seat that is not on the chart as a double allocation.
 func (s *stage) Grant(e *Event, seatIDs []string) {
 	for _, id := range seatIDs {
 		if seat, ok := s.Index.Find(id); ok {
@@ -51,12 +47,11 @@ func (s *stage) Grant(e *Event, seatIDs []string) {
 	}
 }
 
-// seatTaken and seatBooked are arguments for Audit: they say which states on a seat map count as granted.
 func seatTaken(s engine.SeatStatus) bool  { return s != engine.SeatAvailable }
 func seatBooked(s engine.SeatStatus) bool { return s == engine.SeatBooked }
 
-// Audit compares the ledgers of events with the engine's seat maps, and waits up to lag for them to agree. A write whose outcome the
-// client never learned would also cause a difference. Audit need not allow for that, because a run with such a write fails anyway.
+// Audit waits up to lag for the ledgers and the engine's seat maps to agree. It need not allow for writes of unknown outcome,
+// because a run with one fails anyway.
 func (s *stage) Audit(ctx context.Context, lag time.Duration, granted func(engine.SeatStatus) bool, events ...*Event) (a Audit, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -72,7 +67,6 @@ func (s *stage) Audit(ctx context.Context, lag time.Duration, granted func(engin
 	return a, nil
 }
 
-// differing counts the seats that are granted only in the ledger or only on the seat map.
 func (s *stage) differing(ctx context.Context, e *Event, granted func(engine.SeatStatus) bool) (int64, error) {
 	m, err := s.Engine.SeatMap(ctx, e.ID, 0)
 	if err != nil {
@@ -84,7 +78,6 @@ func (s *stage) differing(ctx context.Context, e *Event, granted func(engine.Sea
 	return e.Compare(m, granted).LostGrants, nil
 }
 
-// Compare audits the ledger against a seat map of the same size.
 func (e *Event) Compare(m *engine.SeatMap, granted func(engine.SeatStatus) bool) Audit {
 	a := Audit{DoubleAllocations: e.doubles.Load()}
 	for i := range m.Seats {
