@@ -331,7 +331,7 @@ func (e *instance) forgetEvents() {
 	e.queues.Forget()
 }
 
-// init gives package testhook access to what only tests and the simulator may use.
+// init sets hooks that only tests and the simulator may use.
 func init() {
 	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
 	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
@@ -346,7 +346,6 @@ func init() {
 	}
 }
 
-// init lets package boxoffice take the same steps.
 func init() {
 	backstage.Hook = func(engine any) any {
 		e := instanceOf(engine.(*Engine))

@@ -15,16 +15,15 @@ import (
 
 // The log lists places as codes: a seat's code is its number, and an area's code packs the area's number with a quantity.
 
-// itemBuilder converts an ItemRequest to the log's form, an inventory.Item.
 type itemBuilder struct {
-	ref     *catalog.Event // this node's copy of the event, with its chart
-	in      ItemRequest    // a copy, because a pointer would make every request escape to the heap
-	found   []uint32       // the numbers of in.SeatIDs, which the item keeps; nil if they have not been looked up yet
-	mode    Mode           // how the claim competes for seats
-	routed  bool           // the engine chose the mode, so it is not an error if the request does not fit it
-	accept  Accept         // what the caller wants if seats are taken
-	orphans Orphans        // whether the claim may leave a single free seat isolated; empty leaves that to the event
-	path    string         // the prefix of field names in errors, such as "items[2]."
+	ref     *catalog.Event
+	in      ItemRequest // a copy, because a pointer would make every request escape to the heap
+	found   []uint32    // of in.SeatIDs, kept by the item; nil if not looked up yet
+	mode    Mode
+	routed  bool // the engine chose the mode, so the request need not fit it
+	accept  Accept
+	orphans Orphans // empty leaves the policy to the event
+	path    string
 }
 
 // build fills in an empty item, and returns its number of seats and standing places.
@@ -38,7 +37,6 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 		return 0, err
 	}
 
-	// Convert the named seats and areas, and the search for the best seats.
 	it.Seats, people, err = b.places()
 	if err != nil {
 		return 0, err
@@ -49,7 +47,7 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 			return 0, err
 		}
 		people += b.in.Best.Quantity
-		it.IfGone = inventory.GoneRefuse // A search for the best seats has no substitutes.
+		it.IfGone = inventory.GoneRefuse
 	}
 	switch {
 	case people == 0 && b.ref.Settings.IsStock():
@@ -66,7 +64,7 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 		return 0, err
 	}
 
-	// The key to a channel, such as a presale, enters the log only as a hash.
+	// A channel's key enters the log only as a hash.
 	if b.in.ChannelKey != "" {
 		if err := input.CheckText(b.path+"channel_key", b.in.ChannelKey); err != nil {
 			return 0, err
@@ -76,19 +74,17 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 	return people, nil
 }
 
-// invalid returns an *InvalidError for a field of the item.
 func (b *itemBuilder) invalid(field, format string, args ...any) error {
 	return input.Invalid(b.path+field, format, args...)
 }
 
-// ifGone returns what the claim does if seats are taken: what the caller accepts, or else the mode's default.
 func (b *itemBuilder) ifGone() (inventory.IfGone, error) {
 	switch b.accept {
 	case "", AcceptSubstitute:
-		if b.mode == ModeSkipLocked { // This is the only mode that replaces taken seats.
+		if b.mode == ModeSkipLocked {
 			return inventory.GoneReplace, nil
 		}
-		return inventory.GoneRefuse, nil // the caller accepts substitutes, but this mode takes none
+		return inventory.GoneRefuse, nil
 	case AcceptExact:
 		return inventory.GoneRefuse, nil
 	case AcceptSuggest:
@@ -97,7 +93,7 @@ func (b *itemBuilder) ifGone() (inventory.IfGone, error) {
 	return 0, input.Invalid("accept", "%q is not one of exact, suggest, substitute", b.accept)
 }
 
-// places returns the codes of the named seats, followed by one code for each area, and the number of people that they have room for.
+// places returns the seats' codes, followed by one code for each area.
 func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	if b.in.SeatIDs != nil && b.in.Best != nil {
 		return nil, 0, b.invalid("best", "cannot be combined with seat_ids")
@@ -119,7 +115,7 @@ func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	return append(codes, areas...), people + int(inventory.People(areas)), nil
 }
 
-// areaCodes returns the ascending codes of the wanted places: see inventory.AreaCode. path prefixes field names in errors.
+// areaCodes returns the codes in ascending order.
 func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path string) ([]uint32, error) {
 	areas := make([]uint32, 0, len(wanted))
 	for i, a := range wanted {
@@ -137,7 +133,6 @@ func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path s
 		areas = append(areas, inventory.AreaCode(uint32(no), uint32(a.Quantity)))
 	}
 
-	// Sorting puts the codes of one area next to each other, which reveals duplicates.
 	slices.Sort(areas)
 	for i := 1; i < len(areas); i++ {
 		before, _, _ := inventory.SplitCode(areas[i-1])
@@ -149,15 +144,12 @@ func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path s
 	return areas, nil
 }
 
-// versions sets the versions at which the caller read the seats. The log rejects the claim if a seat has changed since. A request
-// gives one version for the whole item in IfVersion, or one for each seat in Expected.
 func (b *itemBuilder) versions(it *inventory.Item) error {
 	if b.in.IfVersion != nil {
 		it.Since = *b.in.IfVersion
 		it.IfSince = true
 	}
 
-	// A caller that chooses the optimistic mode, and sends no versions, must ask for exactly the named seats.
 	hasVersions := b.in.Expected != nil || it.IfSince
 	if !hasVersions {
 		choseOptimistic := b.mode == ModeOptimistic && !b.routed
@@ -168,7 +160,7 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 		return nil
 	}
 
-	// Versions apply to the named seats, so a claim with versions can neither search nor substitute.
+	// Versions apply only to named seats.
 	if it.Best != nil || it.IfGone == inventory.GoneReplace {
 		return b.invalid("expected", "cannot be combined with best or with substitutes")
 	}
@@ -178,7 +170,6 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 	return b.seatVersions(it)
 }
 
-// seatVersions stores the versions from Expected in the order of the item's seats. Expected must list each seat once.
 func (b *itemBuilder) seatVersions(it *inventory.Item) error {
 	it.Versions = make([]uint64, len(it.Seats))
 	seats := len(it.Seats) - len(b.in.Areas)
@@ -198,13 +189,12 @@ func (b *itemBuilder) seatVersions(it *inventory.Item) error {
 	return nil
 }
 
-// best checks and converts the item's search for the best seats. The result numbers categories, sections and seats from 1, because
-// 0 means any.
+// best converts the search. Its result numbers categories, sections and seats from 1, because 0 means any.
 func (b *itemBuilder) best() (*seating.Best, error) {
 	in := b.in.Best
 	out := &seating.Best{Apart: in.Apart, AcrossAisle: in.AcrossAisle}
 
-	// Copy the sizes. The accessible and companion seats are among the Quantity seats.
+	// The accessible and companion seats are among Quantity.
 	for _, field := range []struct {
 		name     string
 		value    int
@@ -224,7 +214,6 @@ func (b *itemBuilder) best() (*seating.Best, error) {
 		return nil, b.invalid("best.quantity", "%d: a party that may sit apart has at most %d", in.Quantity, inventory.MaxApart)
 	}
 
-	// Look up where to search.
 	seatMap := b.ref.Chart.Chart()
 	if in.Category != "" {
 		i := slices.IndexFunc(seatMap.Categories, func(c chart.Category) bool { return c.Name == in.Category })
@@ -243,7 +232,6 @@ func (b *itemBuilder) best() (*seating.Best, error) {
 	return out, b.near(out)
 }
 
-// near sets the seat or the point that the search should stay close to, if the request names one.
 func (b *itemBuilder) near(out *seating.Best) error {
 	in := b.in.Best
 	switch {
@@ -262,7 +250,6 @@ func (b *itemBuilder) near(out *seating.Best) error {
 	return nil
 }
 
-// resolvePlaces returns the log's codes for the seats and places that a request about a booking names. There may be none.
 func resolvePlaces(ref *catalog.Event, seatIDs []string, areas []AreaRequest) ([]uint32, error) {
 	b := itemBuilder{ref: ref, in: ItemRequest{SeatIDs: seatIDs, Areas: areas}}
 	codes, people, err := b.places()
@@ -272,14 +259,12 @@ func resolvePlaces(ref *catalog.Event, seatIDs []string, areas []AreaRequest) ([
 	return codes, err
 }
 
-// placesOf converts the log's list of seat numbers and area codes to seat ids and areas.
 func placesOf(ref *catalog.Event, codes []uint32) (ids []string, areas []AreaRequest) {
 	return appendPlaces(make([]string, 0, len(codes)), ref, codes)
 }
 
-// appendPlaces converts the log's codes to seat ids, which it appends to ids, and to areas.
 func appendPlaces(ids []string, ref *catalog.Event, codes []uint32) (_ []string, areas []AreaRequest) {
-	// If the event has moved to another chart since ref was read, get a copy whose chart has all the codes.
+	// The event may have moved to another chart since ref was read.
 	ref, codes = ref.Covering(codes)
 	for _, code := range codes {
 		if area, quantity, isArea := inventory.SplitCode(code); isArea {
@@ -291,7 +276,6 @@ func appendPlaces(ids []string, ref *catalog.Event, codes []uint32) (_ []string,
 	return ids, areas
 }
 
-// countsOf returns the places of a hold or a booking as Counts if its event is a stock, and otherwise nil.
 func countsOf(eventID string, areas []AreaRequest) Counts {
 	if len(areas) == 0 || !settings.IsStockID(eventID) {
 		return nil

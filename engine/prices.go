@@ -17,11 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A quote takes the steps of a claim, but commits nothing. So it repeats on this node's replica the checks that a real claim gets when
-// it is applied from the log. Package pricing does the arithmetic.
-//
-// A claim's terms are what determines its price: its ticket types, voucher and channel. A channel is a set of seats that is reserved
-// for buyers who have its key.
+// A quote takes the steps of a claim, but commits nothing, so it repeats the log's checks on this node's replica.
 
 // QuoteRequest asks what a hold would cost. Its fields are those of HoldRequest. With nothing but a Voucher, it checks the code.
 type QuoteRequest struct {
@@ -43,8 +39,8 @@ type QuoteRequest struct {
 	WaiveFees      []string
 }
 
-// NeedsAdmission reports whether the quote would reveal more than the event's public prices. A quote can show that a voucher code or a
-// channel key is valid, and which seats are the best available.
+// NeedsAdmission reports whether the quote would reveal more than public prices: that a voucher or a channel key is valid, or
+// which seats are the best available.
 func (r *QuoteRequest) NeedsAdmission() bool {
 	return r.Voucher != "" || r.ChannelKey != "" || r.Best != nil
 }
@@ -61,15 +57,15 @@ type Quote struct {
 	EventIDs []string       `json:"event_ids,omitempty"` // the nights that the package or span has now
 }
 
-// Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best, and
-// does not check whether named seats are free. It begins no session in a waiting room. Read-only.
+// Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best,
+// and does not check whether named seats are free. It begins no session in a waiting room. Read-only.
 //
-// An application may check admission tokens itself, with Config.Admission. Quote never calls that function, which may accept a token
-// only once. So if Config.Admission is set and the event requires an admission, Quote rejects every request whose NeedsAdmission is
-// true.
+// Quote never calls Config.Admission, which may accept a token only once. If that is set and the event requires an admission,
+// Quote rejects every request whose NeedsAdmission is true.
 //
-// Errors: *InvalidError, *invalid.UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
-// a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel, ErrNoPlan, read errors.
+// Errors: *InvalidError, *invalid.UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError,
+// *TicketsMissingError, a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel,
+// ErrNoPlan, read errors.
 func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err error) {
 	e := instanceOf(eng)
 	c := &claim{e: e}
@@ -77,7 +73,6 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 		c.holder, err = input.Holder(r.HolderID)
 	}
 
-	// A package or a span covers several events, and has a path of its own.
 	if r.Package != "" || r.Through != "" {
 		if err := cmp.Or(e.check(ctx), err, settings.CheckOrphans(r.Orphans)); err != nil {
 			return q, err
@@ -93,7 +88,6 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 		return q, err
 	}
 
-	// If the event's settings change during the quote, try again with the new ones.
 	for range txn.MaxTries {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
 			q, err = c.quote(ctx, ref, &r)
@@ -113,7 +107,6 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	return Quote{}, ErrSettingsChanged
 }
 
-// claim returns the request for the hold that is quoted.
 func (r *QuoteRequest) claim() HoldRequest {
 	return HoldRequest{
 		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
@@ -122,12 +115,10 @@ func (r *QuoteRequest) claim() HoldRequest {
 	}
 }
 
-// onlyChecksVoucher reports whether the request has a voucher, but no seats to price.
 func (r *QuoteRequest) onlyChecksVoucher() bool {
 	return r.Voucher != "" && r.Best == nil && len(r.SeatIDs)+len(r.Areas)+len(r.Tickets) == 0
 }
 
-// admitQuote checks that the caller may have a quote for an event.
 func (c *claim) admitQuote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) error {
 	if err := ref.CheckGuest(identityFrom(ctx)); err != nil || !r.NeedsAdmission() {
 		return err
@@ -141,7 +132,6 @@ func (c *claim) admitQuote(ctx context.Context, ref *catalog.Event, r *QuoteRequ
 	return c.admit(ctx, ref, new(r.claim()))
 }
 
-// quote validates the request like a claim, and prices it. It checks the ticket types and the voucher locally, in place of the log.
 func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
 	if err := c.admitQuote(ctx, ref, r); err != nil {
 		return q, err
@@ -152,11 +142,10 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		return q, checkVoucher(ctx, ref, r.Voucher)
 	}
 
-	// Plan the claim as Hold does. resolveOne looks up the requested seats, and makeTerms the ticket types and the voucher.
-	// pairCompanions applies the event's rule for companion seats, and openChannels gives the claim access to the caller's channels.
+	// Plan the claim as Hold does.
 	part, err := c.resolveOne(ref, &wanted)
 	if err == nil {
-		const only = 0 // the index of the claim's only event
+		const only = 0
 		termsErr := c.makeTerms(ctx, only, &wanted.items()[only], &wanted, nil)
 		companionErr := c.pairCompanions(ctx, ref, &part.item, nil, r.AtCounter)
 		err = cmp.Or(termsErr, companionErr)
@@ -182,7 +171,6 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		seats = append(best, seats...)
 	}
 
-	// Price the seats, provided that the settings are still those of the plan.
 	q.SeatIDs, q.Areas = placesOf(ref, seats)
 	return q, txn.Local(ctx, ref, func(v txn.View) error {
 		if v.Version != ref.Version {
@@ -199,7 +187,6 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	})
 }
 
-// checkVoucher returns an error unless a claim could use the voucher now.
 func checkVoucher(ctx context.Context, ref *catalog.Event, code string) error {
 	terms := boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, Voucher: pricing.Code(code)}
 	if found, err := vouchers.SetTerms(ref, &terms); !found || err != nil {
@@ -208,8 +195,8 @@ func checkVoucher(ctx context.Context, ref *catalog.Event, code string) error {
 	return checkTerms(ctx, ref, &terms, [16]byte{})
 }
 
-// checkTerms returns the error with which the log would reject a claim's terms or its channel. key is the hash of the channel's
-// key, or zero for the general sale.
+// checkTerms returns the error with which the log would reject the terms or the channel. key is the channel key's hash, or zero
+// for the general sale.
 func checkTerms(ctx context.Context, ref *catalog.Event, terms *boxoffice.EventTerms, key [16]byte) error {
 	var res shard.Result
 	if err := txn.Local(ctx, ref, func(v txn.View) error {

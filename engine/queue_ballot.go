@@ -14,12 +14,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A ballot is a waiting room whose admissions last long enough for an e-mail to be read, so that buyers need not watch the line. The
-// log announces such an admission with an entry in the feed, from which webhooks and mail are made.
+// A ballot is a waiting room whose admissions last long enough for an e-mail to be read. The log announces them in the feed, from
+// which webhooks and mail are made.
 
-// QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed shows this
-// item only until the admission ends. The item leaves out the queue ticket and the admission token, because a caller who may read the
-// feed may have no permission to buy.
+// QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed shows it
+// only until the admission ends. It has neither the queue ticket nor the admission token, because a reader of the feed may have
+// no permission to buy.
 type QueueAdmission struct {
 	EventID  string `json:"event_id"` // of the hold, or else the first wanted event that had something left
 	HolderID string `json:"holder_id"`
@@ -33,11 +33,8 @@ type QueueAdmission struct {
 	ExpiresAt    time.Time    `json:"expires_at"`
 }
 
-// confirmedAddress returns the e-mail address that a guest, a buyer without an account, has confirmed. The guest's token carries
-// that address, and Join uses it if the guest gives none.
-//
-// It returns "" if no mail would be sent, so that no address is stored without need. A standalone room, which only queues visitors
-// and sells no tickets, sends no such mail.
+// confirmedAddress returns the confirmed e-mail address in a guest's token. It returns "" if no mail would be sent, so that no
+// address is stored without need.
 func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, holder string) string {
 	if !guests.IsConfirmed(holder) {
 		return ""
@@ -53,19 +50,16 @@ func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, hol
 	return ""
 }
 
-// announcedAdmission is a QueueAdmission with the details that only mail needs.
 type announcedAdmission struct {
 	QueueAdmission
-	ticket     string       // the queue ticket's id
-	hold       uint32       // the number of the hold that the admission has made, or 0
-	guaranteed uint32       // how many places are kept for the holder
-	mark       network.Mark // the network of a guest
+	ticket     string
+	hold       uint32 // made by the admission, or 0
+	guaranteed uint32 // places kept for the holder
+	mark       network.Mark
 }
 
-// announced returns an admission of the event ref as this replica has it. about is the number by which the feed's entry refers to
-// the admission. It returns nil if the admission has ended, or if its address was erased.
+// announced returns the admission that a feed entry refers to as about, or nil if it has ended or its address was erased.
 func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
-	// Read the queue ticket and its address.
 	var ticketRef waitroom.TicketRef
 	var contact *waitroom.Contact
 	var ticket waitroom.TicketInfo
@@ -74,7 +68,7 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if err := group.ViewRooms(func(rooms *waitroom.Rooms) {
 		var ok bool
 		ticketRef, ok = rooms.Announced(ref.No, about)
-		_, evicted := rooms.Archived(ticketRef.Room) // an evicted room is no longer in memory, and admits nobody
+		_, evicted := rooms.Archived(ticketRef.Room) // an evicted room admits nobody
 		if !ok || evicted {
 			return
 		}
@@ -87,7 +81,6 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 		return nil, nil
 	}
 
-	// Describe the admission.
 	room, err := e.queues.RoomByNumber(ctx, ref.Group, ticketRef.Room)
 	if err != nil {
 		return nil, err
@@ -100,7 +93,7 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 		admission.HoldID = ref.HoldID(admission.hold)
 	}
 
-	// The admission is of no use once the sale has ended, so it expires then at the latest.
+	// The admission is of no use once the sale has ended.
 	return admission, txn.Local(ctx, ref, func(v txn.View) error {
 		if end := admission.saleEnd(v); end != 0 && end < ticket.Deadline {
 			admission.ExpiresAt = unixMilli(end)
@@ -109,11 +102,8 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	})
 }
 
-// saleEnd returns when the admission stops being of use for an event, in Unix milliseconds, or 0 for never. That is normally the end
-// of the sale.
-//
-// The exception is a buyer who was admitted for a presale, an early sale to the buyers of a channel (a set of reserved seats). If
-// the presale ends before the general sale begins, and the admission has held no seats, it is of use only until the presale ends.
+// saleEnd returns when the admission stops being of use, in unix ms, or 0 for never. Without a hold, an admission for a presale
+// that ends before the general sale begins is of use only until that end.
 func (a *announcedAdmission) saleEnd(v txn.View) int64 {
 	for _, presale := range v.Settings.StoredPresales() {
 		endsEarly := v.Now < presale.Until && presale.Until < v.Settings.Onsale()
@@ -124,8 +114,7 @@ func (a *announcedAdmission) saleEnd(v txn.View) int64 {
 	return v.Head().OffsaleAt()
 }
 
-// mailTurn returns the message that tells a buyer of their admission, or nil if the admission has ended. It implements
-// mailing.Service.Turn.
+// mailTurn implements mailing.Service.Turn. It returns nil if the admission has ended.
 func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint32) (*mailing.Turn, error) {
 	message, err := mailing.AboutEvent(ctx, ref, mail.QueueAdmitted) // first, because it waits until the replica is current
 	if err != nil {
@@ -148,7 +137,6 @@ func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint3
 	return &mailing.Turn{Ticket: admission.ticket, Holder: admission.HolderID, Mark: admission.mark, Message: message}, err
 }
 
-// addHeldPlaces adds an admission's hold to its message, unless the hold has ended.
 func addHeldPlaces(ctx context.Context, message *mail.Message, ref *catalog.Event, admission *announcedAdmission) error {
 	hold, seats, err := readHold(ctx, ref, admission.hold)
 	if errors.Is(err, ErrUnknownHold) { // it ended over a day ago

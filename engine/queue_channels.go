@@ -39,8 +39,6 @@ func WithLine(ctx context.Context, lineID string) context.Context {
 	return context.WithValue(ctx, lineKey{}, lineID)
 }
 
-// eventLine returns an event and the line of its waiting room that the context names. That is the general line unless WithLine was
-// used.
 func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
@@ -61,8 +59,6 @@ func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Even
 	return ref, room, err
 }
 
-// channelLines describes the channels' lines of a waiting room, for Room.Lines. It returns none to a caller who is not staff, or if
-// room is itself a channel's line.
 func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (lines []ChannelLine, _ error) {
 	if room.Channel != "" || !identityFrom(ctx).IsStaffOf(ref.ID) {
 		return nil, nil
@@ -80,23 +76,18 @@ func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (
 	return lines, err
 }
 
-// mayJoinChannel reports whether the request may be for another line than the general one.
 func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
 	if r.ChannelKey != "" || r.Channel != "" {
 		return true
 	}
 
-	// The request asks for no particular channel, but r.Channels may list channels that the holder belongs to. The holder joins the
-	// line of one of these only for a presale, so the event must have a presale.
+	// The holder's own channels count only for a presale.
 	return len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
 }
 
-// chooseLine returns the line that a holder joins. A channel that has nothing to sell any more sends its buyers to the general line.
-//
-// Several events, called nights, may share a waiting room. For a channel's line, chooseLine limits r.Nights to the events at which
-// the holder has the channel.
+// chooseLine returns the line that a holder joins. For a channel's line, it limits r.Nights to the events at which the holder has
+// the channel.
 func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *catalog.Room, r *JoinRequest) (*catalog.Room, error) {
-	// Find the channel: by its key, by its name, or else as the holder's channel whose presale is next.
 	channel := ""
 	askedForChannel := r.ChannelKey != "" || r.Channel != ""
 	err := txn.Read(ctx, ref, func(v txn.View) error {
@@ -114,8 +105,7 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 		return general, err
 	}
 
-	// Fall back to the general line if the channel is spent (has nothing to sell) on every night, unless the holder is already
-	// admitted through the channel.
+	// Fall back to the general line if the channel has nothing to sell on any night.
 	nights, err := e.channelNights(ctx, ref, channel, r)
 	if err != nil {
 		return nil, err
@@ -129,7 +119,6 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 		return general, nil
 	}
 
-	// Open the channel's line if this is its first buyer.
 	room, err := general.OpenChannel(ctx, ref.No, channel)
 	if errors.Is(err, ErrTooManyLines) && !askedForChannel {
 		return general, nil
@@ -138,8 +127,7 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	return &catalog.Room{Room: room, Night: general.Night}, err
 }
 
-// isSpent reports whether a channel's buyers are better off in the general line. That is so if the channel's sale is over. It is also
-// so if the channel has no free seats while the general sale has some, unless the channel has a presale that has not ended.
+// isSpent reports whether a channel's buyers are better off in the general line.
 func isSpent(v txn.View, channel string) bool {
 	ev := v.Inventory()
 	sale := ev.SaleOf(channel, v.Now)
@@ -150,20 +138,18 @@ func isSpent(v txn.View, channel string) bool {
 		return false
 	}
 
-	// Look at the channel's seats at a time when both the general sale and the channel's sale have begun.
 	bothOpen := max(v.Now, ev.OnsaleAt(), sale.OpensAt)
 	return ev.HasSeatsLeft() && !ev.SaleOf(channel, bothOpen).Left
 }
 
-// channelNights returns the events that the holder wants, and at which the holder may buy from this channel. Comparing names is not
-// enough: at another event, a channel of the same name may have a different key, or belong to a different organizer.
+// channelNights returns the wanted events at which the holder may buy from the channel. At another event, a channel of the same
+// name may have another key or organizer.
 func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channel string, r *JoinRequest) ([]string, error) {
 	sharing, err := e.events.SharingRoom(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
 
-	// Collect the events of the waiting room that have the channel, with the same key if the holder has given one.
 	open := []string{ref.ID}
 	err = txn.Group(e.replicas, ref.Group, func(s *shard.State) {
 		for _, other := range sharing {
@@ -184,7 +170,6 @@ func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channe
 		return open, err
 	}
 
-	// Keep only those of these events that the holder wants.
 	wanted := slices.DeleteFunc(slices.Clone(r.Nights), func(id string) bool { return !slices.Contains(open, id) })
 	if len(wanted) == 0 {
 		return nil, input.Invalid("nights", "has no event of this waiting room that the channel is for")

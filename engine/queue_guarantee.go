@@ -10,8 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A waiting room's guarantee keeps enough free places for the buyers whom it has admitted; these places are promised. Staff can
-// override the guarantee, and then get a warning if too few are left.
+// The places that a waiting room's guarantee keeps for admitted buyers are called promised.
 
 // ReasonGuarantee is the Place.Reason of those in line while WaitingRoom.Guarantee keeps the free places for the buyers inside.
 const ReasonGuarantee = "guarantee"
@@ -34,8 +33,8 @@ func (e *PromisedError) Error() string {
 // Is makes errors.Is(err, ErrPlacesPromised) true.
 func (e *PromisedError) Is(target error) bool { return target == ErrPlacesPromised }
 
-// overrideWarnings returns at most one warning for a write that has succeeded: that its override has left too few places for admitted
-// buyers. A failed read must not hide that success, so it becomes the warning.
+// overrideWarnings warns if a successful write has left too few places for admitted buyers. A failed read must not hide that
+// success, so it becomes the warning.
 func (e *instance) overrideWarnings(ctx context.Context, eventID string, override bool) (warnings []chart.Problem) {
 	if !override {
 		return nil
@@ -50,8 +49,6 @@ func (e *instance) overrideWarnings(ctx context.Context, eventID string, overrid
 	return warnings
 }
 
-// brokenPromises waits until this replica has the caller's write, and returns a problem if too few places are left for admitted
-// buyers.
 func (e *instance) brokenPromises(ctx context.Context, ref *catalog.Event) ([]chart.Problem, error) {
 	if err := e.replicas.AwaitWrites(ctx, ref.Group); err != nil {
 		return nil, err
@@ -59,10 +56,9 @@ func (e *instance) brokenPromises(ctx context.Context, ref *catalog.Event) ([]ch
 	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return v.BrokenPromises(), nil })
 }
 
-// warnOfOverride adds a warning to a hold for each of its events in which an override has left too few places for admitted buyers.
 func (e *instance) warnOfOverride(ctx context.Context, h *Hold) {
 	const overridden = true
-	if len(h.Items) == 0 { // only a hold on several events has items
+	if len(h.Items) == 0 {
 		h.Warnings = append(h.Warnings, e.overrideWarnings(ctx, h.EventID, overridden)...)
 	}
 	for _, item := range h.Items {

@@ -61,7 +61,6 @@ type JoinRequest struct {
 func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	e := instanceOf(eng)
 
-	// Find the line to join, and narrow the wanted nights to those at which the caller may buy.
 	ref, room, err := e.eventRoom(ctx, r.EventID)
 	if err == nil {
 		r.Nights, err = e.allowedNights(ctx, ref, &r)
@@ -73,8 +72,6 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		return Place{}, err
 	}
 
-	// Find the e-mail address to which the admission is announced. If the request has none, confirmedAddress returns the address
-	// that a guest has confirmed, which the guest's token carries.
 	emailGiven := r.Email != ""
 	if !emailGiven {
 		r.Email = e.confirmedAddress(ctx, ref, r.HolderID)
@@ -84,8 +81,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		return Place{}, err
 	}
 
-	// Convert the request to the log's form. The mark identifies a guest's network (an IP address or prefix), because the guests of
-	// one network may have only a share of the line.
+	// Convert the request to the log's form.
 	entrant, err := e.entrant(ctx, room, &r, nil)
 	if err != nil {
 		return Place{}, err
@@ -95,7 +91,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		entrant.Mark = guests.VisitorMark(e.replicas, r.VisitorAddress)
 	}
 
-	// Join. Ticket 0 means that the log has rejected the entrant.
+	// Ticket 0 means that the log has rejected the entrant.
 	var got waitroom.Joined
 	invitee, err := checkedInvitee(ctx, room, entrant, &r)
 	if err == nil {
@@ -109,8 +105,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		return Place{}, err
 	}
 
-	// Store the e-mail address. A guest who joins again without giving an address keeps the address of the earlier join, if it had
-	// one: the address in the guest's token must not replace it.
+	// The address in a guest's token must not replace one from an earlier join.
 	if contact.Email != "" && !emailGiven && !got.New {
 		if p, err := e.positionAfterWrite(ctx, room.Room, got.Ticket); err != nil || p.HasEmail {
 			return p, err
@@ -127,11 +122,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	return p, err
 }
 
-// allowedNights returns the nights that a request may wait for. ref is the event that the request names. As in JoinRequest.Nights,
-// an empty result means all events of the room.
-//
-// A guest, or a visitor for whom a backend joins, may wait only for events that accept such guests. A caller whose key or token is
-// limited to some venues or events, its scope, waits by default for the events in that scope.
+// allowedNights returns the nights that a request may wait for. An empty result means all events of the room.
 func (e *instance) allowedNights(ctx context.Context, ref *catalog.Event, r *JoinRequest) ([]string, error) {
 	switch caller := identityFrom(ctx); {
 	case caller.IsGuest():
@@ -146,8 +137,6 @@ func (e *instance) allowedNights(ctx context.Context, ref *catalog.Event, r *Joi
 	return r.Nights, nil
 }
 
-// nightsInScope returns the ids of those events in sharing that the caller may buy at. It returns nil if the caller may buy at all
-// of them.
 func nightsInScope(caller *access.Identity, sharing []*catalog.Event) (nights []string) {
 	if !slices.ContainsFunc(sharing, func(ref *catalog.Event) bool { return !caller.Reaches(ref.ID) }) {
 		return nil
@@ -160,8 +149,7 @@ func nightsInScope(caller *access.Identity, sharing []*catalog.Event) (nights []
 	return nights
 }
 
-// contactOf validates a request's e-mail address, and returns whom to tell of the admission. It returns the zero value if there is
-// no address.
+// contactOf returns whom to tell of the admission, or the zero value if there is no address.
 func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinRequest) (contact waitroom.Contact, err error) {
 	contact.Email, err = billing.Email(r.Email)
 	if err != nil || contact.Email == "" {
@@ -180,7 +168,7 @@ func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinReq
 	return contact, err
 }
 
-// checkOwnAddress rejects an e-mail address other than the one that a guest has confirmed. Any other holder may give any address.
+// checkOwnAddress lets a confirmed guest give only the confirmed address.
 func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, holder, email string) error {
 	if email == "" || !guests.IsConfirmed(holder) {
 		return nil
@@ -192,7 +180,6 @@ func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, hold
 	return err
 }
 
-// checkedInvitee returns the invitee to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
 func checkedInvitee(ctx context.Context, room *catalog.Room, entrant waitroom.Entrant, request *JoinRequest) (waitroom.Invitee, error) {
 	if !room.Invited {
 		return waitroom.Invitee{Entrant: entrant}, nil
@@ -207,8 +194,8 @@ func checkedInvitee(ctx context.Context, room *catalog.Room, entrant waitroom.En
 	return invitee, input.WithPath("request.", checkInvitedSeats(room.Room, entrant.ID, invitee.Code, request.Request))
 }
 
-// checkInvitedSeats rejects a request for seats that the holder's invitations do not allow. Without this check, the holder would wait
-// in line and learn of the problem only when admitted.
+// checkInvitedSeats rejects a request that the holder's invitations do not allow, which the holder would otherwise learn only
+// when admitted.
 func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatRequest) error {
 	allowed := 0
 	err := room.View(func(line *waitroom.Room, _ int64) { allowed = int(line.SeatsOfEntrant(entrant, code)) })
@@ -218,7 +205,6 @@ func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatR
 	return err
 }
 
-// whyNoTicket returns the error for an invitee to whom the log has given no ticket.
 func whyNoTicket(ctx context.Context, room *catalog.Room, invitee *waitroom.Invitee) error {
 	if room.Invited { // perhaps somebody else has used the code meanwhile
 		if err := checkInvitee(ctx, room, invitee); err != nil {
@@ -228,7 +214,6 @@ func whyNoTicket(ctx context.Context, room *catalog.Room, invitee *waitroom.Invi
 	return joinRejection(room, &invitee.Entrant)
 }
 
-// checkInvitee returns why an invitee's code is rejected, or nil.
 func checkInvitee(ctx context.Context, room *catalog.Room, invitee *waitroom.Invitee) error {
 	err := room.CheckInvitation(ctx, invitee.Code, invitee.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
@@ -237,7 +222,6 @@ func checkInvitee(ctx context.Context, room *catalog.Room, invitee *waitroom.Inv
 	return err
 }
 
-// inviteeOf adds the invitation to an entrant.
 func inviteeOf(entrant waitroom.Entrant, request *JoinRequest) (waitroom.Invitee, error) {
 	if strings.TrimSpace(request.Invitation) == "" {
 		return waitroom.Invitee{}, ErrInvitationRequired
@@ -250,7 +234,6 @@ func inviteeOf(entrant waitroom.Entrant, request *JoinRequest) (waitroom.Invitee
 	return waitroom.Invitee{Entrant: entrant, Code: code, Holder: holder}, err
 }
 
-// joinRejection returns the reason why the room has not taken a new entrant.
 func joinRejection(r *catalog.Room, entrant *waitroom.Entrant) error {
 	why := ErrRoomClosed
 	err := r.View(func(room *waitroom.Room, now int64) {
@@ -265,8 +248,7 @@ func joinRejection(r *catalog.Room, entrant *waitroom.Entrant) error {
 	return cmp.Or(err, why)
 }
 
-// entrant checks a request, and converts it to the log's form: the holder's hash, the lane, and the wanted events and seats. The
-// lane is the tier's number from 1, or 0 without a tier. codec packs the wanted seats; if it is nil, entrant gets one itself.
+// entrant checks and converts a request. The lane is the tier's number from 1, or 0 without a tier. codec may be nil.
 func (e *instance) entrant(ctx context.Context, room *catalog.Room, request *JoinRequest, codec *requestCodec) (waitroom.Entrant, error) {
 	holder, err := CanonicalHolderID(request.HolderID)
 	if err != nil {
@@ -282,7 +264,6 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, request *Joi
 	nights, err := e.nights(ctx, room, request.Nights)
 	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane), Wanted: nights}
 
-	// Pack the request for seats, if there is one.
 	switch {
 	case err != nil || request.Request == nil:
 		return out, err
@@ -311,7 +292,6 @@ func (eng *Engine) LeaveQueue(ctx context.Context, ticket string) error {
 	return err
 }
 
-// countIf returns 1 for true and 0 for false.
 func countIf(b bool) int {
 	if b {
 		return 1

@@ -17,21 +17,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// JoinMany cuts its requests into commands of many entrants each, which a few goroutines build and commit in parallel. The log responds
-// with the number of each entrant's queue ticket, or with 0 if it rejects the entrant.
+// JoinMany cuts its requests into commands, which a few goroutines build and commit in parallel.
 
 const (
 	maxJoinMany = 1 << 20
-	// manyInFlight is how many joins of one call are pending at once: one command is being hashed while
-	// others are written to disk and applied.
+	// manyInFlight is how many joins of one call are pending at once, so that one command is hashed while others are written and
+	// applied.
 	manyInFlight = 4 * waitroom.MaxJoin
 )
 
-// Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, because a million
-// Places would cost more garbage collection than all their joins.
+// Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, to spare the garbage collector.
 type Joined struct {
-	// Ticket is the queue ticket's id. Many results share one long string, which stays in memory while any Ticket points into it. To
-	// keep only a few tickets, copy them with strings.Clone.
+	// Ticket is the queue ticket's id. Many results share one long string, so use strings.Clone to keep only a few.
 	Ticket string
 	State  QueueState
 	New    bool // the holder had no position before
@@ -65,7 +62,6 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 		}
 	}
 
-	// Start one worker for each command that may be in flight.
 	var wg sync.WaitGroup
 	for range m.commandsFor(min(manyInFlight, len(rs))) {
 		wg.Go(func() { m.work(ctx) })
@@ -81,26 +77,24 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 	return m.positions, nil
 }
 
-// manyJoins is the state of one call of JoinMany.
 type manyJoins struct {
-	// These fields are set before the workers start.
+	// Set before the workers start.
 	e          *instance
 	room       *catalog.Room
 	eventID    string
 	rs         []JoinRequest
-	positions  []Joined      // the results, by request; each worker writes only the elements of its own commands
-	perCommand int           // joins in one command; fewer if they have requests for seats
-	codec      *requestCodec // packs requests for seats; nil if there are none
+	positions  []Joined // by request; each worker writes only those of its own commands
+	perCommand int      // fewer if joins have requests for seats
+	codec      *requestCodec
 
-	// The workers share their progress in these fields.
-	next         atomic.Int64 // the number of the next command to send, from 0
-	sent         atomic.Int64 // how many commands were applied
-	someRejected atomic.Bool  // some holder got no position
+	next         atomic.Int64 // the next command to send
+	sent         atomic.Int64 // commands applied
+	someRejected atomic.Bool
 
-	// mu guards the record of failures.
+	// mu guards the fields below.
 	mu           sync.Mutex
-	err          error // the first error
-	maybeApplied bool  // a failed command may have been applied
+	err          error
+	maybeApplied bool
 }
 
 // check rejects what JoinMany does not support, and lowers perCommand if any join has a request for seats.
@@ -121,7 +115,7 @@ func (m *manyJoins) check() error {
 			m.perCommand = waitroom.MaxJoinRequests
 		}
 
-		// A full check of the holder id is expensive, so here it runs only if the length is suspect. send checks every id.
+		// A full check of the holder id is expensive, and send makes it anyway.
 		if r.HolderID == "" || len(r.HolderID) > input.MaxHolder {
 			if _, err := CanonicalHolderID(r.HolderID); err != nil {
 				return input.WithPath(fmt.Sprintf("entrants[%d].", i), err)
@@ -131,13 +125,10 @@ func (m *manyJoins) check() error {
 	return nil
 }
 
-// commandsFor returns how many commands this many joins take.
 func (m *manyJoins) commandsFor(joins int) int { return (joins + m.perCommand - 1) / m.perCommand }
 
-// work sends commands until none are left or one has failed.
 func (m *manyJoins) work(ctx context.Context) {
 	for ctx.Err() == nil && !m.failed() {
-		// Take the next command that no other worker has taken, and find its range of requests.
 		commandNo := int(m.next.Add(1) - 1)
 		from := commandNo * m.perCommand
 		if from >= len(m.rs) {
@@ -152,10 +143,9 @@ func (m *manyJoins) work(ctx context.Context) {
 	}
 }
 
-// entrantBuffers keeps the slices of finished commands for reuse: new memory costs page faults.
+// entrantBuffers saves the page faults of new memory.
 var entrantBuffers = sync.Pool{New: func() any { return new([waitroom.MaxJoin]waitroom.Entrant) }}
 
-// send commits one command for the requests rs[from:to], and fills in their results.
 func (m *manyJoins) send(ctx context.Context, from, to int) error {
 	buf := entrantBuffers.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
 	entrants := buf[:to-from]
@@ -180,7 +170,6 @@ func (m *manyJoins) send(ctx context.Context, from, to int) error {
 	return replicas.Applied(m.describe(joined, m.positions[from:to]))
 }
 
-// join commits entrants, with their invitations if the room needs them. from is the index of the first entrant's request.
 func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from int) ([]waitroom.Joined, error) {
 	if !m.room.Invited {
 		return m.room.JoinAll(ctx, entrants)
@@ -196,7 +185,6 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 	return m.room.JoinInvitees(ctx, invitees)
 }
 
-// count records the results of a command of n joins in the metrics, and notes whether any was rejected.
 func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
 	fresh := 0
 	rejected := 0
@@ -211,7 +199,6 @@ func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
 	}
 }
 
-// describe fills in the results of one command.
 func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
 	// Read the states first, because the view also brings the ciphers of the ids up to date.
 	err := m.room.View(func(room *waitroom.Room, _ int64) {
@@ -228,7 +215,7 @@ func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
 	var id [publicid.Len]byte
 	for _, got := range joined {
 		m.room.PutTicketID(&id, got.Ticket)
-		_, _ = ids.Write(id[:]) // a strings.Builder returns no errors
+		_, _ = ids.Write(id[:])
 	}
 	all := ids.String()
 	for i, got := range joined {
@@ -246,7 +233,7 @@ func (m *manyJoins) failed() bool {
 	return m.err != nil
 }
 
-// fail records the error of a command, which makes all workers stop.
+// fail makes all workers stop.
 func (m *manyJoins) fail(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -264,7 +251,6 @@ func (m *manyJoins) result(ctx context.Context) error {
 		err = ctx.Err()
 	}
 
-	// Replace the outcome of the one command by that of the whole call.
 	if marked, ok := errors.AsType[*outcome.Error](err); ok {
 		err = marked.Err
 	}
@@ -274,8 +260,7 @@ func (m *manyJoins) result(ctx context.Context) error {
 	return replicas.NotApplied(err)
 }
 
-// rejection returns the error for a call in which some holders got no position. It always matches ErrRoomClosed, and also
-// ErrSaleOver if the sale of all the room's events has ended.
+// rejection returns the error for holders without a position, which always matches ErrRoomClosed.
 func (m *manyJoins) rejection() error {
 	if m.room.Invited {
 		return fmt.Errorf("%w, or some invitations are unknown or used", ErrRoomClosed)

@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A *queue.Room is one line, n is a ticket's number in it, and a queue.TicketView is a copy of the ticket and the line at one moment.
+// n is a ticket's number in its line.
 
 // QueueState is the state of a queue ticket.
 type QueueState string
@@ -32,10 +32,10 @@ const (
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
 
-// ReasonNetworkLimit is the Place.Reason of a deferred guest. Guests are buyers without an account, and those of one network (IP
-// address or prefix) may fill only a share of the lobby or the line. A guest beyond that share waits without a position, and takes no
-// part in the draw. The guest gets a position once the network is below its share, or nobody else is waiting. In a room with a
-// guarantee, a guest is also deferred at their turn while the network may not hold the places that it would promise, and is then next.
+// ReasonNetworkLimit is the Place.Reason of a guest beyond their network's share of the lobby or the line. The guest takes no
+// part in the draw, and gets a position once the network is below its share, or nobody else is waiting. In a room with a
+// guarantee, a guest is also deferred at their turn while the network may not hold the places that it would promise, and is then
+// next.
 const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.
@@ -119,7 +119,6 @@ func (eng *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error)
 	return e.positionOf(ctx, room, n)
 }
 
-// positionOf returns the state of a queue ticket on this process's replica.
 func (e *instance) positionOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
 	view, err := room.ReadTicket(ctx, n)
 	if err != nil {
@@ -128,14 +127,13 @@ func (e *instance) positionOf(ctx context.Context, room *queue.Room, n uint32) (
 	position, err := e.commonPosition(ctx, room, &view)
 	setQueueTicket(&position, room, &view, n)
 	if err == nil {
-		var codec *requestCodec // no other ticket shares it
+		var codec *requestCodec
 		err = e.setRequest(ctx, &position, room, &view, &codec)
 	}
 	return position, err
 }
 
-// positionAfterWrite returns the state of a ticket that the caller has just changed, once this replica has that change. Its errors
-// say that the write was applied.
+// positionAfterWrite waits for the caller's write, which its errors report as applied.
 func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
 	if err := e.replicas.AwaitWrites(ctx, room.Group); err != nil {
 		return Place{}, replicas.Applied(err)
@@ -144,9 +142,8 @@ func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n u
 	return p, replicas.Applied(err)
 }
 
-// setRequest adds to position the seats that a ticket has requested, and the hold that the request got or the reason why it got
-// none. The request is stored in a packed form, which a requestCodec unpacks. If *codec is nil, setRequest stores the codec there,
-// so that the caller can use it again for other tickets that were read at the same moment.
+// setRequest adds a ticket's request and its offer to position. It fills a nil *codec, for reuse with other tickets that were
+// read at the same moment.
 func (e *instance) setRequest(ctx context.Context, position *Place, room *queue.Room, view *queue.TicketView, codec **requestCodec) (err error) {
 	ticket := &view.Ticket
 	if ticket.Request.Quantity() == 0 {
@@ -163,7 +160,7 @@ func (e *instance) setRequest(ctx context.Context, position *Place, room *queue.
 	position.NoHold = noHoldReasons[ticket.Offer.Miss]
 	position.TypesDropped = ticket.Offer.TypesLost
 
-	// Name the hold, unless its event has been deleted.
+	// The hold's event may have been deleted.
 	night := slices.Index(view.Room.Events, ticket.Offer.Event)
 	hasHold := ticket.Offer.Hold != 0 && night >= 0
 	if hasHold && (*codec).nights[night] != nil {
@@ -174,7 +171,7 @@ func (e *instance) setRequest(ctx context.Context, position *Place, room *queue.
 	return nil
 }
 
-// commonPosition returns what is the same for all tickets of a room that want the same nights (events of the room).
+// commonPosition returns what all tickets that want the same nights share.
 func (e *instance) commonPosition(ctx context.Context, room *queue.Room, view *queue.TicketView) (position Place, err error) {
 	info := &view.Room
 	position = Place{
@@ -192,7 +189,6 @@ func (e *instance) commonPosition(ctx context.Context, room *queue.Room, view *q
 	return position, err
 }
 
-// setQueueTicket adds what is particular to ticket n to position, which comes from commonPosition.
 func setQueueTicket(position *Place, room *queue.Room, view *queue.TicketView, n uint32) {
 	ticket := &view.Ticket
 	info := &view.Room
@@ -204,7 +200,6 @@ func setQueueTicket(position *Place, room *queue.Room, view *queue.TicketView, n
 	position.SaleOver = ticket.Over
 	position.HasEmail = ticket.Mailed
 
-	// Add the fields that apply to the ticket's state.
 	position.State, position.Reason = queueState(ticket.State)
 	switch position.State {
 	case QueueLobby:
@@ -220,13 +215,12 @@ func setQueueTicket(position *Place, room *queue.Room, view *queue.TicketView, n
 				position.Reason = ReasonGuarantee
 			}
 		}
-	default: // these two flags apply only while the holder waits
+	default:
 		position.NothingLeft = false
 		position.SaleOver = false
 	}
 	position.ETA = (*Span)(queue.Estimate(view))
 
-	// An admitted ticket gets its token and its deadline.
 	if position.State == QueueAdmitted {
 		position.ExpiresAt = new(unixMilli(ticket.Deadline))
 		position.SessionStarted = ticket.State == waitroom.InShop
@@ -237,7 +231,6 @@ func setQueueTicket(position *Place, room *queue.Room, view *queue.TicketView, n
 	}
 }
 
-// queueState converts a ticket's state in the log to the one in the API, with its reason.
 func queueState(s waitroom.TicketState) (QueueState, string) {
 	switch s {
 	case waitroom.InLobby:
@@ -262,8 +255,7 @@ func queueState(s waitroom.TicketState) (QueueState, string) {
 	return QueueLeft, "left"
 }
 
-// nights converts the ids of the wanted events to the log's form, which is their indexes among the room's events. It rejects an
-// event that does not share the room.
+// nights converts event ids to their indexes among the room's events.
 func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string) (none waitroom.Nights, _ error) {
 	if len(ids) == 0 {
 		return none, nil
@@ -298,9 +290,8 @@ func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string)
 	return n, nil
 }
 
-// wantedNights returns the ids of a ticket's events in order of preference. Deleted and unpublished events are left out. If that
-// leaves none, the list has just the ticket's first event. The result first is the most preferred event that is not sold out, or
-// simply the most preferred event if all are sold out.
+// wantedNights returns a ticket's visible events in order of preference, or else just its first event. first is the most
+// preferred one with something left, if any has.
 func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, wanted waitroom.Nights) (first string, ids []string, err error) {
 	indexes := wanted.List(len(info.Events))
 	if len(indexes) == 0 {
@@ -314,7 +305,7 @@ func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *wai
 		}
 		if err == nil && !ref.Settings.Unpublished {
 			ids = append(ids, ref.ID)
-			hasSomethingLeft := info.Left>>i&1 != 0 // Left has one bit for each of the room's events
+			hasSomethingLeft := info.Left>>i&1 != 0
 			if first == "" && hasSomethingLeft {
 				first = ref.ID
 			}

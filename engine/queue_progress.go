@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// All waiting buyers of a line share its progress document. Besides how far the line has moved, it shows each event's stock: how many
-// places are left in each category, and at what prices.
-
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (rooms *Rooms) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
@@ -32,8 +29,7 @@ func (rooms *Rooms) Progress(ctx context.Context, eventID string) (*progress.Doc
 	return report.Document, err
 }
 
-// progressOf returns a line's progress document, and builds a new one if it is older than maxAge. Deleted and unpublished events get
-// no id and no stock in it.
+// progressOf rebuilds the document if it is older than maxAge. Deleted and unpublished events get no id and no stock.
 func (e *instance) progressOf(ctx context.Context, room *queue.Room, maxAge time.Duration) (queue.Report, error) {
 	return room.Progress(maxAge, func(event uint32, at int64) (string, *progress.Stock, error) {
 		var stock *progress.Stock
@@ -51,8 +47,8 @@ func (e *instance) progressOf(ctx context.Context, room *queue.Room, maxAge time
 	})
 }
 
-// stockOf returns what an event has left for a channel's line, or for the general line if channel is empty. The prices are those at
-// the time at, in Unix milliseconds. It returns nil if the event sells nothing to that line.
+// stockOf returns what an event has left for a line, or nil if it sells nothing to that line. An empty channel is the general
+// line, and at is in unix ms.
 func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) (*progress.Stock, error) {
 	categories := []progress.Category{}
 	stock, err := scanStock(ctx, ref, channel, at, func(c progress.Category) { categories = append(categories, c) })
@@ -62,20 +58,18 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 	return stock, err
 }
 
-// scanStock works out an event's stock for a line, or nil if the event sells nothing to it. It calls visit with each category
-// instead of listing the categories in the result.
+// scanStock is stockOf, but passes the categories to visit instead of listing them.
 func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64, visit func(progress.Category)) (*progress.Stock, error) {
-	if ref.Offsale != 0 && at >= ref.Offsale { // the sale is over, so the event may be evicted from memory: do not load it
+	if ref.Offsale != 0 && at >= ref.Offsale { // the event may be evicted: do not load it
 		return nil, nil
 	}
 
-	// Copy the counts of free places and the states of the ticket types while the group is locked.
-	var pools []freePool // stays nil if the event sells nothing to the line
+	var pools []freePool
 	var types map[string]TicketTypeState
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
 		ref = v.Event
-		v.Now = at // the pools and the types are wanted as of this time
+		v.Now = at
 		if ev.Plan() == nil || ev.SaleOver(at) {
 			return nil
 		}
@@ -91,10 +85,9 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 
 	preselected := preselectedOnSale(ref, channel, types)
 
-	// Count and price each category. The total includes all categories. visit gets only those that have seats or places (Has), and
-	// that are among the first MaxOfferCategories of the chart.
+	// The total includes the categories that visit does not get.
 	stock := &progress.Stock{Currency: ref.Prices.Currency}
-	free := make([]settings.FreePlaces, len(pools)) // reused for each category
+	free := make([]settings.FreePlaces, len(pools))
 	for i, c := range ref.Chart.Chart().Categories {
 		left := 0
 		for k, pool := range pools {
@@ -113,9 +106,6 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	return stock, nil
 }
 
-// preselectedOnSale returns the preselected ticket types that are on sale to a channel's line. A ticket type is a kind of price, such
-// as an early-bird price, and may have dates and a cap on its number of tickets. A preselected type is one that pages choose by
-// default.
 func preselectedOnSale(ref *catalog.Event, channel string, states map[string]TicketTypeState) (preselected []string) {
 	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
 		onSale := cmp.Or(states[name].Status, TypeOnSale) == TypeOnSale // a type without dates or a cap has no status
@@ -126,15 +116,14 @@ func preselectedOnSale(ref *catalog.Event, channel string, states map[string]Tic
 	return preselected
 }
 
-// freePool holds what is free on general sale, or among the seats and places of one channel. The two may have different prices.
+// freePool is what is free on general sale or in one channel, whose prices may differ.
 type freePool struct {
 	channel string
-	left    []uint32        // by category
+	left    []uint32
 	seats   seating.SeatSet // nil unless some seat has a price of its own
 }
 
-// poolsOf returns the pools from which a channel's line buys at v.Now. An empty channel means the general line. There is at least
-// one pool.
+// poolsOf returns the pools from which a line buys at v.Now, at least one.
 func poolsOf(v txn.View, channel string) (pools []freePool) {
 	ev := v.Inventory()
 	add := func(channel string, reach inventory.Reach) {
@@ -145,8 +134,6 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 		pools = append(pools, pool)
 	}
 
-	// A Reach says which seats a buyer may claim: those of its Channel and, unless Only is set, those on general sale. So a
-	// channel's buyers have the channel's own pool and perhaps the general pool. The zero Reach is the general sale alone.
 	var reach inventory.Reach
 	if channel != "" {
 		const fromChannelLine = true
@@ -159,8 +146,7 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 	return pools
 }
 
-// pricedCategory returns a category with the price range that pages show: that of the cheapest preselected ticket type with a price
-// for the category, or else that without a type.
+// pricedCategory shows the prices of the category's cheapest preselected type, or else those without a type.
 func pricedCategory(ref *catalog.Event, name, channel string, preselected []string, free []settings.FreePlaces) progress.Category {
 	prices := ref.Prices.ByCategory()
 	shown := prices.Range(name, channel, "", free...)
@@ -183,9 +169,8 @@ func pricedCategory(ref *catalog.Event, name, channel string, preselected []stri
 	return category
 }
 
-// addLaterPrices adds to a category what it will cost later. For example, the price shown is an early-bird price for 100 tickets, and
-// 500 places are left, so later buyers will pay another price. It does nothing if the shown ticket type lasts until the category's
-// last place is sold. priced returns the category's prices while only the given types are on sale.
+// addLaterPrices adds what a category will cost once the shown ticket type has reached its cap, if that comes before the category
+// sells out. priced returns the prices while only the given types are on sale.
 func addLaterPrices(category *progress.Category, preselected []string, states map[string]TicketTypeState, priced func([]string) progress.Category) {
 	capLeft := states[category.TicketType].Left
 	if capLeft == nil || *capLeft >= category.Left {
@@ -193,8 +178,7 @@ func addLaterPrices(category *progress.Category, preselected []string, states ma
 	}
 	category.TypeLeft = *capLeft
 
-	// The type that is shown next may have a cap too, which sales in other categories can use up. So collect the prices of one
-	// type after another, up to the first type without a cap.
+	// The next type may have a cap too, which sales in other categories can use up.
 	var prices []int64
 	offered := slices.Clone(preselected)
 	for soldOut := category.TicketType; states[soldOut].Left != nil; {

@@ -15,8 +15,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// When a buyer with a request is admitted, the log holds seats by itself. That hold is called an offer. The waiting room knows a buyer
-// only by a hash, so an offer is pending until the buyer accepts it and becomes its holder.
+// An offer is the hold that the log makes when it admits a buyer with a request. It is pending until the buyer accepts it.
 
 // Limits of a SeatRequest.
 const (
@@ -59,8 +58,7 @@ var noHoldReasons = [...]NoHoldReason{
 	waitroom.MissNetwork: NoHoldNetwork,
 }
 
-// errOwnAdmission rejects requests for seats if the application decides about admissions itself, with Config.Admission. The log
-// cannot call that function, so an offer would get seats without its approval.
+// errOwnAdmission rejects requests for seats under Config.Admission. The log cannot call that function, so an offer would bypass it.
 var errOwnAdmission = input.Invalid("request", "is not supported, because this application decides about admissions itself")
 
 // RequestChange replaces the request of a queue ticket.
@@ -103,13 +101,13 @@ type AcceptRequest struct {
 	HolderID string // as in the JoinRequest
 }
 
-// AcceptHold gives a holder the hold that their admission has made, Place.HoldID, and begins their session. This step is needed
-// because a waiting room knows a holder only by a hash. Until the hold is accepted, it can only be read and released, and it ends with
-// the admission. Afterwards it is an ordinary hold, and lasts at least the event's HoldSeconds. A buyer need not call AcceptHold:
-// reading, extending, changing or booking the hold accepts it, and so does any claim with the admission. The call is safe to retry.
+// AcceptHold gives a holder the hold that their admission has made, Place.HoldID, and begins their session. The waiting room
+// knows the holder only by a hash. Until the hold is accepted, it can only be read and released, and it ends with the admission.
+// Afterwards it is an ordinary hold, and lasts at least the event's HoldSeconds. A buyer need not call AcceptHold: reading,
+// extending, changing or booking the hold accepts it, and so does any claim with the admission. The call is safe to retry.
 //
-// Errors: ErrUnknownHold, also for another holder; ErrHoldExpired; ErrHoldReleased; *LimitError if the holder has got too many other
-// seats meanwhile, which releases the hold; *InvalidError; consensus errors.
+// Errors: ErrUnknownHold, also for another holder; ErrHoldExpired; ErrHoldReleased; *LimitError if the holder has got too many
+// other seats meanwhile, which releases the hold; *InvalidError; consensus errors.
 func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error) {
 	holder, err := input.Claimant(r.HolderID)
 	ref, n, err := instanceOf(eng).find(ctx, catalog.HoldID(r.HoldID), err)
@@ -123,8 +121,6 @@ func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error
 	return h, replicas.Applied(err)
 }
 
-// acceptHold commits the command that gives offer n to its holder. If the caller is a guest, a buyer without an account, the event
-// must accept such guests, or must have accepted them when the offer was made.
 func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
 	if err := ref.CheckGuest(identityFrom(ctx)); err != nil && !offeredBeforeChange(ctx, ref, n) {
 		return err
@@ -136,12 +132,9 @@ func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string
 	return err
 }
 
-// offeredBeforeChange reports whether hold n was offered to a guest before the event's settings began to exclude such guests. The
-// guest may then still pay for it.
-//
-// The hold's Mark describes its guest, and HoldLimits().Guests is the log's rule for which guests may buy. The log makes no offer to
-// an excluded guest. So if the rule excludes the hold's guest now, the rule has changed since the offer. Before cluster version 18,
-// the log recorded neither the mark nor the rule.
+// offeredBeforeChange reports whether hold n was offered to a guest before the event began to exclude such guests. The log makes
+// no offer to an excluded guest, so a rule that excludes the hold's guest must be newer. Before cluster version 18, the log
+// recorded neither the mark nor the rule.
 func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	before, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) { // an error counts as false, so the settings decide
 		h, found := v.Inventory().Hold(n)
@@ -150,8 +143,8 @@ func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool
 	return before
 }
 
-// pendingOffer returns hold n if it is a pending offer, with the copy of the event that has it. Otherwise pending.Number is 0. It
-// looks even if ref has no waiting room, because this replica may not know yet that one was added.
+// pendingOffer returns hold n if it is a pending offer, and otherwise a zero Number. It checks even if ref has no waiting room,
+// because this replica may not know yet that one was added.
 func pendingOffer(ctx context.Context, ref *catalog.Event, n uint32) (_ *catalog.Event, pending inventory.HoldInfo, err error) {
 	err = txn.Confirm(ctx, ref, func(current *catalog.Event) error {
 		return txn.Local(ctx, current, func(v txn.View) error {
@@ -179,7 +172,6 @@ func (rooms *Rooms) RoomDemand(ctx context.Context, eventID string) (onsale.Requ
 		return out, err
 	}
 
-	// Read the counts. They name categories and events by number, which the codec translates.
 	var info waitroom.RoomInfo
 	var list []waitroom.Demand
 	if err := room.View(func(r *waitroom.Room, now int64) {

@@ -19,48 +19,42 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A packed request has small numbers for categories and ticket types, from a table that the room keeps. The log makes offers by itself,
-// so it must first have each event's OfferRules: its categories, types and prices.
+// A packed request numbers categories and ticket types by a table that the room keeps. The log makes offers by itself, so it must
+// first have each event's OfferRules.
 
 // requestCodec converts between a SeatRequest and the log's form, for one version of a line's events. A crowd brings a million
-// requests a second, so what each event allows is worked out in advance, as sets of nights. A codec never changes once it is built.
-//
-// A line is one queue of a room: the general one, or that of a channel, which is a set of reserved seats. A party is the people of
-// one request.
+// requests a second, so what each event allows is precomputed as sets of nights. A codec is immutable.
 type requestCodec struct {
-	// These fields say what the codec was built from.
-	channel string           // of the line; empty for the general line
-	nights  []*catalog.Event // nights[i] is the event with bit i; nil for a deleted event
-	names   waitroom.Names   // the room's table of names
+	channel string           // empty for the general line
+	nights  []*catalog.Event // by bit; nil for a deleted event
+	names   waitroom.Names
 
-	// These fields say what must be written to the log before it can serve requests.
+	// What the log still lacks to serve requests.
 	allow        *waitroom.AllowRequests // nil if the room takes requests, and has all the names
-	withoutRules []*catalog.Event        // the events whose rules for offers are not stored yet
+	withoutRules []*catalog.Event
 
-	// These fields convert names to numbers for pack, and numbers to names for unpack. Numbers count from 1.
+	// Numbers count from 1.
 	categories, types numberedNames
 	categoryNames     [1 + waitroom.MaxCategoryNames]string
 	typeNames         [1 + waitroom.MaxTypeNames]string
 
-	// These fields are sets of nights.
-	sizes    [1 + waitroom.MaxQuantity]uint64 // sizes[n] holds the nights that allow a party of n
-	existing uint64                           // the nights that are not deleted
-	public   uint64                           // the existing nights that are neither hidden nor over
+	// Sets of nights.
+	sizes    [1 + waitroom.MaxQuantity]uint64 // by the size of party that they allow
+	existing uint64
+	public   uint64 // neither hidden nor over
 }
 
-// numberedNames is a list, because a room has few names, and a scan of those is faster than a map.
+// numberedNames is a list, because scanning a few names is faster than a map.
 type numberedNames []numberedName
 
 type numberedName struct {
 	name   string
-	number uint8  // in waitroom.Names, from 1; 0 if the table does not have the name
-	nights uint64 // the nights that have the name
+	number uint8 // 0 if the room's table lacks the name
+	nights uint64
 }
 
-// isAt reports whether the name can be requested for all these nights.
 func (n numberedName) isAt(nights uint64) bool { return nights&^n.nights == 0 && n.number != 0 }
 
-// find returns the entry for a name, or the zero value if there is none.
 func (list numberedNames) find(name string) numberedName {
 	for _, n := range list {
 		if n.name == name {
@@ -70,7 +64,7 @@ func (list numberedNames) find(name string) numberedName {
 	return numberedName{}
 }
 
-// with adds a night to a name. It keeps the list in the order of the numbers, so that a retry packs the same on any node.
+// with adds a night to a name. The list stays sorted by number, so that a retry packs the same on any node.
 func (list numberedNames) with(name string, number uint8, night uint64) numberedNames {
 	at, known := slices.BinarySearchFunc(list, name, func(n numberedName, name string) int {
 		return cmp.Or(cmp.Compare(n.number, number), cmp.Compare(n.name, name))
@@ -82,7 +76,6 @@ func (list numberedNames) with(name string, number uint8, night uint64) numbered
 	return list
 }
 
-// codecOf returns the codec for a state of a room.
 func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo) (*requestCodec, error) {
 	nights := make([]*catalog.Event, len(info.Events))
 	for i, no := range info.Events {
@@ -93,13 +86,11 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 		}
 	}
 
-	// The cached codec is still good if no event's settings have changed, and the room has no new names.
 	cached := &e.lineOf(room).codec
 	if c := cached.Load(); c != nil && slices.Equal(c.nights, nights) && c.names.Len() == info.Names.Len() {
 		return c, nil
 	}
 
-	// Build a new codec night by night, and collect all the names that the room needs.
 	c := &requestCodec{channel: room.Channel, nights: nights, names: info.Names}
 	allNames := info.Names
 	for i, ref := range nights {
@@ -120,13 +111,12 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 			c.withoutRules = append(c.withoutRules, ref)
 		}
 
-		// The stored rules contribute the former names of categories, so that a request follows a category that is renamed.
+		// The stored rules add the former names of renamed categories.
 		rules := ref.Prices.OfferRules().After(stored, nil)
 		needed := c.addNight(1<<i, ref, rules, over)
 		allNames = allNames.With(needed)
 	}
 
-	// Note the command that the room still needs, if any.
 	if !info.TakesRequests || allNames.Len() > info.Names.Len() {
 		c.allow = &waitroom.AllowRequests{Room: room.No, Names: allNames}
 	}
@@ -134,15 +124,13 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 	return c, nil
 }
 
-// addNight adds to the codec what one event allows. night is the event's bit, and over says that its sale has ended. It returns the
-// names that the room needs for the event.
+// addNight adds the event with the bit night, and returns the names that the room needs for it.
 func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
 	c.existing |= night
 	if !rules.Hidden && !over {
 		c.public |= night
 	}
 
-	// Note the sizes of party that the event's limits allow.
 	perHolder := ref.Settings.MostPerHolder() // 0 means no limit
 	for size := range c.sizes {
 		withinHolderLimit := perHolder == 0 || size <= perHolder
@@ -156,8 +144,7 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 	return names
 }
 
-// addCategories adds an event's categories to the codec, and those that can be requested to needed. The rules identify each category
-// by its number in the chart, and by the hash of a name. A renamed category is listed under its former names too.
+// addCategories adds an event's categories to the codec, and those that can be requested to needed.
 func (c *requestCodec) addCategories(night uint64, ref *catalog.Event, rules *inventory.OfferRules, needed *waitroom.Names) {
 	for _, category := range rules.Categories {
 		inChart := ref.Chart.Chart().Categories
@@ -166,17 +153,16 @@ func (c *requestCodec) addCategories(night uint64, ref *catalog.Event, rules *in
 		}
 		name := inChart[category.Number-1].Name
 		isCurrentName := inventory.NameHash(name) == category.Name
-		number := uint8(1 + slices.Index(c.names.Categories, category.Name)) // in the room's table; 0 if that lacks the name
+		number := uint8(1 + slices.Index(c.names.Categories, category.Name))
 
-		// New requests may use only the current name, and only if the category has seats or places.
+		// New requests may use only the current name.
 		if isCurrentName && ref.Prices.ByCategory().Has(name) {
 			c.categories = c.categories.with(name, number, night)
 			needed.Categories = append(needed.Categories, category.Name)
 		}
 
-		// A category may have been renamed after a request was stored, say from "A" to "B". The request still has the number of "A",
-		// so that number must unpack to "B". The exception is that another category is now called "A": the number then stands for that
-		// category.
+		// A stored request has the number of its category's former name, which must unpack to the new name, unless another
+		// category now has the former one.
 		mayTakeNumber := isCurrentName || c.categoryNames[number] == ""
 		if number != 0 && mayTakeNumber {
 			c.categoryNames[number] = name
@@ -184,10 +170,9 @@ func (c *requestCodec) addCategories(night uint64, ref *catalog.Event, rules *in
 	}
 }
 
-// addTypes adds those of an event's ticket types that are not hidden from this line, both to the codec and to needed.
 func (c *requestCodec) addTypes(night uint64, rules *inventory.OfferRules, needed *waitroom.Names) {
 	for i, name := range rules.Types {
-		hidden := rules.List(c.channel).Hidden>>i&1 != 0 // Hidden has one bit for each type
+		hidden := rules.List(c.channel).Hidden>>i&1 != 0
 		if !hidden {
 			hash := inventory.NameHash(name)
 			number := uint8(1 + slices.Index(c.names.Types, hash))
@@ -198,10 +183,8 @@ func (c *requestCodec) addTypes(night uint64, rules *inventory.OfferRules, neede
 	}
 }
 
-// ready reports whether the log can serve what the codec packs.
 func (c *requestCodec) ready() bool { return c.allow == nil && len(c.withoutRules) == 0 }
 
-// localCodec returns the codec for the room's state on this replica. The codec may not be ready.
 func (e *instance) localCodec(ctx context.Context, room *queue.Room) (*requestCodec, error) {
 	var info waitroom.RoomInfo
 	if err := room.View(func(r *waitroom.Room, now int64) { info = r.Info(now) }); err != nil {
@@ -210,19 +193,17 @@ func (e *instance) localCodec(ctx context.Context, room *queue.Room) (*requestCo
 	return e.codecOf(ctx, room, &info)
 }
 
-// readyCodec returns a codec that is ready. It first writes to the log what is missing there, one caller at a time.
+// readyCodec first commits what the log lacks to serve requests, one caller at a time.
 func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCodec, error) {
 	c, err := e.localCodec(ctx, room)
 	if err != nil || c.ready() {
 		return c, err
 	}
 
-	// A standalone room sells no seats.
 	if i := slices.IndexFunc(c.nights, func(ref *catalog.Event) bool { return ref != nil && ref.Settings.IsStandalone() }); i >= 0 {
 		return nil, c.nights[i].Settings.NeedSeats("quantity")
 	}
 
-	// Take the line's lock, unless the caller gives up first.
 	line := e.lineOf(room)
 	select {
 	case line.preparing <- struct{}{}:
@@ -231,7 +212,6 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 		return nil, replicas.NotApplied(ctx.Err())
 	}
 
-	// Write what is missing, and build the codec again, until nothing is.
 	for try := 0; ; try++ {
 		c, err = e.localCodec(ctx, room)
 		if err != nil || c.ready() {
@@ -247,7 +227,6 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	}
 }
 
-// prepareLog commits what the log lacks to serve requests: the events' rules for offers, and then the room's permission and names.
 func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupNo int) error {
 	for _, ref := range c.withoutRules {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
@@ -259,9 +238,9 @@ func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupN
 		}
 	}
 
-	// An offer looks up what its holder already has. IndexHolders builds the index for that, a portion with each command.
+	// Index the holders in portions, or the first offer would do so in one long command.
 	if c.allow != nil {
-		for more := true; more; { // otherwise the first offer would index all holders in one long command
+		for more := true; more; {
 			res, err := set.Commit(ctx, groupNo, &group.IndexHolders{Room: c.allow.Room})
 			if err != nil {
 				return err
@@ -280,11 +259,10 @@ type roomLine struct {
 	e    *instance
 	room *queue.Room
 
-	codec     atomic.Pointer[requestCodec] // the latest one built
-	preparing chan struct{}                // a lock, held while readyCodec commits what the room needs to accept requests
+	codec     atomic.Pointer[requestCodec]
+	preparing chan struct{} // a lock, held while readyCodec commits
 }
 
-// lineOf returns the same *roomLine for the same room.
 func (e *instance) lineOf(room *queue.Room) *roomLine {
 	line, known := e.lines.Load(room)
 	if !known {

@@ -16,11 +16,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A set of a room's nights, such as wanted, is a uint64 with one bit for each. c.first(set) is the event of the lowest bit, and `set &=
-// set - 1` clears that bit, so a loop with both visits every night of the set.
+// A set of nights, such as wanted, has one bit for each of the room's events.
 
-// packRequest checks and packs one request. If this replica would reject the request, it catches up with the leader and tries
-// again.
 func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights waitroom.Nights, r *SeatRequest) (p waitroom.PackedRequest, _ error) {
 	err := e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error {
 		c, err := e.readyCodec(ctx, room)
@@ -32,10 +29,10 @@ func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights wai
 	return p, err
 }
 
-// pack checks a request against the wanted nights n, and packs it. At least one night must allow the party, and each requested
-// category must exist on at least one night. The ticket types, and the currency of the maximum price, must be valid on every night.
+// pack checks a request against the wanted nights n. The party and each category must be possible on some night, and the ticket
+// types and the currency on every night.
 func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.PackedRequest, _ error) {
-	// Ignore deleted nights. Also ignore the nights that are hidden or whose sale is over, unless no other night would remain.
+	// Hidden nights, and those whose sale is over, count only if no other remains.
 	wanted := c.existingOf(n)
 	if public := wanted & c.public; public != 0 {
 		wanted = public
@@ -55,7 +52,6 @@ func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.Pa
 		return none, err
 	}
 
-	// A maximum price must be in the currency of every night.
 	for rest := wanted; r.MaxPrice != nil && rest != 0; rest &= rest - 1 {
 		if err := checkMaxPrice(c.first(rest), r.MaxPrice); err != nil {
 			return none, err
@@ -66,12 +62,11 @@ func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.Pa
 	return numbered.Pack(), nil
 }
 
-// existingOf returns the set of those nights in n that are not deleted. An empty n stands for all nights.
+// existingOf returns the nights of n that are not deleted. An empty n means all.
 func (c *requestCodec) existingOf(n waitroom.Nights) uint64 {
 	return cmp.Or(n.Set(), c.existing) & c.existing
 }
 
-// first returns the first event in a set of existing nights.
 func (c *requestCodec) first(nights uint64) *catalog.Event {
 	return c.nights[bits.TrailingZeros64(nights)]
 }
@@ -86,7 +81,6 @@ func checkMaxPrice(ref *catalog.Event, price *Money) error {
 	return nil
 }
 
-// checkParty checks the number of seats. At least one of the wanted nights must allow it.
 func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 	if err := input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity); err != nil {
 		return err
@@ -100,13 +94,10 @@ func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 		return nil
 	}
 
-	// No wanted night allows a party of this size, so report the limit of the first.
 	ref := c.first(wanted)
 	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.MostPerHolder()))
 }
 
-// checkSpecialSeats checks the numbers of accessible and companion seats. At least one of the wanted nights must allow their
-// combination. If none does, the error is that of the last night.
 func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (companionErr error) {
 	for ; wanted != 0; wanted &= wanted - 1 {
 		companionErr = checkCompanions(c.first(wanted), r.Accessible, r.Companion)
@@ -121,7 +112,6 @@ func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (compani
 	)
 }
 
-// packCategories writes the numbers of the named categories to numbered, in order of preference.
 func (c *requestCodec) packCategories(wanted uint64, names []string, numbered *waitroom.Request) error {
 	if len(names) > waitroom.MaxRanked {
 		return input.Invalid("categories", "%d categories, at most %d are allowed", len(names), waitroom.MaxRanked)
@@ -141,13 +131,11 @@ func (c *requestCodec) packCategories(wanted uint64, names []string, numbered *w
 	return nil
 }
 
-// packTypes writes the request's ticket types and their counts to numbered, and checks them against each wanted night's ticket rules.
 func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, numbered *waitroom.Request) error {
 	if len(r.Types) == 0 {
 		return nil
 	}
 
-	// Pack the valid types, in the order of their numbers. types fills the array numbered.Types in place.
 	types := numbered.Types[:0]
 	untyped := r.Quantity
 	for i := 0; i < len(c.types) && len(types) < len(r.Types); i++ { // a few lookups cost less than ranging over the map
@@ -162,7 +150,6 @@ func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, numbered *waitro
 		}
 	}
 
-	// If a type was left out, find out why.
 	if len(types) < len(r.Types) {
 		if err := c.checkTypes(wanted, r); err != nil {
 			return err
@@ -199,7 +186,6 @@ func (c *requestCodec) checkTypes(wanted uint64, r *SeatRequest) error {
 	return nil
 }
 
-// unknownType returns the error for a ticket type that cannot be requested at an event.
 func (c *requestCodec) unknownType(ref *catalog.Event, name string) error {
 	if _, has := ref.Settings.TypesFor([]string{c.channel}).TicketTypes[name]; has {
 		return input.Invalid("ticket_types."+name, "only the first %d ticket types of a waiting room can be requested", waitroom.MaxTypeNames)
@@ -207,7 +193,7 @@ func (c *requestCodec) unknownType(ref *catalog.Event, name string) error {
 	return input.Invalid("ticket_types."+name, "is not a ticket type of %s", ref.ID)
 }
 
-// unpack reverses pack. It leaves out the names that no event has any more.
+// unpack leaves out the names that no event has any more.
 func (c *requestCodec) unpack(n waitroom.Nights, p *waitroom.PackedRequest) *SeatRequest {
 	numbered := p.Unpack()
 	r := &SeatRequest{Quantity: int(numbered.Quantity), Accessible: int(numbered.Accessible), Companion: int(numbered.Companion), Apart: numbered.Apart}

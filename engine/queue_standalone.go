@@ -12,8 +12,8 @@ import (
 // ErrRoomInUse means that a site depends on the standalone waiting room that a call would end. The error's text says what to do.
 var ErrRoomInUse = errors.New("usher: the waiting room is in use")
 
-// checkSiteIsEmpty returns ErrRoomInUse if the event has a standalone room with visitors, which is neither closed nor over. It guards
-// against an operator's accident, so it need not be atomic with the deletion or cancellation.
+// checkSiteIsEmpty returns ErrRoomInUse if an open standalone room has visitors. It guards against an operator's accident, so it
+// need not be atomic with the deletion or cancellation.
 func (e *instance) checkSiteIsEmpty(ctx context.Context, ref *catalog.Event) error {
 	if ref.Settings.WaitingRoom == nil || !ref.Settings.WaitingRoom.Standalone {
 		return nil

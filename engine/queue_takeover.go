@@ -63,8 +63,7 @@ func (e *instance) commitTakeover(ctx context.Context, groupNo int, cmd *group.T
 	return err
 }
 
-// takeoverOf checks a request, and returns its command. Only an anonymous guest can be taken over, and not by another one, so a place
-// changes its holder at most once.
+// takeoverOf lets only an anonymous guest be taken over, and not by another one, so a position changes its holder at most once.
 func (e *instance) takeoverOf(ctx context.Context, ref *catalog.Event, r *TakeoverRequest) (*group.TakeOver, error) {
 	to, err := CanonicalHolderID(r.HolderID)
 	if err != nil {
@@ -83,7 +82,6 @@ func (e *instance) takeoverOf(ctx context.Context, ref *catalog.Event, r *Takeov
 	return &group.TakeOver{Event: ref.No, From: from, To: to, Confirmed: guests.IsConfirmed(to), Email: e.confirmedAddress(ctx, ref, to)}, err
 }
 
-// placesOf returns a holder's places in all lines of a waiting room, once this replica has the caller's writes.
 func (e *instance) placesOf(ctx context.Context, ref *catalog.Event, general *catalog.Room, holder string) (places []Place, _ error) {
 	if err := e.replicas.AwaitWrites(ctx, general.Group); err != nil {
 		return nil, err

@@ -13,20 +13,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The log rejects by number, and the meaning of a result's Number and Count depends on its error. A conflict names either a seat, or a
-// standing area and a quantity, which inventory.SplitCode unpacks.
+// The meaning of a result's Number and Count depends on its error.
 
-// rejection returns the error for a result of the event ref, or nil if the result has none. ids are the requested seats, if the
-// caller has their ids at hand, and otherwise nil.
+// rejection returns a result's error, or nil. ids are the requested seats, if the caller has them at hand.
 func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	switch {
 	case res.Err == ErrSeatsUnavailable:
 		return unavailable(ref, res, ids)
 	case errors.Is(res.Err, ErrVersionConflict):
 		return versionConflict(ref, res)
-	case errors.Is(res.Err, ErrPlacesPromised): // A waiting room keeps the places for buyers whom it has admitted.
+	case errors.Is(res.Err, ErrPlacesPromised):
 		return &PromisedError{EventID: ref.ID, Available: int(res.Count)}
-	case errors.Is(res.Err, inventory.ErrTourLimit): // This limit covers all events that share a waiting room.
+	case errors.Is(res.Err, inventory.ErrTourLimit):
 		return &LimitError{EventID: ref.ID, Limit: int(res.Number), Has: res.HolderSeats(), AllNights: true}
 	case errors.Is(res.Err, inventory.ErrProductLimit):
 		return productLimit(ref, res)
@@ -51,13 +49,10 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	case errors.Is(res.Err, ErrSaleOver):
 		return saleOver(ref, res.Now)
 	}
-	return queue.AdmissionError(res.Err) // This converts the errors of waiting rooms, and returns all others unchanged.
+	return queue.AdmissionError(res.Err)
 }
 
-// unavailable builds the error for seats that are taken. ids are the requested seats, or nil.
-//
-// In a rush, most of these errors concern a single seat, whose id the caller has. That case needs one allocation, and no access to
-// the chart, whose seats are spread over memory.
+// unavailable is fast for the usual case in a rush, a single seat whose id the caller has: one allocation, and no access to the chart.
 func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnavailableError {
 	memory := new(struct {
 		SeatsUnavailableError
@@ -81,7 +76,6 @@ func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnav
 	return out
 }
 
-// productLimit builds the error for a holder who would have too much of one product.
 func productLimit(ref *catalog.Event, res *shard.Result) error {
 	area, limit, _ := inventory.SplitCode(res.Number)
 	out := &LimitError{EventID: ref.ID, Limit: int(limit), Has: res.HolderSeats()}
@@ -91,7 +85,6 @@ func productLimit(ref *catalog.Event, res *shard.Result) error {
 	return out
 }
 
-// versionConflict builds the error for seats and areas that have changed since the caller read them.
 func versionConflict(ref *catalog.Event, res *shard.Result) error {
 	out := &VersionConflictError{EventID: ref.ID, Version: res.Version}
 	for _, c := range res.Conflicts {
@@ -104,27 +97,23 @@ func versionConflict(ref *catalog.Event, res *shard.Result) error {
 	return out
 }
 
-// conflictIDs returns the ids of the seats that a rejection names.
 func conflictIDs(ref *catalog.Event, res *shard.Result) []string {
 	return ref.SeatIDs(convert(res.Conflicts, func(c inventory.Conflict) uint32 { return c.Seat }))
 }
 
-// notOnSaleYet returns an ErrNotOnSale that names the event, for a request about several nights.
 func notOnSaleYet(ref *catalog.Event) error { return fmt.Errorf("%w: %s", ErrNotOnSale, ref.ID) }
 
-// saleOver explains why the log found the sale over at now, in unix ms: the event was cancelled, or its sale has ended. If this
-// replica cannot tell, the error is retryable.
+// saleOver explains why the log found the sale over at now, in unix ms. If this replica cannot tell, the error is retryable.
 func saleOver(ref *catalog.Event, now int64) error {
 	cancellation, err := ref.Cancellation()
 
-	// If this replica knows of neither reason, it is behind the leader, and must catch up. Offsale is the end of the sale, and
-	// cancellation.At the time of the cancellation. Each is 0 if there is none.
+	// A replica that knows of no reason is behind the leader.
 	hasEnded := ref.Offsale != 0 && ref.Offsale <= now
 	knowsReason := hasEnded || cancellation.At != 0
 	if err == nil && !knowsReason {
 		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
 		defer cancel()
-		newer, behind := ref.Catalog.Current(ctx, ref) // behind is the error if the replica cannot catch up in time.
+		newer, behind := ref.Catalog.Current(ctx, ref)
 		if behind != nil {
 			return replicas.NotApplied(behind)
 		}
