@@ -9,8 +9,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// An action of an operator is stored by Begin before it runs, and End or Reject adds its result. Carry saves both commands for
-// frequent actions. The records are JSON texts in the directory.
+// Begin stores an operator's action before it runs, and End or Reject adds its result. Carry saves both commands for frequent actions.
 
 // AuditEntry records an operator's action. It is stored before the action runs or together with its change, so no action can go unrecorded.
 type AuditEntry struct {
@@ -30,9 +29,8 @@ type AuditEntry struct {
 	Made string `json:"made,omitempty"`
 	// HolderID is the holder that the call named.
 	HolderID string `json:"holder_id,omitempty"`
-	// Privilege marks routine actions, which may occur with every sale or visitor. It says why the action needs an operator:
-	// external_payment, long_hold, staff_ticket, check_in or sign_in. These entries are numerous, so they are retained separately and
-	// cannot push other entries out of the audit log.
+	// Privilege says why a routine action needs an operator: external_payment, long_hold, staff_ticket, check_in or sign_in. Such
+	// entries may occur with every sale or visitor, so they are retained separately and cannot push others out of the audit log.
 	Privilege string `json:"privilege,omitempty"`
 	// Note is the data of an action that the audit log alone records: see [Access.BeginNote].
 	Note string `json:"-"`
@@ -40,7 +38,7 @@ type AuditEntry struct {
 	ResultNote string `json:"-"`
 }
 
-// A record is what the log stores, as JSON, about an action or about its result.
+// A record is the stored JSON of an action or of its result.
 type record = directory.AuditRecord
 
 // Begin records an action that an operator is about to take, and returns its number for End or Reject. It can return consensus errors,
@@ -54,8 +52,7 @@ func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, 
 		return 0, replicas.NotApplied(err)
 	}
 
-	// Wait for the write even if the caller gives up. The action is then not taken, and its entry must be marked as rejected. An
-	// entry without a result would be retained as if its action had changed something.
+	// Wait for the write even if the caller gives up, to mark the entry as rejected. Without a result it would be retained as a change.
 	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
 	res, err := a.propose(detached, &begin)
@@ -93,14 +90,13 @@ func (acc *Access) Carry(entry AuditEntry) Carried {
 	return nil
 }
 
-// beginCommand returns the command that stores an entry. For a call in a session, entry.KeyID holds the session's id, and the key
-// behind the session is looked up.
+// beginCommand expects the session's id in entry.KeyID for a call in a session.
 func (a *service) beginCommand(entry *AuditEntry) directory.BeginAudit {
 	action := record{KeyID: entry.KeyID, Name: entry.Name, Address: entry.Address, Action: entry.Action, Reason: entry.Reason, Holder: entry.HolderID, Privilege: entry.Privilege, Note: entry.Note}
 	if IsSessionID(entry.KeyID) {
 		action.Session = entry.KeyID
 		action.KeyID = ""
-		if s, _ := a.session(entry.KeyID); s != nil { // an error is ignored: a node that cannot read the directory stops
+		if s, _ := a.session(entry.KeyID); s != nil { // a node that cannot read the directory stops
 			action.KeyID = s.KeyID
 			action.Venues = organizerOf(s.Venues)
 		}
@@ -112,7 +108,6 @@ func (a *service) beginCommand(entry *AuditEntry) directory.BeginAudit {
 	return directory.BeginAudit{Share: share, Routine: entry.Privilege != "", Action: action.Text()}
 }
 
-// flushBriefly waits up to replicas.StaleWait until the carried entries that have ended on this node are filed.
 func (a *service) flushBriefly(ctx context.Context) {
 	if !a.filer.HasUnfiled() {
 		return
@@ -128,9 +123,8 @@ const (
 	statusCallerGone = 499 // as in nginx's logs
 )
 
-// shareOf returns the share of the audit log, a quota of entries, that an entry counts against. The share depends on the organizer,
-// the tenant that is named by the API key's venues, and on the key's name. So replacing a key by one of the same name does not reset
-// the quota.
+// shareOf returns the quota that an entry counts against. It depends on the organizer and the key's name, so replacing a key does
+// not reset it.
 func (a *service) shareOf(action record) uint64 {
 	organizer := action.Venues
 	if ring, err := a.currentKeys(); err == nil && action.Session == "" { // a session's venues are already in the record

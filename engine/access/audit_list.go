@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file lists the audit log of operators' actions, which is stored in the directory, the Raft group (number 0) that holds the
-// cluster's shared data. A stored entry has two JSON texts, each of which decodes to a record: the action, and its result. Older
-// clusters stored the result as a later entry of its own, whose field Of is the number of the action's entry.
-
 // AuditQuery selects a page of the audit log, newest first.
 type AuditQuery struct {
 	KeyID string    // only actions made with this key and its sessions, or in the session with this id
@@ -42,7 +38,7 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	a := serviceOf(acc)
 	page := AuditPage{Items: []AuditEntry{}}
 
-	// The cursor is the number of the previous page's last entry. An empty cursor parses as 0, which means the first page.
+	// The cursor is the number of the previous page's last entry, or 0 for the first page.
 	cursor, err := strconv.ParseUint("0"+q.After, 10, 32)
 	if err != nil {
 		return page, &FieldError{"after", "is not a cursor from the next field of this list"}
@@ -66,7 +62,6 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		return page, err
 	}
 
-	// Fill the page with the candidates that match.
 	results := make(separateResults)
 	for stored := range candidates.Newest() {
 		if timeOf(stored.At).Before(q.Since) {
@@ -110,16 +105,14 @@ func (a *service) collectCarried(ctx context.Context) error {
 	return replicas.Resume(ctx)
 }
 
-// isOnEarlierPage reports whether an entry is at least as new as the cursor, the previous page's last entry.
 func isOnEarlierPage(e *directory.AuditEntry, cursor uint64) bool {
 	return cursor != 0 && uint64(e.Number) >= cursor
 }
 
-// auditCandidates returns the stored entries that may belong on a page. It only saves work, so the result may have others too.
+// auditCandidates only saves work: its result may include entries that do not match.
 func (a *service) auditCandidates(q *AuditQuery, cursor uint64) (directory.AuditLog, error) {
-	// Decoding an entry takes far longer than searching its JSON text, so search for q.About first. That works only if the JSON
-	// contains the text verbatim. So the text must have no character that JSON escapes. It must have no space either, because a text
-	// with a space could match across two fields of the record.
+	// Searching an entry's JSON is far cheaper than decoding it. That works only if q.About has no character that JSON escapes,
+	// and no space, which could match across two fields.
 	quoted, _ := json.Marshal(q.About)
 	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
 	return directory.AuditSearch{Selects: func(e *directory.AuditEntry) bool {
@@ -130,24 +123,23 @@ func (a *service) auditCandidates(q *AuditQuery, cursor uint64) (directory.Audit
 	}}.Run(a.view)
 }
 
-// matches reports whether an entry has the query's KeyID and About.
 func (q *AuditQuery) matches(e *AuditEntry) bool {
 	byWantedCaller := q.KeyID == "" || e.KeyID == q.KeyID || e.SessionID == q.KeyID
 	return byWantedCaller && strings.Contains(e.Action+" "+e.Made, q.About)
 }
 
-// separateResults holds the results that older clusters stored as entries of their own, by the number of the action's entry. Such a
-// result is newer than its action, so it is read first, and waits here.
+// separateResults holds the results that older clusters stored as entries of their own, by their field Of, the number of the
+// action's entry. A result is newer than its action, so it is read first.
 type separateResults map[uint32]record
 
-// decode returns the action in a stored entry, joined with its result. isAction is false if the entry cannot be decoded, or if it is
-// a separate result, which decode keeps for its action.
+// decode joins a stored action with its result. isAction is false for an undecodable entry, and for a separate result, which
+// decode keeps for its action.
 func (results separateResults) decode(stored *directory.AuditEntry) (entry AuditEntry, isAction bool) {
 	var action record
 	if json.Unmarshal([]byte(stored.Action), &action) != nil {
 		return entry, false // a later release wrote it
 	}
-	if action.Of != 0 { // not an action, but the result of entry action.Of
+	if action.Of != 0 {
 		results[action.Of] = action
 		return entry, false
 	}

@@ -7,9 +7,6 @@ import (
 	"time"
 )
 
-// This file says what an authenticated caller may do. Staff and backends have an API key or a session, whose role gives them
-// permissions. A buyer has a token that names a holder, the owner of holds and bookings; a guest is a buyer without an account.
-
 // Identity is an authenticated caller. A nil Identity is trusted with everything.
 type Identity struct {
 	Role  Role
@@ -18,10 +15,9 @@ type Identity struct {
 	// Venues and Events restrict the caller to these venues and events; empty means unrestricted. Public data is always
 	// readable.
 	Venues, Events []string
-	// Organizer is the tenant whose shares and quotas the caller uses: the venues of its key, sorted and joined by commas. A buyer has
-	// the organizer of the key that signed their token. A guest has the organizer of the newest shop key that names the guest's venue;
-	// without such a key, the venue itself is the organizer. Organizer is empty for a key that covers all venues, and for a caller
-	// without a key.
+	// Organizer is the tenant whose shares and quotas the caller uses: the venues of its key, sorted and joined by commas. A
+	// buyer has that of the key that signed their token. A guest has that of the newest shop key that names the guest's venue, or
+	// else the venue itself. It is empty for a key that covers all venues, and for a caller without a key.
 	Organizer string
 
 	// Page is set if the call comes from a web page whose origin only some venues allow. Venues is then narrowed to those.
@@ -33,9 +29,8 @@ type Identity struct {
 	Tier     string   // the waiting room's tier that the buyer may join
 	Channels []string // names of the channels whose seats the buyer may claim
 	Origin   string   // the only web origin allowed to send the token; "" allows all
-	// Booking is set for the token of an order link, a link in a mail that opens one booking. The token has only a visitor's
-	// permissions, and package transport lets it read and resell this booking. For the link that renews a season ticket, Booking is
-	// the id of the renewal's first hold.
+	// Booking is set for the token of an order link in a mail. The token has only a visitor's permissions, and package transport
+	// lets it read and resell this booking. For a renewal's link, Booking is the id of the renewal's first hold.
 	Booking string
 	// Email is the address that a guest has confirmed, if their token has it.
 	Email string
@@ -51,7 +46,7 @@ func (i *Identity) May(right Right) bool {
 		return true
 	}
 	scopeAllows := right != Govern || !i.Limited()
-	linkAllows := i.Booking == "" || Nobody.May(right) // the token of an order link has only a visitor's permissions
+	linkAllows := i.Booking == "" || Nobody.May(right)
 	return i.Role.May(right) && scopeAllows && linkAllows
 }
 
@@ -67,8 +62,7 @@ func (i *Identity) ActsFor(holderID string) bool {
 	return i == nil || i.Role != Buyer || holderID == i.Holder
 }
 
-// Reaches reports whether the event is in the caller's scope, the venues and events that the caller is limited to. Outside the
-// scope, the caller sees only what is public.
+// Reaches reports whether the event is in the caller's scope. Outside it, the caller sees only what is public.
 func (i *Identity) Reaches(eventID string) bool {
 	if !i.Limited() {
 		return true
@@ -101,8 +95,8 @@ func (i *Identity) OwnsChart(chartID string) bool {
 	})
 }
 
-// Scope returns the namespace of the caller's idempotency keys, so that different callers may use the same idempotency key. The
-// namespace stays the same when an API key is replaced by another one of the same name. It is unrelated to the scope of Reaches.
+// Scope returns the namespace of the caller's idempotency keys, which stays the same when an API key is replaced by one of the
+// same name. It is unrelated to the scope of Reaches.
 func (i *Identity) Scope() string {
 	switch {
 	case i == nil:
@@ -119,7 +113,6 @@ func VenueOf(eventID string) string {
 	return venue
 }
 
-// organizerOf returns [Identity.Organizer] for a key with these venues.
 func organizerOf(venues []string) string {
 	if len(venues) > 1 && !slices.IsSorted(venues) {
 		venues = slices.Sorted(slices.Values(venues))

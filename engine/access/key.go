@@ -19,10 +19,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file defines an API key: how a request for one is validated, how its secrets are made, and how it is shown. A key has a
-// secret, which callers send as a bearer token. A shop's key also has a signing key for its buyers' tokens. The stored form is a
-// directory.Key, whose times are Unix milliseconds, with 0 for none.
-
 // Key describes an API key, without its secret.
 type Key struct {
 	KeyID     string    `json:"key_id"`
@@ -79,7 +75,7 @@ const (
 	idLength      = 12 // letters of an id after its prefix: 60 random bits
 )
 
-// checked validates the request. It returns a key with only the name, role and venues, in the form in which they are stored.
+// checked returns a key with only the name, role and venues, in their stored form.
 func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	name := norm.NFC.String(strings.TrimSpace(n.Name)) // two keys of one name share idempotency keys
 	role, known := roleNamed(string(n.Role))
@@ -116,18 +112,15 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	return &directory.Key{Name: name, Role: string(role), Venues: venues}, nil
 }
 
-// isValidKeyName reports whether a name is printable, and short enough both in characters and in bytes.
 func isValidKeyName(name string) bool {
 	printable := utf8.ValidString(name) && !strings.ContainsFunc(name, isHidden)
 	fits := utf8.RuneCountInString(name) <= maxName && len(name) <= directory.MaxKeyText
 	return printable && fits
 }
 
-// newID returns the random text of an id, without a prefix.
 func newID() string { return strings.ToLower(rand.Text()[:idLength]) }
 
-// make generates a key's id and secrets. It returns the key to store, which holds only a hash of the secret, and the secrets to show
-// once.
+// make returns the key to store, which holds only a hash of the secret, and the secrets to show once.
 func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	key, err := n.checked(now)
 	if err != nil {
@@ -148,7 +141,6 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	return key, created, nil
 }
 
-// isHidden reports whether a character is invisible, such as a control character.
 func isHidden(c rune) bool { return !unicode.IsGraphic(c) }
 
 func roleList(roles []Role) string {
@@ -159,7 +151,7 @@ func roleList(roles []Role) string {
 	return strings.Join(all, ", ")
 }
 
-// idIn extracts the id from a secret of the form prefix + id + "_" + random text. It does not verify the secret.
+// idIn extracts the id from prefix + id + "_" + random text, without verifying the secret.
 func idIn(prefix, secret string) (id string, ok bool) {
 	rest, ok := strings.CutPrefix(secret, prefix)
 	if !ok || len(rest) <= idLength || rest[idLength] != '_' {
@@ -168,13 +160,11 @@ func idIn(prefix, secret string) (id string, ok bool) {
 	return rest[:idLength], true
 }
 
-// hasSecret reports whether secret is the key's secret. It compares in constant time.
 func hasSecret(k *directory.Key, secret string) bool {
 	sum := sha256.Sum256([]byte(secret))
 	return subtle.ConstantTimeCompare(sum[:], k.Secret[:]) == 1
 }
 
-// describeKey returns the public description of a key.
 func describeKey(k *directory.Key, now time.Time, used time.Time) Key {
 	out := Key{
 		KeyID: k.ID, Name: k.Name, Role: Role(k.Role), Venues: k.Venues, Status: Active,
@@ -196,7 +186,6 @@ func hasExpired(k *directory.Key, now time.Time) bool {
 	return k.Expires > 0 && now.UnixMilli() >= k.Expires
 }
 
-// timeOf converts unix milliseconds; 0 is the zero time.
 func timeOf(ms int64) time.Time {
 	if ms == 0 {
 		return time.Time{}

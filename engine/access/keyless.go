@@ -7,17 +7,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// While a shop migrates to API keys, it may send a request without an API key and retry it with one. This file tracks that period.
-//
-// A retry must get the response of the first attempt, which is stored under an idempotency key and the caller's name. So for as
-// long as responses to calls without an API key may exist, a call with an API key must look for them too. The time of the last
-// such call is stored in the directory, the Raft group that holds the cluster's shared data.
+// While a shop migrates to API keys, it may send a request without a key and retry it with one. Responses are stored under the
+// caller's name, so a call with a key must also look for keyless responses for as long as any may exist.
 
 const (
 	// responsesKept is how long the log keeps the response for an idempotency key.
 	responsesKept = 24 * time.Hour
-	// noteEvery is how often NoteKeyless writes.
-	noteEvery = time.Hour
+	noteEvery     = time.Hour
 )
 
 // NoteKeyless records that a call without an API key was accepted although there are API keys. It writes at most once an hour, and
@@ -25,7 +21,6 @@ const (
 func (acc *Access) NoteKeyless() {
 	a := serviceOf(acc)
 
-	// a.noted is the time of this node's last note. Of concurrent callers, only the one that replaces it writes.
 	now := a.now().UnixMilli()
 	last := a.noted.Load()
 	if now-last < noteEvery.Milliseconds() || !a.noted.CompareAndSwap(last, now) {
@@ -49,8 +44,7 @@ func (acc *Access) FollowsKeyless() (bool, error) {
 		return false, err
 	}
 
-	// Calls without an API key were accepted until the first API key was created. They may also have been accepted for up to
-	// noteEvery after ring.keyless, the time that NoteKeyless last recorded.
+	// Keyless calls were accepted until the first key was created, and may have been for up to noteEvery after the last note.
 	last := max(ring.keys[0].Created, ring.keyless+noteEvery.Milliseconds())
 	return a.now().UnixMilli() < last+responsesKept.Milliseconds(), nil
 }

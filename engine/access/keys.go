@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// This file defines Access, and creates, revokes and lists API keys. Keys are stored in the directory: the Raft group, number 0, that
-// holds the cluster's shared data. The other groups hold the seats.
-
 var (
 	// ErrUnauthenticated means that a key or token is invalid, expired or revoked. The error's text says which.
 	ErrUnauthenticated = apikey.ErrUnauthenticated
@@ -35,7 +32,6 @@ type Access struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
-// service is the implementation behind an Access.
 type service struct {
 	Access
 
@@ -49,23 +45,20 @@ type service struct {
 	countMail func(ctx context.Context, to string) error // see CountMail; may be nil
 	audience  string                                     // the aud claim that buyers' tokens must have; "" accepts any
 
-	// These fields make authentication cheap.
 	ring    atomic.Pointer[ring] // the latest copy of the keys
-	used    sync.Map             // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id
-	tokens  tokens               // the identities of secrets and tokens that were verified before
-	signers signers              // the known JWT headers, for verifying tokens without the JWT library
+	used    sync.Map             // of *atomic.Int64, by key id: the last use on this node, in unix seconds
+	tokens  tokens               // verified secrets and tokens
+	signers signers              // for verifyFast
 
-	// These fields let callers share one catch-up with the directory's leader.
-	syncMu      sync.Mutex // held while the replica catches up for callers whose key it does not know
-	lastSync    time.Time  // callers that arrived before this time share the last catch-up; guarded by syncMu
-	lastSyncErr error      // how it ended; guarded by syncMu
+	syncMu      sync.Mutex // held during a catch-up; guards lastSync and lastSyncErr
+	lastSync    time.Time  // callers that arrived before this time share the last catch-up
+	lastSyncErr error
 
-	// These fields track writes in the background.
 	noted  atomic.Int64 // unix ms: when NoteKeyless last wrote
 	ending atomic.Int64 // how many calls of End still write
 }
 
-// serviceOf returns nil for a nil or zero Access, on which a method may still do what needs no state.
+// serviceOf returns nil for a nil or zero Access, whose methods may still do what needs no state.
 func serviceOf(acc *Access) (s *service) {
 	if acc != nil {
 		s, _ = acc.impl.(*service)
@@ -73,7 +66,6 @@ func serviceOf(acc *Access) (s *service) {
 	return s
 }
 
-// cluster is what Access needs of the engine's replicas, a [replicas.Set].
 type cluster interface {
 	Alone() bool
 	Groups() int
@@ -85,7 +77,6 @@ type cluster interface {
 	CommitInGroups(ctx context.Context, revocation command.Command) error
 }
 
-// filer is what Access needs of an [auditlog.Filer].
 type filer interface {
 	Begin(share uint64, routine bool, action string) *auditlog.Entry
 	HasUnfiled() bool
@@ -134,7 +125,6 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 		return Key{}, ErrUnknownKey
 	}
 
-	// Revoke the key in the directory, which also ends its sessions. Then tell every other group to reject the commands of both.
 	if _, err := a.propose(ctx, &directory.RevokeKey{ID: keyID}); err != nil {
 		return Key{}, err
 	}
@@ -168,15 +158,14 @@ func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 	return out, nil
 }
 
-// directoryGroup is the number of the directory among the Raft groups.
 const directoryGroup = 0
 
-// view reads this node's copy of the directory, without waiting for it to catch up.
+// view reads this node's copy of the directory, which may be behind.
 func (a *service) view(read func(*directory.Directory)) error {
 	return a.replicas.Reader(directoryGroup).ViewDirectory(read)
 }
 
-// viewFresh reads this node's copy of the directory, once it is as recent as the consistency level of ctx demands.
+// viewFresh is view at the consistency level of ctx.
 func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)) error {
 	if err := a.ready(ctx); err != nil {
 		return err
@@ -187,7 +176,7 @@ func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)
 	return a.view(read)
 }
 
-// propose runs a command of the directory that is safe to retry.
+// propose requires a command that is safe to retry.
 func (a *service) propose(ctx context.Context, c command.Command) (shard.Result, error) {
 	return a.replicas.Commit(ctx, directoryGroup, c)
 }

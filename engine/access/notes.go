@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file handles actions that change nothing but the audit log, such as the closing of a till. The entry of such an action has
-// a note, a JSON text with the action's data. The audit log is stored in the directory, the Raft group that holds the cluster's
-// shared data. A stored entry has two JSON texts, the action and its result, and both decode to a record.
-
 // maxNote is the size of a note as a JSON string, in bytes. It leaves room for the entry's other texts.
 const maxNote = 2048
 
@@ -39,8 +35,6 @@ func (acc *Access) Notes(ctx context.Context, action, seller string, venues []st
 		return nil, err
 	}
 
-	// Sort the entries by age, drop duplicates, and decode those of the wanted action. The result adds its status to the same
-	// record.
 	slices.SortFunc(noted, func(a, b *directory.AuditEntry) int { return cmp.Compare(a.Number, b.Number) })
 	var all []AuditEntry
 	for _, stored := range slices.Compact(noted) {

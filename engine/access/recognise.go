@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file authenticates a caller by its bearer token, and records when each API key was last used. A bearer token is either a
-// key's secret, or a buyer's JWT that a shop has signed with its key. The keys are read from this node's copy of the directory,
-// the cluster's shared data.
-
 // Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], read errors.
 func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
 	a := serviceOf(acc)
@@ -21,12 +17,11 @@ func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, erro
 		return a.buyer(ctx, token)
 	}
 
-	// A secret that was verified before is cached, but its key may have been revoked since.
+	// The key of a cached secret may have been revoked since.
 	if identity := a.tokens.get(token); identity != nil {
 		return identity, a.StillValid(identity)
 	}
 
-	// A secret contains its key's id. Find that key, and compare the secret with the key's hash.
 	id, ok := idIn(secretPrefix, token)
 	if !ok {
 		return nil, fmt.Errorf("%w: the secret is incomplete", ErrUnauthenticated)
@@ -79,7 +74,6 @@ func (acc *Access) CheckKey(id string) error {
 	return validAt(k, a.now())
 }
 
-// existingKey returns the key with this id from this node's copy, even if the key is revoked or has expired.
 func (a *service) existingKey(id string) (*directory.Key, error) {
 	if k, err := a.localKey(id); k != nil || err != nil {
 		return k, err
@@ -87,7 +81,6 @@ func (a *service) existingKey(id string) (*directory.Key, error) {
 	return nil, fmt.Errorf("%w: the key %s no longer exists", ErrUnauthenticated, id)
 }
 
-// validAt returns an error if a key is revoked, or has expired by now.
 func validAt(k *directory.Key, now time.Time) error {
 	switch {
 	case k.Revoked > 0:
@@ -98,14 +91,14 @@ func validAt(k *directory.Key, now time.Time) error {
 	return nil
 }
 
-// use notes that a key is used. It returns an error if the key is not valid now.
+// use records a use of the key, or returns an error if the key is not valid.
 func (a *service) use(k *directory.Key) error {
 	now := a.now()
 	if err := validAt(k, now); err != nil {
 		return err
 	}
 
-	// Record the time to the second, so that a busy key is written only once a second.
+	// A busy key is written only once a second.
 	at, ok := a.used.Load(k.ID)
 	if !ok {
 		at, _ = a.used.LoadOrStore(k.ID, new(atomic.Int64))
@@ -116,7 +109,6 @@ func (a *service) use(k *directory.Key) error {
 	return nil
 }
 
-// lastUse returns when a key was last used on this node, or the zero time if it was not.
 func (a *service) lastUse(keyID string) time.Time {
 	if at, ok := a.used.Load(keyID); ok {
 		return time.Unix(at.(*atomic.Int64).Load(), 0).UTC()

@@ -11,18 +11,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Every call is authenticated, so the API keys must be cheap to read. They are stored in the directory, the Raft group (number 0) that
-// holds the cluster's shared data. This file keeps a copy, and rebuilds it whenever this node has applied another entry of the
-// directory's log.
-
-// ring is the key ring: an immutable copy of the API keys, which callers read without a lock.
+// ring is an immutable copy of the API keys, which every call reads without a lock. It is rebuilt whenever this node has applied
+// another entry of the directory's log.
 type ring struct {
 	applied uint64                    // the last log entry that this copy includes
 	keys    []*directory.Key          // in order of creation, including revoked keys
-	secret  *directory.GuestSecret    // from which the cluster derives the keys for the tokens that it signs itself
-	byID    map[string]*directory.Key // also includes the cluster's own signing keys (guests.Keys), which are not API keys
-	shops   map[string]venueShops     // by venue: a summary of the keys that sign buyers' tokens
-	keyless int64                     // when a call without a key was last recorded, in unix ms
+	secret  *directory.GuestSecret    // the source of the cluster's own signing keys
+	byID    map[string]*directory.Key // includes the cluster's own signing keys, which are not API keys
+	shops   map[string]venueShops
+	keyless int64 // when a call without a key was last recorded, in unix ms
 }
 
 // HasKeys reports whether there has ever been a key.
@@ -37,7 +34,6 @@ func (acc *Access) HasKeys() (bool, error) {
 func (acc *Access) KnowsKeys() error {
 	a := serviceOf(acc)
 
-	// Only the second result of Inherited matters here: it says whether this node's replica of the directory is ready.
 	if _, ready := a.replicas.Reader(directoryGroup).Inherited(); ready {
 		return nil
 	}
@@ -47,8 +43,7 @@ func (acc *Access) KnowsKeys() error {
 	return fmt.Errorf("%w: this node has not loaded the API keys yet", outcome.ErrStarting)
 }
 
-// key returns the key with this id, nil if there is none. A replica that does not know it first catches up, because the key
-// may have just been made on another node.
+// key returns nil for an unknown id, but only after catching up, because the key may have just been made on another node.
 func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 	k, err := a.localKey(id)
 	if k != nil || err != nil || a.replicas.Alone() {
@@ -60,8 +55,8 @@ func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 	return a.localKey(id)
 }
 
-// localKey returns the key with this id, nil if this replica has none. A replica that has stopped cannot tell that a key is missing,
-// since it may have applied that key after its last copy.
+// localKey returns nil for an unknown id. A stopped replica returns its error instead, since it may have applied that key after
+// its last copy.
 func (a *service) localKey(id string) (*directory.Key, error) {
 	r, err := a.readKeys()
 	if r != nil && r.byID[id] != nil {
@@ -70,7 +65,7 @@ func (a *service) localKey(id string) (*directory.Key, error) {
 	return nil, err
 }
 
-// currentKeys returns the keys currently on this replica. If that has stopped, the callers that it knew can still be authenticated.
+// currentKeys falls back on the last copy if the replica has stopped, so that known callers can still be authenticated.
 func (a *service) currentKeys() (*ring, error) {
 	r, err := a.readKeys()
 	if r == nil {
@@ -79,7 +74,7 @@ func (a *service) currentKeys() (*ring, error) {
 	return r, nil
 }
 
-// readKeys brings the copy up to date. With an error, it returns the last copy, which may be nil.
+// readKeys updates the copy. With an error, it returns the last copy, which may be nil.
 func (a *service) readKeys() (*ring, error) {
 	old := a.ring.Load()
 	applied := a.replicas.Reader(directoryGroup).Applied()
@@ -87,7 +82,6 @@ func (a *service) readKeys() (*ring, error) {
 		return old, nil
 	}
 
-	// The directory has changed, so read the keys again.
 	r := &ring{applied: applied}
 	if err := a.view(func(d *directory.Directory) {
 		r.keys = d.Keys()
@@ -97,7 +91,7 @@ func (a *service) readKeys() (*ring, error) {
 		return old, err
 	}
 
-	// Most entries are not about keys, and then the old indexes are still right.
+	// Most entries are not about keys, and leave the indexes valid.
 	if old != nil && old.secret == r.secret && isSameSlice(old.keys, r.keys) {
 		r.byID, r.shops = old.byID, old.shops
 	} else {
@@ -111,8 +105,7 @@ func (a *service) readKeys() (*ring, error) {
 	return r, nil
 }
 
-// isSameSlice reports whether two lists of keys share their memory. The directory never changes its list but replaces it, so the
-// same memory means the same keys.
+// isSameSlice compares only addresses, because the directory replaces its list of keys and never changes it.
 func isSameSlice(a, b []*directory.Key) bool {
 	if len(a) != len(b) {
 		return false
@@ -120,9 +113,8 @@ func isSameSlice(a, b []*directory.Key) bool {
 	return len(a) == 0 || &a[0] == &b[0]
 }
 
-// catchUp waits until this replica has everything that the leader had when catchUp was called. Concurrent callers share
-// the next request to the leader and its result. Many invalid keys therefore cause few requests, and without a leader,
-// callers do not queue behind each other's timeouts.
+// catchUp waits until this replica has everything that the leader had at the call. Concurrent callers share the next request to
+// the leader, so that many invalid keys cause few requests.
 func (a *service) catchUp(ctx context.Context) error {
 	ended := make(chan error, 1)
 	go func() { ended <- a.catchUpTogether() }()
@@ -134,8 +126,7 @@ func (a *service) catchUp(ctx context.Context) error {
 	}
 }
 
-// catchUpTogether catches up with the leader, one caller at a time. If another caller began a catch-up after this call arrived,
-// that catch-up is recent enough, and its result is returned instead.
+// catchUpTogether reuses the result of a catch-up that began after this call arrived.
 func (a *service) catchUpTogether() error {
 	arrivedAt := time.Now()
 	a.syncMu.Lock()
@@ -147,8 +138,7 @@ func (a *service) catchUpTogether() error {
 	a.lastSyncErr = a.replicas.CatchUp(a.life, directoryGroup, replicas.Linearizable)
 	a.lastSync = startedAt
 	if a.lastSyncErr != nil {
-		// The catch-up has failed. Callers that arrived while it ran get the same error, instead of each waiting for a timeout of
-		// their own.
+		// Callers that arrived meanwhile share the error, instead of each waiting for its own timeout.
 		a.lastSync = time.Now()
 	}
 	return a.lastSyncErr

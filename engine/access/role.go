@@ -45,7 +45,7 @@ const (
 	Relay Right = "relay"
 )
 
-// rolesByPermission lists the roles that have each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].
+// Buyers have their permissions only for themselves: see [Identity.ActsFor].
 var rolesByPermission = map[Right][]Role{
 	See:      {Nobody, Gateway, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
 	Ask:      {Nobody, Gateway, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
@@ -66,7 +66,6 @@ func (r Role) May(right Right) bool { return slices.Contains(rolesByPermission[r
 // RolesWith returns the roles that have the permission, from the weakest to the strongest.
 func RolesWith(right Right) []Role { return slices.Clone(rolesByPermission[right]) }
 
-// roleNamed parses a role name leniently, accepting "Box Office" for example.
 func roleNamed(text string) (Role, bool) {
 	role := Role(strings.NewReplacer(" ", "-", "_", "-").Replace(strings.ToLower(strings.TrimSpace(text))))
 	return role, slices.Contains(Roles, role)

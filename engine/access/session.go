@@ -12,12 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// A session is a member of staff's sign-in: a secret that authenticates them for a limited time. It is started with a one-time link,
-// an API key or an identity provider. This file defines sessions and authenticates their secrets; sessions.go starts and ends them.
-//
-// Sessions are stored as directory.Session values in the cluster's shared data, which has only the hash of a secret. Their times
-// are Unix milliseconds, with 0 for none. A one-time link is stored as a session that has not started.
-
 // How long sessions last, and how long a one-time link can be used.
 const (
 	DefaultSessionLength = 12 * time.Hour
@@ -84,7 +78,6 @@ func (p Person) session(now time.Time) (*directory.Session, error) {
 		return nil, &FieldError{"venues", "cannot restrict an admin: use the shop role"}
 	}
 
-	// The name and the venues follow the same rules as those of an API key.
 	k, err := NewKey{Name: p.Name, Role: role, Venues: p.Venues}.checked(now)
 	if err != nil {
 		return nil, err
@@ -94,7 +87,6 @@ func (p Person) session(now time.Time) (*directory.Session, error) {
 	}, nil
 }
 
-// newSecret returns a session's secret or a link's token, and its hash.
 func newSecret(prefix, sessionID string) (string, [32]byte) {
 	secret := prefix + strings.TrimPrefix(sessionID, sessionPrefix) + "_" + rand.Text()
 	return secret, sha256.Sum256([]byte(secret))
@@ -145,14 +137,12 @@ func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identi
 		return nil, ErrSessionEnded
 	}
 
-	// Using a session that was started with an API key counts as a use of that key, and updates the key's LastUsedAt.
 	if k, err := a.existingKey(s.KeyID); err == nil && !s.Link {
 		_ = a.use(k) // the key is valid, since a session ends no later than its key
 	}
 	return &Identity{Role: Role(s.Role), KeyID: s.ID, Name: s.Name, Venues: s.Venues, Organizer: organizerOf(s.Venues), Expires: timeOf(s.Expires)}, nil
 }
 
-// checkSession returns ErrSessionEnded if the session with this id is unknown, revoked or expired.
 func (a *service) checkSession(id string) error {
 	s, err := a.session(id)
 	if err == nil && !a.isLive(s) {
@@ -161,20 +151,17 @@ func (a *service) checkSession(id string) error {
 	return err
 }
 
-// isLive reports whether a session exists, and is neither revoked nor expired.
 func (a *service) isLive(s *directory.Session) bool {
 	return s != nil && s.Revoked == 0 && a.now().UnixMilli() < s.Expires
 }
 
-// session returns the session with this id from this node's replica, or nil if there is none.
 func (a *service) session(id string) (s *directory.Session, err error) {
 	err = a.view(func(d *directory.Directory) { s = d.Session(id) })
 	return s, err
 }
 
-// sessionWith returns the session that has this secret or link token, even if the session has ended. It returns nil if there is none.
-// If this replica does not know the session, it catches up once and tries again, because the session may have just been started on
-// another node.
+// sessionWith returns the session that has this secret or link token, even if it has ended, or nil. It catches up once, because
+// the session may have just been started on another node.
 func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*directory.Session, error) {
 	id, ok := idIn(prefix, secret)
 	if !ok {
@@ -182,7 +169,7 @@ func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*dire
 	}
 	sum := sha256.Sum256([]byte(secret))
 
-	// An engine without a cluster has nobody to catch up with, once it has read its own log. KnowsKeys returns nil from then on.
+	// A single node has nobody to catch up with, once it has read its own log.
 	caughtUp := a.replicas.Alone() && a.KnowsKeys() == nil
 	for {
 		s, err := a.session(sessionPrefix + id)

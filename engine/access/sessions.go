@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// This file starts, lists and revokes the sessions in which staff are signed in. A one-time link is stored as a session that has not
-// started yet. Sessions live in the directory, the Raft group that holds the cluster's shared data. A revocation is also sent to the
-// groups that hold the seats, so that they reject the session's commands at once.
-
 var (
 	// ErrUnknownSession means that no session has this id. One is forgotten some time after it has expired.
 	ErrUnknownSession = directory.ErrUnknownSession
@@ -59,14 +55,13 @@ func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error
 		return Link{}, err
 	}
 
-	// Tie the link to the API key behind its maker, so that it ends with that key.
 	session.KeyID, err = a.keyBehind(request.By)
 	if err != nil {
 		return Link{}, err
 	}
 
-	// A maker who signed in with a link may be on the staff list. The new link then takes their Subject, so that an admin cannot make
-	// a link that outlasts their own removal.
+	// The link takes the Subject of a maker who is on the staff list, so that an admin cannot make a link that outlasts their own
+	// removal.
 	maker, _ := a.session(request.By.SessionID()) // if the directory cannot be read, the write below fails too
 	if maker != nil && maker.Link {
 		session.Subject = cmp.Or(maker.Subject, session.Subject)
@@ -78,8 +73,8 @@ func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error
 	return Link{describeSession(session), token}, nil
 }
 
-// makeLink turns a new session into an unused link, and returns the link's token. length is how long the session lasts once the
-// link is opened; 0 means the default.
+// makeLink turns a new session into an unused link, which is stored as a session that has not started. length counts from when
+// the link is opened, and 0 means the default.
 func makeLink(s *directory.Session, length time.Duration) (token string) {
 	token, s.Secret = newSecret(linkPrefix, s.ID)
 	s.Link = true
@@ -88,7 +83,7 @@ func makeLink(s *directory.Session, length time.Duration) (token string) {
 }
 
 func checkLength(field string, length, limit time.Duration) error {
-	if length == 0 { // the default applies
+	if length == 0 {
 		return nil
 	}
 	if length < time.Second || length > limit {
@@ -97,7 +92,7 @@ func checkLength(field string, length, limit time.Duration) error {
 	return nil
 }
 
-// keyBehind returns the id of a caller's key, or of the key from which its session was made; "" if there is none.
+// keyBehind returns the id of the caller's key, or of the key behind its session, or "".
 func (a *service) keyBehind(i *Identity) (string, error) {
 	if i == nil {
 		return "", nil
@@ -112,7 +107,6 @@ func (a *service) keyBehind(i *Identity) (string, error) {
 	return s.KeyID, nil
 }
 
-// putSession stores a session. It expires after the duration life, or with its key if that is earlier.
 func (a *service) putSession(ctx context.Context, s *directory.Session, life time.Duration) error {
 	if err := a.ready(ctx); err != nil {
 		return err
@@ -148,7 +142,6 @@ func (acc *Access) SignInWithKey(ctx context.Context, secret string, length time
 	return serviceOf(acc).start(ctx, Person{Name: identity.Name, Role: identity.Role, Venues: identity.Venues}, identity.KeyID, length)
 }
 
-// start stores a session that begins at once. keyID names the API key with which the session ends, or is empty.
 func (a *service) start(ctx context.Context, p Person, keyID string, length time.Duration) (Started, error) {
 	session, err := p.session(a.now())
 	if err = cmp.Or(err, checkLength("session_seconds", length, MaxSessionLength)); err != nil {
@@ -176,7 +169,7 @@ func (acc *Access) SignInWithLink(ctx context.Context, token string) (Started, e
 		return Started{}, cmp.Or(err, directory.ErrLinkEnded)
 	}
 
-	// Exchange the link's token for a new secret. The log lets only one such command succeed.
+	// The log lets only one UseLink succeed.
 	secret, sum := newSecret(sessionSecretPrefix, link.ID)
 	if _, err := a.propose(ctx, &directory.UseLink{ID: link.ID, Token: link.Secret, Secret: sum, At: a.now().UnixMilli()}); err != nil {
 		return Started{}, err
@@ -207,15 +200,14 @@ func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
 	if err := a.ready(ctx); err != nil {
 		return err
 	}
-	// Anyone with the cookie of an ended session can repeat this call forever, so skip the write if the session is already
-	// revoked.
+	// Anyone with an ended session's cookie can repeat this call forever, so do not write a revocation twice.
 	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // if the directory cannot be read, the write below fails too
 		if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
 			return err
 		}
 	}
 	err := a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.ID == sessionID })
-	return replicas.AfterSteps(1, err) // one step, the directory's, has already taken effect
+	return replicas.AfterSteps(1, err) // the directory's step has taken effect
 }
 
 // revokeSessionsInGroups makes the shard groups reject the commands of sessions that the directory has just revoked.
@@ -228,9 +220,8 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 		return err
 	}
 
-	// Select the matching sessions that the groups must be told about. An unused link has sent no commands, so it is skipped. A group
-	// keeps a revocation only until both the wall clock and the log's clock have passed the session's ForgetAt. A session that is
-	// already past that time is skipped too.
+	// An unused link has sent no commands. A group forgets a revocation once both the wall clock and the log's clock have passed
+	// ForgetAt.
 	var ended []apikey.Expiring
 	now := min(a.now().UnixMilli(), a.replicas.Reader(directoryGroup).Now())
 	for _, s := range all {

@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file keeps the staff list: the people who may ask for sign-in links by mail. The list is stored in the directory, the Raft
-// group that holds the cluster's shared data. Removing a person, or changing what they may do, also ends their sessions.
-
 var (
 	// ErrUnknownStaff means that nobody on the staff list has this id.
 	ErrUnknownStaff = directory.ErrUnknownStaff
@@ -73,7 +70,6 @@ func staffAddress(text string) (string, error) {
 	return input.PlainAddress("email", strings.ToLower(text))
 }
 
-// normalizeStaff validates a person, and gives their fields the form in which they are stored.
 func normalizeStaff(p *directory.Staff) (err error) {
 	p.Email, err = staffAddress(p.Email)
 	if err != nil {
@@ -88,18 +84,16 @@ func normalizeStaff(p *directory.Staff) (err error) {
 	return err
 }
 
-// staffFields returns the fields that a request can set, for comparing and hashing.
 func staffFields(p *directory.Staff) []string {
 	return append([]string{p.Email, p.Name, p.Role}, p.Venues...)
 }
 
-// staffState is the staff list and the sessions at one point of the log.
 type staffState struct {
 	people   []*directory.Staff
 	sessions []*directory.Session
 }
 
-// latestStaff reads the staff list and the sessions, including changes that were just made through other nodes.
+// latestStaff includes changes that were just made through other nodes.
 func (a *service) latestStaff(ctx context.Context) (state staffState, err error) {
 	if err := a.ready(ctx); err != nil {
 		return state, err
@@ -122,8 +116,7 @@ func (x staffState) byID(id string) *directory.Staff {
 	return x.find(func(p *directory.Staff) bool { return p.ID == id })
 }
 
-// hasSessions reports whether a person has any session. It also counts unused links, and sessions that have ended and are not
-// forgotten yet.
+// hasSessions also counts unused links, and ended sessions that are not forgotten yet.
 func (x staffState) hasSessions(staffID string) bool {
 	return staffID != "" && slices.ContainsFunc(x.sessions, (&directory.Staff{ID: staffID}).Owns)
 }
@@ -153,29 +146,27 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 		return Staff{}, err
 	}
 
-	// The id consists of a hash of the idempotency key and a hash of the request. So it identifies a retry even after the person has
-	// changed, and shows if the key is reused for another request.
+	// The id combines hashes of the idempotency key and of the request, so it identifies a retry even after the person has
+	// changed, and exposes a reused key.
 	key := cmp.Or(request.IdempotencyKey, rand.Text())
 	idPrefixOfKey := fmt.Sprintf("stf_%.8x", input.Fingerprint(request.By.Scope(), "add staff", key))
 	person.ID = fmt.Sprintf("%s%.4x", idPrefixOfKey, input.Fingerprint(append(staffFields(person), key)...))
 
-	// Add the person, unless an earlier request with this idempotency key has done so.
 	state, err := a.latestStaff(ctx)
 	earlier := state.find(func(p *directory.Staff) bool { return strings.HasPrefix(p.ID, idPrefixOfKey) })
 	switch {
-	case err != nil: // returned below
+	case err != nil:
 	case earlier == nil:
 		_, err = a.propose(ctx, &directory.PutStaff{Staff: *person})
 	case earlier.ID == person.ID: // this is a retry
 		person = earlier
-	default: // the idempotency key was used for a different request
+	default:
 		err = inventory.ErrIdempotencyMismatch
 	}
-	if err != nil && !errors.Is(err, directory.ErrConflict) { // a conflict means that a concurrent retry has added the same person
+	if err != nil && !errors.Is(err, directory.ErrConflict) { // in a conflict, a concurrent retry has added the person
 		return Staff{}, err
 	}
 
-	// Send the first link, unless an earlier attempt has stored it.
 	if !state.hasSessions(person.ID) {
 		a.sendFirstLink(ctx, person, request.SessionLength)
 	}
@@ -188,8 +179,7 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error) {
 	a := serviceOf(acc)
 
-	// Try again after each conflict. A write whose result was lost can conflict with itself, so after a conflict the change may
-	// already have taken effect, and AfterSteps marks any error accordingly.
+	// A write whose result was lost can conflict with itself, so after a conflict the change may already have taken effect.
 	for conflicts := 0; ; conflicts++ {
 		switch p, err := a.tryStaffChange(ctx, c); {
 		case err == nil:
@@ -200,8 +190,7 @@ func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error
 	}
 }
 
-// tryStaffChange reads a person, applies the change and writes the result. It returns directory.ErrConflict if another change came
-// between its read and its write.
+// tryStaffChange returns directory.ErrConflict if another change came between its read and its write.
 func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*directory.Staff, error) {
 	state, err := a.latestStaff(ctx)
 	old := state.byID(change.StaffID)
@@ -209,7 +198,6 @@ func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*dire
 		return nil, cmp.Or(err, ErrUnknownStaff)
 	}
 
-	// Take each field from the change if it is given there, and otherwise from the stored person.
 	changed := &directory.Staff{
 		ID: old.ID, Created: old.Created, Revision: old.Revision + 1, Email: *cmp.Or(change.Email, &old.Email), Name: *cmp.Or(change.Name, &old.Name),
 		Role: *cmp.Or((*string)(change.Role), &old.Role), Venues: *cmp.Or(change.Venues, &old.Venues),
@@ -217,7 +205,7 @@ func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*dire
 	if err := normalizeStaff(changed); err != nil {
 		return old, err
 	}
-	if slices.Equal(staffFields(changed), staffFields(old)) { // there is nothing to write
+	if slices.Equal(staffFields(changed), staffFields(old)) {
 		return old, nil
 	}
 
@@ -245,8 +233,7 @@ func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
 	return a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID})
 }
 
-// revokeStaffInGroups tells the Raft groups that hold the seats about the person's sessions that the directory has just revoked.
-// Sessions that the person has started since are not affected.
+// revokeStaffInGroups spares the sessions that the person has started since the directory revoked the others.
 func (a *service) revokeStaffInGroups(ctx context.Context, p *directory.Staff) error {
 	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return p.Owns(s) && s.Revoked != 0 }))
 }

@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file mails one-time sign-in links to the people on the staff list. A link is stored as a session that starts when the link is
-// opened.
-
 // MailedLinkValidity is how long a link of [Access.MailLink] can be used.
 const MailedLinkValidity = 15 * time.Minute
 
@@ -72,8 +69,8 @@ func (acc *Access) MailLink(ctx context.Context, r LinkByMail) error {
 	})
 }
 
-// sendFirstLink mails a link to a person who was just added. It returns no error, since the person is on the list by now, and can ask
-// for another link. It stores the link before it returns, so that a retry finds it.
+// sendFirstLink ignores errors, since the person is on the list by now and can ask for another link. It stores the link before it
+// returns, so that a retry finds it.
 func (a *service) sendFirstLink(ctx context.Context, p *directory.Staff, length time.Duration) {
 	if expires := timeOf(p.Created).Add(MaxLinkValidity); a.post != nil && a.now().Before(expires) {
 		m, err := a.staffLink(ctx, p, expires, length, "")
@@ -81,7 +78,6 @@ func (a *service) sendFirstLink(ctx context.Context, p *directory.Staff, length 
 	}
 }
 
-// staffLink stores a link, and returns the message with its token.
 func (a *service) staffLink(ctx context.Context, person *directory.Staff, expires time.Time, length time.Duration, language string) (*mail.Message, error) {
 	link, err := personOf(person).session(a.now())
 	if err != nil {

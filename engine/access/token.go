@@ -15,9 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file authenticates a buyer's token: a JWT that a shop signs with HS256 and the signing key of its API key. The header's kid
-// names that key. The method buyer tries a fast parser (token_fast.go), then a cache, and last the JWT library.
-
 // The limits of buyers' tokens.
 const (
 	MaxToken     = 4 << 10 // bytes
@@ -32,8 +29,8 @@ const (
 //go:noinline
 func (acc *Access) RequireAudience(audience string) { serviceOf(acc).audience = audience }
 
-// tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
-// cheaper to verify again than to cache. The cache has two generations: when current is full, it replaces old.
+// tokens caches the identities of key secrets and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
+// cheaper to verify again than to cache.
 type tokens struct {
 	mu           sync.RWMutex
 	current, old map[string]*Identity
@@ -60,7 +57,6 @@ func (t *tokens) put(token string, i *Identity) {
 	t.current[token] = i
 }
 
-// buyer authenticates the buyer for whom a shop, or the cluster, has signed a token.
 func (a *service) buyer(ctx context.Context, token string) (*Identity, error) {
 	identity := a.verifyFast(token)
 	if identity == nil {
@@ -80,16 +76,14 @@ func (a *service) buyer(ctx context.Context, token string) (*Identity, error) {
 	return identity, nil
 }
 
-// verify checks a token's signature and what it says.
 func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	if len(token) > MaxToken {
 		return nil, fmt.Errorf("%w: the token has %d characters, at most %d are allowed", ErrUnauthenticated, len(token), MaxToken)
 	}
 
-	// Check the signature and the times. The library calls back for the signing key, once it has parsed the header.
 	var parsed claims
 	var key *directory.Key
-	var lookupErr error // why the key could not be looked up
+	var lookupErr error
 	parser := jwt.NewParser(jwt.WithValidMethods([]string{"HS256"}), jwt.WithExpirationRequired(), jwt.WithLeeway(clockSkew), jwt.WithTimeFunc(a.now))
 	_, err := parser.ParseWithClaims(token, &parsed, func(t *jwt.Token) (any, error) {
 		if t.Header["crit"] != nil { // RFC 7515, section 4.1.11
@@ -115,7 +109,6 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 		return nil, fmt.Errorf("%w: %s", ErrUnauthenticated, explainToken(token, err))
 	}
 
-	// Turn the claims into an identity, and let the fast path know this header for the next token.
 	ring, err := a.currentKeys()
 	if err != nil {
 		return nil, err
@@ -128,7 +121,7 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	return identity, nil
 }
 
-// explainToken says in this API's terms why a token is rejected. It never contains parts of the token.
+// explainToken says why a token is rejected, without quoting any part of it.
 func explainToken(token string, err error) string {
 	switch {
 	case errors.Is(err, jwt.ErrTokenMalformed) && headerOf(token) == nil:
@@ -171,7 +164,6 @@ func SeesOnlyPublic(token string) bool {
 		return token == ""
 	}
 
-	// A buyer's token shows more only if it names channels, which are sets of reserved seats.
 	var c struct {
 		Channels texts `json:"channels"`
 	}
@@ -179,7 +171,6 @@ func SeesOnlyPublic(token string) bool {
 	return err == nil && json.Unmarshal(text, &c) == nil && len(c.Channels) == 0
 }
 
-// headerOf returns the header of a JWT, whatever its claims are, and nil for any other token.
 func headerOf(token string) (header map[string]any) {
 	encoded, rest, _ := strings.Cut(token, ".")
 	text, err := base64.RawURLEncoding.DecodeString(encoded)

@@ -17,11 +17,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file decodes the claims of a buyer's JWT, and turns them into an Identity. Here a claim is a field of the JWT, not a
-// request for seats. The subject is the holder, the shop's id for the buyer. Events and venues are the buyer's scope, the tier is
-// their priority in a waiting room, and channels are the sets of reserved seats that they may buy from.
-
-// claims is the payload of a buyer's token. A claim that is null counts as absent.
+// claims is the payload of a buyer's JWT. A claim that is null counts as absent.
 type claims struct {
 	jwt.RegisteredClaims
 	Subject  subject `json:"sub"`
@@ -32,7 +28,7 @@ type claims struct {
 	Channels texts   `json:"channels"`
 	Origin   string  `json:"origin"`
 	Booking  string  `json:"usher_booking"` // ignored in a shop's token
-	Email    string  `json:"usher_email"`   // also ignored in a shop's token
+	Email    string  `json:"usher_email"`   // ignored in a shop's token
 }
 
 // subject is a string, or the digits of a whole number in its place: many shops number their customers.
@@ -81,8 +77,7 @@ func malformed(token string) string {
 	return fmt.Sprintf("the token's %s must be %s", name, want)
 }
 
-// identity returns the buyer whom the claims describe. key has signed the token, and the buyer never has more access than that
-// key. keys is this node's copy of all API keys. If audience is not empty, the token must name it.
+// identity returns the buyer whom the claims describe, who never has more access than the signing key.
 func (c *claims) identity(keys *ring, key *directory.Key, audience string, now time.Time) (*Identity, error) {
 	switch {
 	case c.Subject == "":
@@ -104,7 +99,6 @@ func (c *claims) identity(keys *ring, key *directory.Key, audience string, now t
 		Tier:   c.Tier, Channels: c.Channels, Origin: strings.TrimSuffix(c.Origin, "/"), Expires: c.ExpiresAt.Time,
 	}
 
-	// Narrow the token's venues to those of the key that signed it.
 	if len(key.Venues) > 0 {
 		isForeign := func(venue string) bool { return !slices.Contains(key.Venues, venue) }
 		if len(buyer.Venues) == 0 {

@@ -17,17 +17,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// In an on-sale most tokens are seen once or twice, so a cache does not help, and the JWT library takes longer than the seat claim
-// itself. This file verifies valid tokens of the usual form without it. It never rejects a token: whatever it does not accept goes
-// to the library, which decides and words the error. FuzzFastPath checks that the library accepts all that is accepted here.
+// In an on-sale most tokens are seen once or twice, so a cache does not help, and the JWT library takes longer than the seat
+// claim itself. The fast path verifies tokens of the usual form without the library. It never rejects a token, but leaves it to
+// the library. FuzzFastPath checks that the library accepts all that is accepted here.
 
 // signer is a JWT header with which the library has verified a token. All tokens of a shop have the same header, byte for byte.
 type signer struct {
-	keyID, signing string    // the API key that the header names, and its HMAC key
+	keyID, signing string
 	verifiers      sync.Pool // of *verifier
 }
 
-// verifier is an HMAC that has its key already, with memory for one token.
 type verifier struct {
 	mac       hash.Hash
 	token     [MaxToken]byte
@@ -36,12 +35,12 @@ type verifier struct {
 	signature [(sha256.Size*8 + 5) / 6]byte // sum in base64
 }
 
-// signers maps an encoded JWT header to its signer. The map is copied for each change, so that readers need no lock.
+// signers is copied for each change, so that readers need no lock.
 type signers struct {
 	byHeader atomic.Pointer[map[string]*signer]
 }
 
-// signersKept bounds the memory for a shop that gives each token another header. Beyond it, all are forgotten and learned again.
+// signersKept bounds the memory for a shop that gives each token another header.
 const signersKept = 256
 
 func (s *signers) get(header string) *signer {
@@ -51,8 +50,7 @@ func (s *signers) get(header string) *signer {
 	return nil
 }
 
-// learn notes the header of a token that the library has verified with k. Of two concurrent calls one may be lost, until the
-// next token with that header.
+// learn notes the header of a verified token. Of two concurrent calls one may be lost, until the next token with that header.
 func (s *signers) learn(token string, k *directory.Key) {
 	header, _, _ := strings.Cut(token, ".")
 	if known := s.get(header); known != nil && known.signing == k.Signing {
@@ -68,8 +66,7 @@ func (s *signers) learn(token string, k *directory.Key) {
 	s.byHeader.Store(&all)
 }
 
-// verifyFast returns the buyer's identity if the token is valid and has the usual form. Otherwise it returns nil, and verify must
-// decide.
+// verifyFast returns nil if verify must decide.
 func (a *service) verifyFast(token string) *Identity {
 	header, _, _ := strings.Cut(token, ".")
 	s := a.signers.get(header)
@@ -82,7 +79,7 @@ func (a *service) verifyFast(token string) *Identity {
 		return nil
 	}
 
-	// Check the signature, and read the claims. A bad signature gives an empty payload, which fails to parse.
+	// A bad signature gives an empty payload, which fails to parse.
 	var parsed claims
 	reader := payload{text: s.signedPayload(token, len(header))}
 	exp, nbf, ok := reader.read(&parsed)
@@ -95,20 +92,19 @@ func (a *service) verifyFast(token string) *Identity {
 	return identity
 }
 
-// signedPayload verifies a token's signature, and returns its decoded payload. headerLen is the length of the token's encoded header. It
-// returns "" if the signature is not valid.
+// signedPayload returns a token's decoded payload, or "" if its signature is not valid.
 func (s *signer) signedPayload(token string, headerLen int) string {
 	v := s.verifiers.Get().(*verifier)
 	defer s.verifiers.Put(v)
 	text := append(v.token[:0], token...)
 
-	// A token is header.payload.signature. The signature has a fixed length, which gives the index of the second dot.
+	// The signature's fixed length gives the index of the second dot.
 	dot := len(token) - len(v.signature) - 1
 	if dot <= headerLen || text[dot] != '.' {
 		return ""
 	}
 	v.mac.Reset()
-	_, _ = v.mac.Write(text[:dot]) // a hash never returns an error
+	_, _ = v.mac.Write(text[:dot])
 	base64.RawURLEncoding.Encode(v.signature[:], v.mac.Sum(v.sum[:0]))
 	if !hmac.Equal(v.signature[:], text[dot+1:]) {
 		return ""
@@ -121,12 +117,10 @@ func (s *signer) signedPayload(token string, headerLen int) string {
 }
 
 // payload reads the JSON that JWT libraries write for a buyer: a flat object of strings without escapes, lists of them, whole
-// numbers, booleans and null. text is the input that remains. The methods return no errors. A method that meets anything
-// unexpected sets text to "", so that all further steps fail, and read finds no closing brace.
+// numbers, booleans and null. On anything else a method empties text, the remaining input, so that all further steps fail.
 type payload struct{ text string }
 
-// read parses the payload. It returns the times exp and nbf, and stores in c the other claims that an identity needs. nbf is zero if
-// the token has none.
+// read returns a zero nbf if the token has none.
 func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 	if !utf8.ValidString(p.text) || !p.skip("{") {
 		return exp, nbf, false
@@ -168,7 +162,6 @@ func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 	return exp, nbf, p.skip("}") && p.text == "" && !exp.IsZero()
 }
 
-// skipUnknown skips the value of a claim that Usher does not use.
 func (p *payload) skipUnknown(name string) {
 	switch {
 	case strings.ContainsFunc(name, isUpperOrNonASCII):
@@ -186,7 +179,6 @@ func isUpperOrNonASCII(c rune) bool {
 	return isUpper || c >= utf8.RuneSelf
 }
 
-// skip steps past spaces, and past token, a piece of JSON syntax such as "{", if that comes next.
 func (p *payload) skip(token string) (found bool) {
 	p.skipSpaces()
 	p.text, found = strings.CutPrefix(p.text, token)
@@ -199,14 +191,12 @@ func (p *payload) skipSpaces() {
 	}
 }
 
-// need steps past a piece of JSON syntax that must come next.
 func (p *payload) need(token string) {
 	if !p.skip(token) {
 		p.text = ""
 	}
 }
 
-// string reads a quoted string. It fails on an escape or a control character.
 func (p *payload) string() string {
 	p.need(`"`)
 	end := 0
@@ -222,10 +212,9 @@ func (p *payload) string() string {
 	return s
 }
 
-// isPlainInString reports whether a byte stands for itself in a JSON string: it is not a control character, a quote or a backslash.
 func isPlainInString(c byte) bool { return c >= ' ' && c != '"' && c != '\\' }
 
-// stringOr reads a string. For null it returns old, as encoding/json keeps it.
+// stringOr returns old for null, as encoding/json does.
 func (p *payload) stringOr(old string) string {
 	if p.skip("null") {
 		return old
@@ -233,7 +222,6 @@ func (p *payload) stringOr(old string) string {
 	return p.string()
 }
 
-// subject reads the sub claim: a string, or a whole number.
 func (p *payload) subject() subject {
 	if p.atDigit() {
 		return subject(p.digits())
@@ -241,7 +229,6 @@ func (p *payload) subject() subject {
 	return subject(p.string())
 }
 
-// texts reads a list of strings, a single string, or null.
 func (p *payload) texts() texts {
 	if !p.skip("[") {
 		if p.skip("null") {
@@ -260,7 +247,6 @@ func (p *payload) texts() texts {
 	return list
 }
 
-// atDigit skips spaces, and reports whether a digit follows.
 func (p *payload) atDigit() bool {
 	p.skipSpaces()
 	return p.text != "" && isDigit(p.text[0])
@@ -268,7 +254,6 @@ func (p *payload) atDigit() bool {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// digits reads a whole number without a sign.
 func (p *payload) digits() string {
 	p.skipSpaces()
 	end := 0
@@ -284,7 +269,7 @@ func (p *payload) digits() string {
 	return s
 }
 
-// time reads whole seconds since 1970. It accepts at most 15 digits, which the library's float64 holds exactly.
+// time reads unix seconds of at most 15 digits, which the library's float64 holds exactly.
 func (p *payload) time() time.Time {
 	digits := p.digits()
 	if len(digits) > 15 {

@@ -34,7 +34,6 @@ type Office struct {
 //go:noinline
 func Of(e *engine.Engine) *Office { return &Office{newInstance(e)} }
 
-// instance is an engine from both sides: its internals, and its exported methods.
 type instance struct {
 	*backstage.Engine[engine.Booking]
 	engine *engine.Engine
@@ -42,7 +41,7 @@ type instance struct {
 
 func newInstance(e *engine.Engine) *instance { return &instance{backstage.Of[engine.Booking](e), e} }
 
-// instanceOf never returns nil. An Office that is nil, or was not made by Of, is that of a nil engine.
+// instanceOf treats a nil or zero Office as that of a nil engine.
 func instanceOf(o *Office) *instance {
 	if o == nil || o.impl == nil {
 		return newInstance(nil)

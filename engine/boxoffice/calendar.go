@@ -53,9 +53,8 @@ type CalendarEntry struct {
 	// Price is the lowest for one ticket with all fees, among the seats and places that are left; nil: there is none.
 	Price   *engine.Money `json:"price,omitempty"`
 	PlusTax bool          `json:"plus_tax,omitempty"` // a tax is added to Price
-	// Categories breaks Left down by category, in the order of the chart. Two nights may both have seats left in a category, and yet
-	// have no free seat in common. To count the seats that are free on several nights, use [engine.Spans.Availability]. It is a pointer so
-	// that entries can be compared with ==.
+	// Categories breaks Left down by category, in chart order. Two nights may have no free seat in common although both have
+	// seats left: [engine.Spans.Availability] counts those. It is a pointer so that entries can be compared with ==.
 	Categories *[]CategoryCount `json:"categories,omitempty"`
 
 	ResaleClosed bool `json:"resale_closed,omitempty"` // as in engine.Event
@@ -84,7 +83,7 @@ func (o *Office) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error
 
 	page := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}
 	room := paging.Room{Limit: q.Limit}
-	lastKey := "" // the sort key of the page's last entry
+	lastKey := ""
 	for _, night := range all {
 		onEarlierPage := night.Key <= after
 		if onEarlierPage || !isListed(night, &q) {
@@ -107,7 +106,6 @@ func (o *Office) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error
 	return page, nil
 }
 
-// isListed reports whether a night belongs in the calendar that q asks for. Past nights are listed only if From is given.
 func isListed(n catalog.DatedNight, q *CalendarQuery) bool {
 	if n.Past && q.From == "" {
 		return false
@@ -118,7 +116,7 @@ func isListed(n catalog.DatedNight, q *CalendarQuery) bool {
 	return n.Between(q.From, q.To)
 }
 
-// calendarEntry describes one night. It does not load an event that sells no more, since that may be archived.
+// calendarEntry does not load an event that sells no more, since that may be archived.
 func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) (CalendarEntry, error) {
 	now := e.Wall().UnixMilli()
 	entry := CalendarEntry{
@@ -134,7 +132,6 @@ func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) 
 		return entry, nil
 	}
 
-	// Count the seats and places that are left.
 	ref, err := e.Catalog.Event(ctx, night.ID)
 	if err != nil {
 		return entry, err
@@ -161,7 +158,6 @@ func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) 
 	}
 	entry.Categories = nameCategories(ref, byCategory)
 
-	// Work out the status from the start of the sale and those counts.
 	onsale := ref.Settings.Onsale()
 	entry.Name = ref.Settings.Name
 	entry.OnsaleAt = localtime.Optional(onsale)
@@ -172,8 +168,7 @@ func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) 
 		entry.Status = engine.CalendarSoldOut
 	}
 
-	// Find the lowest price among the categories that have something left. An upcoming night shows the prices at the start of its
-	// sale.
+	// An upcoming night shows the prices at the start of its sale.
 	var cheapest progress.Category // its Left is 0 until a category is found
 	const generalSale = ""         // no channel
 	stock, err := e.ScanStock(ctx, ref, generalSale, max(now, onsale), func(category progress.Category) {
@@ -189,8 +184,6 @@ func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) 
 	return entry, err
 }
 
-// nameCategories gives names to counts that are indexed by category, and leaves out categories without seats or places. It returns
-// nil if counts is nil.
 func nameCategories(ref *catalog.Event, counts []uint32) *[]CategoryCount {
 	if counts == nil {
 		return nil

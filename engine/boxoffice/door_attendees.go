@@ -53,7 +53,6 @@ func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 		return GuestPage{}, err
 	}
 
-	// Read a page of tickets from this event.
 	ctx = replicas.OneRead(ctx)
 	corrections := make(records.Corrections)
 	page, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
@@ -66,7 +65,7 @@ func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 		return GuestPage{}, err
 	}
 
-	// Add what only a booking's other events may know: its cancellation and its code.
+	// Only a booking's other events may know its cancellation and its code.
 	page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool {
 		c := corrections[g.BookingID]
 		return c != nil && c.Cancelled
@@ -79,7 +78,6 @@ func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 	return page, nil
 }
 
-// attendeePage reads the page that q asks for from the event's own records, and notes them in corrections.
 func (e *instance) attendeePage(v txn.View, q *GuestQuery, corrections records.Corrections) (GuestPage, error) {
 	found, next, err := e.DoorLists.List(v, q.Sections, q.After, q.Limit)
 	page := GuestPage{Items: make([]Guest, len(found)), Next: next}
@@ -95,8 +93,6 @@ func (e *instance) attendeePage(v txn.View, q *GuestQuery, corrections records.C
 	return page, err
 }
 
-// describeAttendee describes a ticket for the door list. passes are those of the ticket's booking. A pass is one code for the same
-// seat on every night of a package, such as a season ticket.
 func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Guest {
 	booking := listed.Booking
 	ticket := shardoffice.TicketRef{Event: v.No, Booking: booking, Code: listed.Key}
@@ -110,7 +106,6 @@ func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Gue
 		OrderReference: tickets.OrderOf(v, booking).Reference,
 	}
 
-	// Add the exit, if that was the last scan, and the pass that stands for the ticket.
 	if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == shardoffice.ScanExit {
 		attendee.LeftAt = new(localtime.FromLog(last.At))
 	}

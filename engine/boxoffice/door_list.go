@@ -82,7 +82,6 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 		return DoorList{}, err
 	}
 
-	// Read a page of bookings from this event.
 	ctx = replicas.OneRead(ctx)
 	corrections := make(records.Corrections)
 	list, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (DoorList, error) {
@@ -95,7 +94,7 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 		return DoorList{}, err
 	}
 
-	// Add what only a booking's other events may know: its code, its cancellation and its buyer's name.
+	// Only a booking's other events may know its code, its cancellation and its buyer's name.
 	for i := range list.Items {
 		item := &list.Items[i]
 		c := corrections[item.BookingID]
@@ -116,12 +115,10 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 	return list, nil
 }
 
-// doorListPage reads the page that q asks for from the event's own records, and notes them in corrections.
 func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections) (list DoorList, err error) {
 	list.Items = []DoorBooking{}
 	list.Cancelled = v.Office.IsCancelled(v.No)
 
-	// add appends a booking to the page, and reports whether there is room for more. If it fails, it sets err and stops the walk.
 	ticketsLeft := q.Limit
 	add := func(booking uint32) bool {
 		corrections.Note(v, booking)
@@ -132,21 +129,18 @@ func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections)
 		return ticketsLeft > 0 && err == nil
 	}
 
-	// A search by name is one page without a cursor.
 	if q.Name != "" {
 		tickets.Named(v, q.Name, add)
 		return list, err
 	}
 
-	// Otherwise continue from the cursor. A round is one walk over the bookings that have changed since the previous round, and may
-	// take several pages. The first round lists all bookings.
+	// A round walks the bookings that have changed since the previous round, and may take several pages. The first round lists all.
 	round, err := tickets.Resume(v, q.After)
 	if err != nil {
 		return list, err
 	}
 	round.Changed(v, add)
 
-	// A scanner that starts over also needs the display names, and the ids of the tickets that a restore has lost.
 	if round.Reset {
 		list.SectionNames, list.AreaNames = tickets.DisplayNames(v.Chart.Chart())
 		for from, to := range v.Ciphers.LostTickets(v.Group, v.No) {
@@ -154,7 +148,6 @@ func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections)
 		}
 	}
 
-	// Say where to continue. The last page also gets SoldAfter: a ticket whose id sorts after it was sold after the list was made.
 	list.Next = round.Cursor(v)
 	list.More = !round.Done
 	list.Reset = round.Reset
@@ -164,7 +157,7 @@ func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections)
 	return list, err
 }
 
-// doorBooking describes a booking for a scanner. It has no tickets if it or its event is cancelled.
+// doorBooking lists no tickets if the booking or its event is cancelled.
 func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	passes, err := doorPasses(v, booking)
 	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}

@@ -34,12 +34,11 @@ const (
 	bookedOfferLife = time.Hour
 )
 
-// linkTarget is what a link opens.
 type linkTarget struct {
 	guest.LinkToken
-	email        string        // what the signature must cover: the address that the link was mailed to
-	scope        guests.Claims // what the token may reach
-	offerBooking string        // the id of the booking that the offer has become
+	email        string // the address that the signature must cover
+	scope        guests.Claims
+	offerBooking string // the booking that the offer has become
 }
 
 // OpenLink exchanges a mailed link for a buyer token, without writing to the log. The token for an order reaches only that booking,
@@ -53,7 +52,6 @@ func (o *Office) OpenLink(ctx context.Context, link string) (guest.LinkToken, er
 		return guest.LinkToken{}, err
 	}
 
-	// Read what the link names, and verify the link's signature against the address that is stored there.
 	var target linkTarget
 	var secret *directory.GuestSecret
 	err := e.readLinkTarget(ctx, id, func(read linkTarget, err error) error {
@@ -82,21 +80,19 @@ func (o *Office) OpenLink(ctx context.Context, link string) (guest.LinkToken, er
 	return target.LinkToken, err
 }
 
-// isConfirmedTurn reports whether a link is for a turn, and its guest has confirmed the address that it was mailed to. Such a link
-// may reach all of the guest's orders, since whoever reads that mail can sign in as the guest anyway.
+// isConfirmedTurn reports whether a turn's link went to the guest's confirmed address. It may then reach all of the guest's
+// orders, since whoever reads that mail can sign in as the guest anyway.
 func isConfirmedTurn(secret *directory.GuestSecret, t *linkTarget) bool {
-	isTurn := t.Ticket != "" // Only the link of a turn has a queue ticket.
+	isTurn := t.Ticket != ""
 	return isTurn && t.HolderID == guests.ConfirmedHolder(secret, access.VenueOf(t.EventID), mail.Mailbox(t.email))
 }
 
-// isUnknownLinkTarget reports whether err says that a link's target, or its event, does not exist.
 func isUnknownLinkTarget(err error) bool {
 	unknown := []error{engine.ErrUnknownBooking, engine.ErrUnknownHold, engine.ErrUnknownEntry, engine.ErrUnknownTicket, engine.ErrUnknownEvent}
 	return slices.ContainsFunc(unknown, func(target error) bool { return errors.Is(err, target) })
 }
 
-// readLinkTarget reads the target that a link's id names, and calls verify with the result. If verify fails on a replica that lags,
-// the replica catches up and both are tried again.
+// readLinkTarget passes the target of a link's id to verify. If verify fails on a replica that lags, both are retried after a catch-up.
 func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
 	if ticket, holder, email, ok := guests.ParseTurnID(id); ok {
 		room, n, err := e.Queues.RoomOfTicket(ctx, ticket)
@@ -106,7 +102,6 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 		return e.Replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, ticket, holder, email)) })
 	}
 
-	// The kind of id tells an offer and a renewal from an order.
 	target := catalog.BookingID(id)
 	read := e.orderLinkTarget
 	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
@@ -137,9 +132,8 @@ func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	return err
 }
 
-// reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens no events. The guest has no
-// token yet, so the query runs with the empty Caller, who may read everything. If the guest has more than one page of bookings at an
-// event, the link is invalid.
+// reachedOrders returns the guest's bookings at a link's events, of which an order's link has none. The guest has no token yet,
+// so the query runs as the empty Caller, who may read everything. More than one page at an event makes the link invalid.
 func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []engine.Booking, _ error) {
 	for _, id := range t.scope.Events {
 		own, err := e.engine.Bookings(engine.WithCaller(ctx, engine.Caller{}), engine.BookingQuery{EventID: id, HolderID: t.HolderID})
@@ -151,8 +145,8 @@ func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []engi
 	return all, nil
 }
 
-// checkNotReissued returns guest.ErrLinkInvalid if tickets of a booking have been reissued. The link of an offer or a turn was mailed
-// before the booking existed, and must not give access to the new tickets. After a reissue the buyer gets a link to the order instead.
+// checkNotReissued keeps a link that was mailed before the booking existed from opening reissued tickets. The buyer gets a link
+// to the order instead.
 func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error {
 	ctx = engine.WithCaller(ctx, engine.Caller{})
 	ref, n, err := e.Find(ctx, catalog.BookingID(bookingID))
@@ -166,7 +160,6 @@ func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error
 	return err
 }
 
-// checkNoneReissued returns the orders that a link reaches. It fails with guest.ErrLinkInvalid if any of them has reissued tickets.
 func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]engine.Booking, error) {
 	own, err := e.reachedOrders(ctx, t)
 	for i := 0; err == nil && i < len(own); i++ {
@@ -175,8 +168,7 @@ func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]engi
 	return own, err
 }
 
-// orderLinkTarget returns the target of a link to booking n. The signature also covers the number of reissues, so a reissue ends
-// earlier links.
+// orderLinkTarget makes the signature cover the number of reissues, so that a reissue ends earlier links.
 func (e *instance) orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
 	b, err := e.ReadBooking(ctx, ref, n, txn.Fresh)
 	if err != nil {
@@ -196,8 +188,6 @@ func (e *instance) orderLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 	}, err
 }
 
-// offerLinkTarget returns the target of a link to the offer for an entry of the waiting list. The link works only for a guest, while
-// the offer is open and for a short time after it was booked.
 func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, entryID string) (linkTarget, error) {
 	party, err := e.engine.WaitlistEntry(ctx, entryID)
 	open := party.Status == engine.WaitOffered
@@ -223,10 +213,9 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, entr
 	return target, err
 }
 
-// turnLinkTarget returns the target of a link to a queue ticket, number n of room. It rejects the link if the admission has ended,
-// unless the guest still has a hold or has just booked. email is what the link says, and is not verified yet.
+// turnLinkTarget rejects the link if the admission has ended, unless the guest still has a hold or has just booked. email comes
+// from the link, and is not verified yet.
 func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, ticket, holder, email string) (target linkTarget, _ error) {
-	// The queue ticket must belong to the holder that the link names.
 	position, err := e.engine.QueuePlace(ctx, ticket)
 	if err != nil {
 		return target, err
@@ -235,7 +224,6 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		return target, guest.ErrLinkInvalid
 	}
 
-	// The token reaches the ticket's events at this venue.
 	venue := access.VenueOf(position.EventID)
 	target.LinkToken = guest.LinkToken{HolderID: holder, EventID: position.EventID, Ticket: position.Ticket, Email: email}
 	target.scope = guests.Claims{Venues: []string{venue}, Events: []string{position.EventID}}
@@ -244,11 +232,11 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 			target.scope.Events = append(target.scope.Events, id)
 		}
 	}
-	if position.Channel != "" { // The guest joined through a channel, such as a presale, whose key may be on another device.
+	if position.Channel != "" { // the channel's key may be on another device
 		target.scope.Channels = []string{position.Channel}
 	}
 
-	// Read the ticket's address and state, and whether it is the guest's newest ticket. A running admission needs no more checks.
+	// A running admission needs no more checks.
 	var state waitroom.TicketState
 	var newest bool
 	if err := room.View(func(r *waitroom.Room, _ int64) {
@@ -263,12 +251,11 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		return target, err
 	}
 
-	// The admission has ended, so the link can only open a hold or a recent booking. It opens holds if the queue ticket is the guest's
-	// newest, and still stores their address.
+	// The admission has ended, so the link can only open a hold or a recent booking.
 	opensHolds := newest && target.email != ""
 	switch {
 	case state == waitroom.Finished:
-		// The admission has ended with a booking. Accept the address in the link, which checkOwnOrders compares with the order's.
+		// The guest has booked, and checkOwnOrders compares the link's address with the order's.
 		target.email = email
 	case !opensHolds:
 		return target, guest.ErrLinkInvalid
@@ -277,7 +264,6 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	return target, err
 }
 
-// linkedEventWithHold returns the first of a link's events at which the guest has a hold, or "" if there is none.
 func (e *instance) linkedEventWithHold(ctx context.Context, t *linkTarget) (string, error) {
 	for _, id := range t.scope.Events {
 		held, err := e.engine.Holds(engine.WithCaller(ctx, engine.Caller{}), engine.HoldQuery{EventID: id, HolderID: t.HolderID})
@@ -291,8 +277,7 @@ func (e *instance) linkedEventWithHold(ctx context.Context, t *linkTarget) (stri
 	return "", nil
 }
 
-// eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold. If there is
-// none, or tickets have been reissued, the error is guest.ErrLinkInvalid.
+// eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold.
 func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget, opensHolds bool) (event string, err error) {
 	if opensHolds { // Holds are read first, since one may become a booking meanwhile.
 		event, err = e.linkedEventWithHold(ctx, t)

@@ -23,21 +23,17 @@ func (o *Office) CheckSale(ctx context.Context, q guest.SaleQuery) (check guest.
 		return check, err
 	}
 
-	// Two problems leave the event open to scripts that pose as many guests. UnknownAddresses means that the IP addresses of most guests
-	// are unknown, so the limits per network cannot work. AnonymousGuests means that the event's settings do not protect it from
-	// guests who have confirmed no e-mail address.
 	set := &ref.Settings
 	check.UnknownAddresses = set.GuestCheckout && e.GuestAddresses.MostlyUnknown(q.HiddenAddresses)
 	check.AnonymousGuests = set.IsUnprotected()
 
-	// Buyers can buy through a shop, or as guests. A guest who must confirm their address needs a mailed code.
 	viaShop := q.Trusting || !lacksShop // A server that trusts every caller needs no tokens.
 	lacksMail := !e.SendsMail
 	codesNeedMail := lacksMail && set.ConfirmEmail
 	asGuest := set.GuestCheckout && !codesNeedMail
 	check.CanBuy = viaShop || asGuest
 
-	// Choose the most serious problem as the warning.
+	// The most serious problem comes first.
 	mailsTickets := set.MailTo != engine.MailToNobody && !set.IsStandalone()
 	switch {
 	case !set.GuestCheckout:

@@ -40,7 +40,6 @@ func (o *Office) GuestToken(ctx context.Context, r guest.Request) (token guest.T
 		return token, err
 	}
 
-	// Find out who the guest is: somebody who presents a mailed code, somebody who returns, or a new anonymous guest.
 	venue := ref.Settings.VenueID
 	now := e.Wall()
 	var address string
@@ -50,7 +49,6 @@ func (o *Office) GuestToken(ctx context.Context, r guest.Request) (token guest.T
 	case r.RefreshToken != "":
 		token.HolderID, address, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
 	default:
-		// A new guest is anonymous, which the event must allow.
 		const confirmed = false
 		token.HolderID = guests.NewHolder()
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return ref.CheckSellsToGuests(confirmed) })
@@ -59,19 +57,17 @@ func (o *Office) GuestToken(ctx context.Context, r guest.Request) (token guest.T
 		return guest.Token{}, err
 	}
 
-	// Sign a refresh token and a buyer token.
 	secret, err := guests.EnsureSecret(ctx, e.Replicas, now)
 	if err != nil {
 		return guest.Token{}, err
 	}
-	e.GuestAddresses.Note(engine.CallerFrom(ctx).Address) // Track whether the IP addresses of guests are known, for CheckSale.
+	e.GuestAddresses.Note(engine.CallerFrom(ctx).Address) // for CheckSale
 	token.Confirmed = guests.IsConfirmed(token.HolderID)
 	token.RefreshToken = guests.WithAddress(guests.RefreshToken(secret, now, venue, token.HolderID), address)
 	token.Token, token.ExpiresAt, err = e.signBuyerToken(secret, token.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})
 	return token, err
 }
 
-// confirmedGuest verifies a mailed code, and returns the holder id that belongs to the address at this venue.
 func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Request) (holder, address string, _ error) {
 	address, badAddress := guests.PlainAddress(r.Email)
 	code, badCode := guests.CleanCode(r.Code)
@@ -88,7 +84,6 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 	return guests.ConfirmedHolder(secret, venue, mailbox), address, nil
 }
 
-// returningGuest verifies a refresh token, and returns its holder and its address, if it has one.
 func (e *instance) returningGuest(ctx context.Context, venue, text string) (holder, address string, err error) {
 	holder, address, err = guests.Returning(ctx, e.Replicas, e.Wall(), venue, text)
 	if errors.Is(err, guests.ErrRefreshToken) {
@@ -97,7 +92,6 @@ func (e *instance) returningGuest(ctx context.Context, venue, text string) (hold
 	return holder, address, err
 }
 
-// signBuyerToken returns a signed JWT for a holder, and its expiry. c says which venues, events or booking the token reaches.
 func (e *instance) signBuyerToken(s *directory.GuestSecret, holder string, life time.Duration, c guests.Claims) (token string, expires time.Time, err error) {
 	expires = e.Wall().Add(life).Truncate(time.Second).UTC()
 	c.Subject = holder
@@ -118,7 +112,7 @@ func (o *Office) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none g
 	language, badLanguage := input.Language(r.Language)
 	ref, _, err := e.Find(ctx, catalog.EventID(r.EventID), badAddress, badLanguage)
 	if err == nil {
-		const confirmed = true // The guest will be confirmed by the code.
+		const confirmed = true
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return ref.CheckSellsToGuests(confirmed) })
 	}
 	if err == nil && !e.SendsMail {
@@ -134,7 +128,6 @@ func (o *Office) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none g
 		return none, err
 	}
 
-	// Derive the code from the secret, and queue the mail.
 	now := e.Wall()
 	secret, err := guests.EnsureSecret(ctx, e.Replicas, now)
 	if err != nil {

@@ -23,9 +23,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The outbox, which delivers webhooks, also delivers queued mail: it treats mail as one more receiver, webhooks.MailSubscriber.
+// The outbox delivers queued mail as one more receiver of webhooks, webhooks.MailSubscriber.
 
-// SendsMail reports whether the engine has a engine.Config.Mail.
+// SendsMail reports whether engine.Config.Mail is set.
 //
 //go:noinline
 func (o *Office) SendsMail() bool { return instanceOf(o).SendsMail }
@@ -70,8 +70,7 @@ func (o *Office) ResendMail(ctx context.Context, r mail.Resend) (mail.Log, error
 	})
 }
 
-// FailedMail lists the dead-lettered mail of the caller's venues: rejected messages that the outbox keeps in a separate list, so that
-// later messages can go on. Errors: *engine.InvalidError, read errors.
+// FailedMail lists the dead-lettered mail of the caller's venues. Errors: *engine.InvalidError, read errors.
 func (o *Office) FailedMail(ctx context.Context, q mail.FailedQuery) (mail.FailedPage, error) {
 	e := instanceOf(o)
 	if err := e.CheckReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
@@ -80,7 +79,6 @@ func (o *Office) FailedMail(ctx context.Context, q mail.FailedQuery) (mail.Faile
 	found, next, incomplete, err := e.Outbox.Failed(ctx, [][16]byte{webhooks.MailSubscriber}, engine.CallerFrom(ctx).Identity, q.After, q.Limit)
 	page := mail.FailedPage{Items: []mail.Failed{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
-		// Aside records the failure: the mail server's reply code, the time, and whether the message is being sent again.
 		code := int(f.Aside.Status)
 		item := mail.Failed{EventID: f.EventID, BookingID: f.BookingID, Status: mailing.FailureStatus(code), ReplyCode: code, At: localtime.FromLog(f.Aside.Since)}
 		if f.Aside.Retry {
@@ -119,7 +117,6 @@ func (o *Office) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 		return mail.ErrOff
 	}
 
-	// Count the request, and find the address's bookings at the venue.
 	if err := e.CountMail(ctx, q.Email); err != nil {
 		return err
 	}
@@ -132,7 +129,7 @@ func (o *Office) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 	if err != nil {
 		return err
 	}
-	// The bookings themselves are read in the background, so that the time of the call does not tell whether there are any.
+	// The bookings are read in the background, so that the call's duration does not reveal whether there are any.
 	found, err := records.Bookings(replicas.OneRead(ctx), e.Catalog, query, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
 	if err != nil {
 		return err

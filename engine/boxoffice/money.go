@@ -22,8 +22,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These calls change a booking's money without changing its tickets. Each plans its command from the booking's journal, and plans it
-// again if the booking changes first.
+// Each call here plans its command from the booking's journal, and plans it again if the booking changes first.
 
 // PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
 type PayoutRequest struct {
@@ -105,7 +104,7 @@ func (o *Office) RefundKept(ctx context.Context, r ledger.KeptRefund) (engine.Bo
 		Command: correctLedger(ctx, n, func(v txn.View, b *account.Booking) ([]shard.JournalEntry, error) {
 			refunds, err := b.PlanKeptRefund(r.Amount)
 			for i := range refunds {
-				refunds[i].From = v.Seats().Kept(v.No, refunds[i].Payment) // the money kept so far; the log rejects the command if that has changed
+				refunds[i].From = v.Seats().Kept(v.No, refunds[i].Payment) // the log rejects the command if this amount has changed
 			}
 			return refunds, err
 		}),
@@ -118,7 +117,6 @@ func (o *Office) RefundKept(ctx context.Context, r ledger.KeptRefund) (engine.Bo
 	}, n, r.IfRevision))
 }
 
-// correctLedger returns a txn.Op.Command that adds the entries from plan to a booking's ledger.
 func correctLedger(ctx context.Context, booking uint32, plan func(txn.View, *account.Booking) ([]shard.JournalEntry, error)) func(*catalog.Event, inventory.Key) (command.Command, error) {
 	return func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		cmd := &shardoffice.CorrectLedger{Event: ref.No, Booking: booking, Key: key}
@@ -129,9 +127,7 @@ func correctLedger(ctx context.Context, booking uint32, plan func(txn.View, *acc
 	}
 }
 
-// withMoney calls fn with a booking's payments and journal, as this replica has them. A booking over several events has a record in
-// each event, but callers never see the later records as bookings. withMoney treats any record that is hidden from callers as an
-// unknown booking.
+// withMoney reads this replica. A record that is hidden from callers, such as a later part of a bundle, counts as an unknown booking.
 func withMoney(ctx context.Context, ref *catalog.Event, booking uint32, fn func(txn.View, *account.Booking) error) error {
 	return txn.Local(ctx, ref, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
@@ -154,7 +150,6 @@ func (o *Office) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (en
 		return engine.Booking{}, err
 	}
 
-	// Command describes the dispute in report, which ReadBack needs for the steps that follow the commit.
 	var report dispute.Report
 	return backstage.Commit(ctx, &e.Steps, txn.Op[engine.Booking]{
 		Event: ref, Key: e.IdempotencyKey(ctx, "dispute", r.IdempotencyKey), Idempotent: true, Optimistic: true,

@@ -44,7 +44,6 @@ func (o *Office) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 		return OnSale{}, err
 	}
 
-	// Count the seats and standing places by category, from the seat map.
 	areas := make([]onsale.Places, len(seatMap.Areas))
 	for i, a := range seatMap.Areas {
 		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
@@ -70,7 +69,6 @@ func (o *Office) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale
 		return onsale.Summary{}, err
 	}
 
-	// Gather the event's stock and its waiting room.
 	ctx = replicas.OneRead(ctx)
 	event, err := e.engine.Event(ctx, ref.ID)
 	if err != nil {
@@ -83,7 +81,6 @@ func (o *Office) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale
 		}
 	}
 
-	// Build the summary, and drop its estimate of the time until the event sells out if the sale ends earlier.
 	summary, err := sale.Summary(ctx, q.Minutes)
 	if event.OffsaleAt != nil && summary.SellOutSeconds > 0 {
 		untilSaleEnds := event.OffsaleAt.Sub(summary.History[len(summary.History)-1].At)
@@ -94,8 +91,6 @@ func (o *Office) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale
 	return summary, err
 }
 
-// addRoom adds to a sale its waiting room, the requests of those who wait, and the places left in the events that share the room.
-// Other events count only if they are published.
 func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) error {
 	room, err := e.Events.Room(ctx, sale.Event)
 	if err != nil {
@@ -107,7 +102,6 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 		return err
 	}
 
-	// Add up what is left of the events that share the room.
 	shared, err := e.engine.Rooms().Room(ctx, sale.Event.ID)
 	for _, id := range shared.Events {
 		switch event, err := e.engine.Event(ctx, id); {
@@ -121,7 +115,6 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 	return err
 }
 
-// placesLeft counts the places that can still be sold.
 func placesLeft(event *engine.Event) int {
 	if event.Status == engine.EventCancelled || event.Status == engine.EventEnded {
 		return 0

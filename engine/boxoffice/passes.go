@@ -20,8 +20,8 @@ type Pass struct {
 	EventIDs  []string `json:"event_ids"`  // the nights that the pass admits to
 	TicketIDs []string `json:"ticket_ids"` // its tickets on these nights
 
-	// The following fields describe the place, as in engine.SignedTicket. The place can differ between nights, for example after an exchange.
-	// The pass then shows the place that its holder has on most of the nights that are still to come.
+	// The following fields describe the place, as in engine.SignedTicket. If it differs between nights, as after an exchange,
+	// they show the place held on most of the remaining nights.
 	SeatID      string `json:"seat_id,omitempty"`
 	AreaID      string `json:"area_id,omitempty"`
 	Section     string `json:"section,omitempty"`
@@ -36,8 +36,8 @@ type Pass struct {
 // PassID returns the id in the scanned or typed text of a season pass, without verifying it. ok is false for any other text.
 func PassID(text string) (id string, ok bool) { return tickets.PassID(text) }
 
-// PassHash returns the first 16 bytes of the SHA-256 of a pass's id, in hex. A door list, which a scanner downloads for one night,
-// has this hash instead of the id, because whoever read the id there could use it to enter on other nights.
+// PassHash returns the first 16 bytes of the SHA-256 of a pass's id, in hex. A door list has the hash, because the id would also
+// admit its reader on other nights.
 func PassHash(passID string) string { return tickets.PassHash(passID) }
 
 // DoorPass tells an offline scanner what a season pass stands for.
@@ -68,7 +68,6 @@ func (o *Office) PassByText(ctx context.Context, text string) (found Pass, _ err
 		return found, err
 	}
 
-	// If this replica finds no such pass, Confirm catches up with the leader and looks again.
 	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
 		all, err := e.passes(ctx, ref, n, func(p shardoffice.Pass) bool { return p.Code() == pass.Code })
 		if len(all) == 0 {
@@ -80,7 +79,6 @@ func (o *Office) PassByText(ctx context.Context, text string) (found Pass, _ err
 	return found, err
 }
 
-// passes returns those passes of a booking for which wanted is true. first is the booking's first event.
 func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uint32, wanted func(shardoffice.Pass) bool) (all []Pass, _ error) {
 	signed, err := tickets.Passes(ctx, e.Access, first, booking, wanted)
 	for _, p := range signed {
@@ -93,7 +91,6 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	return all, err
 }
 
-// doorPasses lists a booking's passes for the event in v, each with its ticket or with the reason why it does not admit.
 func doorPasses(v txn.View, booking uint32) (all []DoorPass, _ error) {
 	night, err := tickets.NightOf(v, booking)
 	for id, p := range night.Passes {

@@ -54,8 +54,6 @@ func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.B
 		return engine.Booking{}, err
 	}
 
-	// Commit, and read the booking back.
-	// A txn.Op describes a write. Its Fields tell a retry from another request with the same idempotency key.
 	op := txn.Op[uint64]{
 		Event: ref, Key: e.IdempotencyKey(ctx, "reissue", r.IdempotencyKey),
 		Fields:   slices.Concat([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs)), slices.Sorted(slices.Values(r.EventIDs))),
@@ -73,7 +71,7 @@ func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.B
 	return booking, replicas.Applied(err)
 }
 
-// canReissueAtOnce reports whether one command can reissue all nights of a booking. first is the booking's first event.
+// canReissueAtOnce reports whether one command can reissue all nights of a booking.
 func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32) (atOnce bool, _ error) {
 	soldAs, err := tickets.PackageOf(ctx, first, booking)
 	switch {
@@ -85,8 +83,7 @@ func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32)
 		return false, nil
 	}
 
-	// Separate nights of one series are also reissued at once. If they were reissued one by one, a retry would also reissue the
-	// tickets that an exchange has added since the first attempt.
+	// If separate nights of a series were reissued one by one, a retry would also reissue the tickets that an exchange has added since.
 	err = txn.WithNights(engine.WithConsistency(ctx, engine.Linearizable), first, booking, nil, func(v txn.View) error {
 		atOnce = billing.ExtentOf(v, booking) == billing.OneSeries
 		return nil
@@ -94,7 +91,7 @@ func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32)
 	return atOnce, err
 }
 
-// reissueEach commits op once for each event of a booking. It returns the version of the first event's seats after the change.
+// reissueEach commits op once for each event of a booking, and returns the first event's version.
 func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (version uint64, _ error) {
 	first := op.Event
 	const countResales = false // a ticket that is listed for resale does not count as valid
@@ -121,8 +118,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		partVersion, err := e.ChangeTickets(ctx, bookings.Reissue(part), checkRest, op)
 		switch {
 		case err != nil && i > 0:
-			// This part has failed, but the earlier parts are already reissued, and shops must learn of that. This announcement has no
-			// idempotency key. If it used the request's key, the announcement of a later retry would count as a duplicate.
+			// Shops must learn of the parts that are already reissued. With the request's idempotency key, the announcement of a
+			// later retry would count as a duplicate.
 			_ = e.announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:
@@ -132,17 +129,14 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		}
 	}
 
-	// The events may be in different groups, each with its own Raft log. Shops poll the feed, a list of changed bookings, and only the
-	// group of a booking's first event reports the booking there. So if another group has changed a part, announce that in the first
-	// event's group.
+	// The feed lists a booking only in the group of its first event. Without an announcement there, shops would keep the tickets
+	// that another group has ended.
 	if slices.ContainsFunc(parts, func(part tickets.Part) bool { return part.Event.Group != first.Group }) {
 		return version, replicas.Applied(e.announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}
 	return version, nil
 }
 
-// announceReissue puts a booking into the feed after other groups have reissued tickets of it. Shops would otherwise keep the ended
-// tickets, because the feed lists a booking only in the group of its first event.
 func (e *instance) announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
 	_, err := backstage.Commit(ctx, &e.Steps, txn.Op[struct{}]{
 		Event: first, Key: e.IdempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
@@ -153,8 +147,6 @@ func (e *instance) announceReissue(ctx context.Context, first *catalog.Event, bo
 	return err
 }
 
-// reissueSeason commits op for all nights of a booking in a series at once. The command is planned from the tickets' current state.
-// Optimistic makes commit plan it again if that state has changed in between.
 func (e *instance) reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
 	op.Optimistic = true
 	op.MaxTries = engine.MaxSeatsPerHold

@@ -44,11 +44,9 @@ func (o *Office) StartRenewals(ctx context.Context, r renewal.Request) (renewal.
 	return backstage.Commit(ctx, &e.Steps, txn.Op[renewal.Report]{
 		Event: ref, Key: e.IdempotencyKey(ctx, "start renewals", r.IdempotencyKey), Fields: []string{r.Package, r.FromEventID, r.FromPackage, r.Deadline, r.Channel},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			// The campaign is the record that starts all renewals of the package. Each subscriber gets a link to pay without an
-			// account, and the links need a secret of the cluster, which EnsureSecret creates.
 			campaign, _, err := renewals.Check(ctx, ref, &r, engine.CallerFrom(ctx).Identity)
 			if err == nil {
-				_, err = guests.EnsureSecret(ctx, e.Replicas, e.Wall()) // so that reading the links never writes
+				_, err = guests.EnsureSecret(ctx, e.Replicas, e.Wall()) // so that reading the subscribers' links never writes
 			}
 			return &shardoffice.StartRenewals{Event: ref.No, Key: key, Campaign: campaign}, err
 		},
@@ -58,7 +56,6 @@ func (o *Office) StartRenewals(ctx context.Context, r renewal.Request) (renewal.
 	})
 }
 
-// previewRenewals validates a request and counts its subscribers, but starts nothing.
 func previewRenewals(ctx context.Context, ref *catalog.Event, r *renewal.Request) (renewal.Report, error) {
 	ctx, ref, err := txn.ForPreview(ctx, ref)
 	if err != nil {
@@ -89,7 +86,6 @@ func (o *Office) Renewals(ctx context.Context, q renewal.Query) (renewal.Report,
 // itemBytes estimates the memory that a renewal.Item takes.
 const itemBytes = 1 << 10
 
-// renewalReport returns the counts of a package's renewals, and the page of subscribers that q asks for.
 func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *renewal.Query) (none renewal.Report, _ error) {
 	nights, err := renewals.Nights(ctx, ref, q.Package, engine.CallerFrom(ctx).Identity)
 	if err != nil {
@@ -107,7 +103,6 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 		}
 		item, person, err := e.Renewals.Item(ctx, ref.Group, &page[i].Renewal)
 
-		// Use counts the memory that the result keeps, and may let other requests take their turn.
 		if err = cmp.Or(err, replicas.Use(ctx, itemBytes)); err != nil {
 			return none, err
 		}
@@ -119,8 +114,6 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 	return report, nil
 }
 
-// renewalLinkTarget returns what the link to a renewal's hold opens, or guest.ErrLinkInvalid. Opening a link gives the browser a
-// token, and the target's scope says what that token may reach.
 func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, hold uint32) (target linkTarget, _ error) {
 	ctx = engine.WithCaller(ctx, engine.Caller{}) // the browser may still have the token of another link
 	stored, campaign, err := renewals.Find(ctx, ref, func(o *shardoffice.Office) *shardoffice.Renewal { return o.RenewalOfHold(ref.No, hold) })
@@ -135,15 +128,13 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 		return target, err
 	}
 
-	// Describe the renewal for the page that the link opens.
 	target.LinkToken = guest.LinkToken{HolderID: subscriber.Holder, EventID: cmp.Or(item.EventID, ref.ID), Email: subscriber.Email, Renewal: &renewal.Offer{
 		Status: item.Status, Package: campaign.Package, Deadline: cmp.Or(item.ExpiresAt, localtime.FromLog(stored.Deadline)), Places: int(stored.Places),
 		HoldID: item.HoldID, BookingID: item.BookingID, BuyerName: subscriber.BuyerName,
 	}}
 	target.email = subscriber.LinkSubject()
 
-	// The token reaches only this renewal, at the venues of all the series' events. While the seats are held, it also has the
-	// renewal's channel, the set of reserved seats that the subscriber may choose from.
+	// While the seats are held, the subscriber may also choose from the renewal's channel.
 	target.scope = guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
 	if stored.Channel != "" && item.Status == renewal.Held {
 		target.scope.Channels = []string{stored.Channel}
@@ -157,9 +148,8 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 	return target, err
 }
 
-// checkStillOwn returns guest.ErrLinkInvalid if a renewal's booking no longer belongs to the subscriber. That is so if the booking was
-// erased or reissued, or if its e-mail address differs from the one that the link was sent to. A different address is tolerated for
-// the time bookedOfferLife after booking, so that the link's page can show the tickets to whoever has just paid.
+// checkStillOwn rejects the link if a renewal's booking was erased or reissued, or has another address. Another address is
+// tolerated for bookedOfferLife, so that the link's page can show the tickets to whoever has just paid.
 func (e *instance) checkStillOwn(ctx context.Context, bookingID string, subscriber *renewals.Person) error {
 	booking, err := e.engine.BookingByID(ctx, bookingID)
 	hasOtherAddress := booking.Email != "" && mail.Mailbox(booking.Email) != mail.Mailbox(subscriber.Email)

@@ -87,8 +87,6 @@ func (o *Office) VenueLogo(ctx context.Context, venueID string) (venue.Logo, err
 	return logo, err
 }
 
-// awaitProfile validates a read of a profile, and waits until the directory (group 0), which stores the profiles, is as current as
-// ctx demands.
 func (e *instance) awaitProfile(ctx context.Context, venueID string) error {
 	if err := e.CheckReady(ctx, input.CheckID("venue_id", venueID)); err != nil {
 		return err

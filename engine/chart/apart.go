@@ -6,21 +6,15 @@ import (
 	"strconv"
 )
 
-// This file finds the aisles and other breaks in a chart's rows, from the coordinates of the seats. An Index numbers all seats of a
-// chart consecutively, and each of its rows covers the seats from ≤ i < to. A "gap" is the distance between two consecutive seats of a
-// row.
-
-// Apart reports for each seat whether it is separated from the seat before it in its row: by an aisle, by a missing seat, or because one of the two
-// sits behind the other. It is false for the first seat of a row.
+// Apart reports for each seat whether an aisle or a missing seat separates it from the seat before it in its row, or one of the
+// two sits behind the other. It is false for the first seat of a row.
 //
-// Two seats are separated if their gap is more than 1.5 times the median gap of the row. Aisles and misplaced seats hardly change this
-// median. In a row of a few scattered seats, however, the median itself is large. The row's median is therefore capped at twice the
-// median gap of the whole chart.
+// A gap separates two seats if it exceeds 1.5 times the row's median gap. That median is capped at twice the chart's, because it
+// is large in a row of a few scattered seats.
 //
-// One gap may be up to twice the usual one: the gap between seats 1 and 2 in a row with odd numbers on one side and even numbers on the other. Such a
-// row is often drawn by number, which leaves an empty place for a seat 0.
+// In a row with odd numbers on one side and even numbers on the other, the gap between seats 1 and 2 may be twice the usual one.
+// Such a row is often drawn by number, which leaves room for a seat 0.
 func (x *Index) Apart() []bool {
-	// Measure the gap between each seat and the seat before it in its row.
 	gaps := make([]float64, len(x.seats))
 	apart := make([]bool, len(x.seats))
 	for _, row := range x.rows {
@@ -31,7 +25,6 @@ func (x *Index) Apart() []bool {
 	scratch := slices.Clone(gaps)
 	maxUsualGap := 2 * median(scratch)
 
-	// Compare each gap with its row's usual gap.
 	var neighbours neighbourhood
 	for _, row := range x.rows {
 		seats := x.chart.Sections[row.section].Rows[row.row].Seats
@@ -47,7 +40,6 @@ func (x *Index) Apart() []bool {
 	return apart
 }
 
-// isWideGap reports whether the gap before seat k of a row separates the seats, given the row's usual gap. maxGap is the factor 1.5.
 func isWideGap(seats []Seat, k int, gap, usual float64) bool {
 	if gap <= maxMiddleGap*usual && fromTheMiddle(seats, k) {
 		return false
@@ -55,13 +47,13 @@ func isWideGap(seats []Seat, k int, gap, usual float64) bool {
 	return gap > maxGap*usual
 }
 
-// loadIfBent works out which seats of a row sit beside each other, if the row is not straight, and reports whether it did. Such a row
-// may be drawn as several strips, one behind another, and there a close seat is not always a neighbour.
+// loadIfBent finds the neighbours in a row that is not straight, and reports whether it did. Such a row may be drawn as several
+// strips, where a close seat is not always a neighbour.
 func (h *neighbourhood) loadIfBent(seats []Seat) bool {
 	if len(seats) <= 2 || len(seats) > longestRow {
 		return false
 	}
-	hasCoordinates := h.locate(seats) // loads them into h.at
+	hasCoordinates := h.locate(seats)
 	if !hasCoordinates || straight(h.at) {
 		return false
 	}
@@ -69,17 +61,16 @@ func (h *neighbourhood) loadIfBent(seats []Seat) bool {
 	return true
 }
 
-// sitsBehind reports whether seat k of the loaded row and the seat before it, which are gap apart, sit one behind the other. That is
-// so if they are close, and yet are not neighbours.
+// sitsBehind reports whether seats k−1 and k of the loaded row are close, and yet not neighbours.
 func (h *neighbourhood) sitsBehind(k int, gap float64) bool {
 	isClose := gap > 0 && gap <= maxGap*h.medianGap
 	return isClose && !h.touch(k-1, k)
 }
 
-// maxMiddleGap is the largest gap between seats 1 and 2 in the middle of a row, as a multiple of the usual gap: twice, with a tolerance.
+// maxMiddleGap is the largest gap between seats 1 and 2, in usual gaps: two, with a tolerance.
 const maxMiddleGap = 2.05
 
-// distance returns the distance between two seats, or 0 if one of them has no coordinates.
+// distance is 0 if a seat has no coordinates.
 func (s *Seat) distance(t *Seat) float64 {
 	if !s.hasBothCoordinates() || !t.hasBothCoordinates() {
 		return 0
@@ -101,7 +92,7 @@ func hypot(x, y float64) float64 {
 	return long * math.Sqrt(1+float64(ratio*ratio))
 }
 
-// median returns the median of the non-zero gaps (the lower of two middle ones), or 0 if there is none. It sorts gaps.
+// median returns the lower median of the non-zero gaps, or 0. It sorts gaps.
 func median(gaps []float64) float64 {
 	slices.Sort(gaps)
 	first, _ := slices.BinarySearch(gaps, math.SmallestNonzeroFloat64)
@@ -112,9 +103,9 @@ func median(gaps []float64) float64 {
 	return gaps[(len(gaps)-1)/2]
 }
 
-// fromTheMiddle reports whether seat k and the one before it are numbers 1 and 2 of a row that is numbered outwards from its middle: 5 3 1 | 2 4 6.
+// fromTheMiddle reports whether seats k−1 and k are the middle of a row that is numbered outwards: 5 3 1 | 2 4 6.
 func fromTheMiddle(seats []Seat, k int) bool {
-	number := func(k int) int { // 0 beyond the row, and for a seat whose number is not numeric
+	number := func(k int) int {
 		if k < 0 || k >= len(seats) {
 			return 0
 		}
@@ -127,7 +118,6 @@ func fromTheMiddle(seats []Seat, k int) bool {
 		return false
 	}
 
-	// On each side the numbers must continue in steps of two, or the row must end. At least one side must continue.
 	before, after := number(k-2), number(k+1)
 	leftFits := before == left+2 || k == 1
 	rightFits := after == right+2 || k == len(seats)-1

@@ -2,9 +2,6 @@ package chart
 
 import "context"
 
-// This file puts the seats of each row into their physical order. A "gap" is a step from one seat to the next in the order, where the
-// two do not sit beside each other. A row may be drawn as several "strips", one behind another.
-
 // longestRow is the longest row that Arrange reorders, because the work is quadratic in the row's length. The limit is
 // lower in charts of more than 100,000 seats, so that even the worst chart takes only a few seconds.
 const longestRow = 1000
@@ -36,21 +33,17 @@ func (c *Chart) ArrangeContext(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// A walk finds the best order of one row's seats. It links neighbouring seats into chains, and joins the chains into one path. Seats
-// are identified by their index in the row's current order.
-//
-// The embedded neighbourhood knows which seats sit beside each other. Its method locate loads the coordinates into the field at, and
-// fails if a seat has none. findPairs then finds the neighbours and medianGap, their usual distance. touch reports whether two seats
-// are neighbours.
+// A walk finds the best order of one row's seats. It links neighbouring seats into chains, and joins the chains into one path. A
+// seat is its index in the row's current order.
 type walk struct {
 	neighbourhood
-	links [][2]int // the neighbours of each seat in its chain, −1 for none
+	links [][2]int // each seat's neighbours in its chain, or noSeat
 	ends  []int    // for a seat at one end of a chain: the seat at the other end
-	order []int    // the order found, as indexes of seats
-	seats []Seat   // a copy of the row, for apply
+	order []int    // the best order found
+	seats []Seat
 }
 
-// load loads a row. It reports whether another order could be better than the current one.
+// load reports whether another order could be better than the row's current one.
 func (w *walk) load(seats []Seat) bool {
 	if !w.locate(seats) || straight(w.at) {
 		return false
@@ -59,10 +52,10 @@ func (w *walk) load(seats []Seat) bool {
 	return w.medianGap > 0 && w.gaps(nil) > 0
 }
 
-// improve looks for a better order and reports whether it found one: with fewer gaps or, in a straight row, with as many gaps and a shorter path.
+// improve reports whether it found an order with fewer gaps or, in a straight row, with as many and a shorter path.
 func (w *walk) improve() bool {
-	w.chain()      // fills w.links and w.ends
-	w.joinChains() // fills w.order
+	w.chain()
+	w.joinChains()
 	before, after := w.gaps(nil), w.gaps(w.order)
 	if after != before {
 		return after < before
@@ -74,7 +67,6 @@ func (w *walk) improve() bool {
 	return straight(found) && length(found) < length(w.at)
 }
 
-// apply reorders seats into the order that improve has found.
 func (w *walk) apply(seats []Seat) {
 	w.seats = append(w.seats[:0], seats...)
 	for k, i := range w.order {

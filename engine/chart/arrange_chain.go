@@ -6,14 +6,9 @@ import (
 	"slices"
 )
 
-// This file finds the physical order of a row for Arrange. It links neighbouring seats into chains, and then joins the chains into one
-// path. A seat is an index in w.at, the row's coordinates. w.links[seat] holds its two neighbours in its chain, and noSeat in a slot that
-// is still free. For a seat at the end of a chain, w.ends[seat] is the chain's other end.
-
-// noSeat marks a free slot in walk.links.
 const noSeat = -1
 
-// chain links seats that sit beside each other, the closest pairs first. Each seat gets at most two neighbours.
+// chain links seats that sit beside each other, the closest pairs first.
 func (w *walk) chain() {
 	w.links = w.links[:0]
 	w.ends = w.ends[:0]
@@ -38,7 +33,6 @@ func (w *walk) link(a, b int) {
 	w.ends[last] = first
 }
 
-// addNeighbour puts neighbour into the first free slot of a seat's links.
 func (w *walk) addNeighbour(seat, neighbour int) {
 	if w.links[seat][0] == noSeat {
 		w.links[seat][0] = neighbour
@@ -61,17 +55,16 @@ func (w *walk) turnsBack(a, b int) bool {
 	return out.dot(in) < sharp*math.Sqrt(out.dot(out)*in.dot(in))
 }
 
-// joinChains puts the chains one after another. It starts at one end of the row and continues each time with the
-// closest remaining chain. The result runs in the direction of the row's current order.
+// joinChains starts at one end of the row, and continues each time with the closest remaining chain. The result keeps the row's
+// direction.
 func (w *walk) joinChains() {
-	var ends []int // of all chains
+	var ends []int
 	for i := range w.at {
 		if w.links[i][1] == noSeat {
 			ends = append(ends, i)
 		}
 	}
 
-	// Start from each of the two ends that are farthest apart, and keep the shorter path.
 	first, last := w.farthest(ends)
 	w.order = w.follow(first, ends)
 	if other := w.follow(last, ends); w.total(other) < w.total(w.order) {
@@ -83,9 +76,9 @@ func (w *walk) joinChains() {
 	}
 }
 
-// runsBackwards reports whether a path runs against the row's current order. The majority of its steps decides, and in a tie its ends do.
+// runsBackwards lets the majority of a path's steps decide, and in a tie its ends.
 func runsBackwards(order []int) bool {
-	rising := 0 // steps that go forward in the current order, less those that go back
+	rising := 0
 	for k := 1; k < len(order); k++ {
 		rising += cmp.Compare(order[k], order[k-1])
 	}
@@ -95,7 +88,6 @@ func runsBackwards(order []int) bool {
 	return order[0] > order[len(order)-1]
 }
 
-// farthest returns the two seats that are farthest from each other.
 func (w *walk) farthest(seats []int) (first, last int) {
 	away := -1.0
 	for n, i := range seats {
@@ -115,7 +107,6 @@ func (w *walk) follow(seat int, ends []int) []int {
 	order := make([]int, 0, len(w.at))
 	left := slices.Clone(ends)
 	for {
-		// Walk this chain to its other end, and then jump to the nearest end of a remaining chain.
 		end := w.ends[seat]
 		order = w.appendChain(order, seat)
 		left = slices.DeleteFunc(left, func(i int) bool { return i == seat || i == end })
@@ -126,13 +117,11 @@ func (w *walk) follow(seat int, ends []int) []int {
 	}
 }
 
-// appendChain appends the seats of one chain to order, beginning at start, which is one of its ends.
 func (w *walk) appendChain(order []int, start int) []int {
 	previous := noSeat
 	for seat := start; seat != noSeat; {
 		order = append(order, seat)
 
-		// Go on to the neighbour that the walk did not come from.
 		next := w.links[seat][0]
 		if next == previous {
 			next = w.links[seat][1]
@@ -151,7 +140,7 @@ func (w *walk) next(end int, left []int) int {
 	for _, i := range left {
 		away := w.at[end].square(w.at[i])
 		if !bestTurnsBack && away >= bestDistance {
-			continue // this seat cannot be better, so save the cost of turnsBack
+			continue // saves the cost of turnsBack
 		}
 		back := w.turnsBack(end, i)
 		isCloser := back == bestTurnsBack && away < bestDistance
@@ -165,7 +154,6 @@ func (w *walk) next(end int, left []int) int {
 	return best
 }
 
-// total returns the length of the path through the seats in this order.
 func (w *walk) total(order []int) (sum float64) {
 	for k := 1; k < len(order); k++ {
 		sum += w.at[order[k-1]].distance(w.at[order[k]])

@@ -1,7 +1,6 @@
-// Package chart models a seat map: which seats and standing areas a venue has, the order of the seats, and where they
-// are drawn.
+// Package chart models a seat map: which seats and standing areas a venue has, the order of the seats, and where they are drawn.
 //
-// A chart goes through five steps, each in its own file:
+// A chart goes through five steps:
 //
 //	Decode    parses Usher's JSON format strictly and reports every error with its location
 //	Validate  checks what parsing cannot: unique ids, known categories, sizes
@@ -13,15 +12,14 @@
 //
 // Package transport/charts reads other formats (CSV, pretix, seats.io). Its charts, too, are written by Encode.
 //
-// # Drawings
-//
-// A chart may also have drawings, such as a stage or the outline of a section, and display names (drawing.go). They change only how it is shown.
+// Drawings, such as a stage, and display names change only how a chart is shown.
 //
 // # Coordinates
 //
-// A coordinate is a number without a unit. x grows to the right and y grows down, as on a screen. Imported charts keep their coordinates. Layout puts
-// neighbouring seats 10 apart and rows 16 apart, which in a stadium is about 0.5 m and 0.8 m, and the top left corner at the origin. The canonical
-// form rounds coordinates to two decimals. Floors may lie over each other, in the same coordinates.
+// A coordinate is a number without a unit. x grows to the right and y grows down, as on a screen. Imported charts keep their
+// coordinates. Layout puts neighbouring seats 10 apart and rows 16 apart, which in a stadium is about 0.5 m and 0.8 m, and the
+// top left corner at the origin. The canonical form rounds coordinates to two decimals. Floors may lie over each other, in the
+// same coordinates.
 //
 // The package keeps no state. A *Chart must not change while other goroutines read it. An Index is read-only.
 package chart
