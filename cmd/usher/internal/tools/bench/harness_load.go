@@ -14,19 +14,19 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// load runs the simulated clients of a benchmark, called workers, and adds up the latencies and errors that they record, over any
-// number of runs. The zero value is ready to use.
+// load runs simulated clients, called workers, and adds up their latencies and errors over any number of runs. The zero value is
+// ready to use.
 type load struct {
 	Elapsed time.Duration // of all runs
 	CPU     time.Duration // of the whole process during them
 
 	stop   atomic.Bool
 	errors atomic.Int64
-	first  atomic.Pointer[error] // the first error
+	first  atomic.Pointer[error]
 	shards []latencyShard
 
 	_    cpu.CacheLinePad // every call writes next, and reads the fields around it
-	next atomic.Int64     // the number that Take hands out next
+	next atomic.Int64
 	_    cpu.CacheLinePad
 }
 
@@ -38,37 +38,33 @@ type latencyShard struct {
 	_            cpu.CacheLinePad
 }
 
-// worker is one simulated client. It is passed by value to avoid a cache miss in each call. While a client waits for its response,
-// thousands of others run, so a struct behind a pointer would no longer be in the CPU cache.
+// worker is passed by value to avoid a cache miss in each call: thousands of other workers run while it waits for its response.
 type worker struct {
 	No      int
 	shard   *latencyShard
 	pending *[]refusalSample // buffers refusals, which are too fast to lock the shard for each
 }
 
-// refusalSample is the latency of one call, and how many of its claims were refused.
 type refusalSample struct {
 	took    time.Duration
 	refused int
 }
 
-// maxPending is how many refusalSamples a worker buffers.
 const maxPending = 32
 
-// Run calls work in n goroutines that start together, and waits for them. After d, after an error of any of them, and when ctx
-// ends, Running returns false.
+// Run calls work in n goroutines that start together, and waits for them. Running returns false after d, after an error, and when
+// ctx ends.
 func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(context.Context, worker) error) {
 	ctx, cancel := context.WithTimeout(ctx, d+CallTimeout)
 	defer cancel()
 
-	// Prepare the histograms. A load that has failed in an earlier run stays stopped.
+	// A load that has failed in an earlier run stays stopped.
 	for len(l.shards) < min(n, 8*runtime.GOMAXPROCS(0)) {
 		l.shards = append(l.shards, latencyShard{won: NewHistogram(), refused: NewHistogram()})
 	}
 	l.stop.Store(l.Err() != nil)
 	defer context.AfterFunc(ctx, l.Stop)()
 
-	// Start all workers, but hold them back until the clock starts.
 	gate := make(chan struct{})
 	var workers sync.WaitGroup
 	for i := range n {
@@ -80,7 +76,6 @@ func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 		})
 	}
 
-	// Release the workers, and wait until they have stopped.
 	start := time.Now()
 	used := system.CPUTime()
 	close(gate)
@@ -90,10 +85,8 @@ func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 	l.CPU += system.CPUTime() - used
 }
 
-// Running reports whether workers may begin another call.
 func (l *load) Running() bool { return !l.stop.Load() }
 
-// Stop ends the current run.
 func (l *load) Stop() { l.stop.Store(true) }
 
 // Take hands out n consecutive numbers of work items, and returns the first.
@@ -112,7 +105,6 @@ func (l *load) Fail(err error) {
 	}
 }
 
-// Err returns the first error.
 func (l *load) Err() error {
 	if first := l.first.Load(); first != nil {
 		return *first
@@ -120,7 +112,7 @@ func (l *load) Err() error {
 	return nil
 }
 
-// Count records the numbers of claims that one call won and lost. Each claim has the latency of the call.
+// Count gives each claim of a call the call's latency.
 func (w worker) Count(took time.Duration, won, refused int) {
 	if won > 0 {
 		w.shard.mu.Lock()
@@ -135,7 +127,7 @@ func (w worker) Count(took time.Duration, won, refused int) {
 	}
 }
 
-// Record records a call with one claim. It returns err, unless that only says that the seats were taken.
+// Record returns err, unless that only says that the seats were taken.
 func (w worker) Record(took time.Duration, err error) error {
 	switch {
 	case err == nil:
@@ -148,7 +140,7 @@ func (w worker) Record(took time.Duration, err error) error {
 	return nil
 }
 
-// RecordMany records a call of HoldMany. It returns the last error that is not merely a taken seat, or nil.
+// RecordMany returns the last error that is not merely a taken seat.
 func (w worker) RecordMany(took time.Duration, results []engine.HoldResult) (failed error) {
 	won := 0
 	refused := 0
@@ -166,7 +158,6 @@ func (w worker) RecordMany(took time.Duration, results []engine.HoldResult) (fai
 	return failed
 }
 
-// flush moves the worker's buffered refusals into its shard's histogram.
 func (w worker) flush() {
 	w.shard.mu.Lock()
 	defer w.shard.mu.Unlock()
@@ -176,7 +167,7 @@ func (w worker) flush() {
 	*w.pending = (*w.pending)[:0]
 }
 
-// isTaken reports whether err is engine.ErrSeatsUnavailable. It tries the type first: errors.Is adds a tenth to a refusal's time.
+// isTaken tries the type first, because errors.Is adds a tenth to a refusal's time.
 func isTaken(err error) bool {
 	if _, ok := err.(*engine.SeatsUnavailableError); ok {
 		return true
@@ -184,7 +175,6 @@ func isTaken(err error) bool {
 	return errors.Is(err, engine.ErrSeatsUnavailable)
 }
 
-// isHoldEnded reports whether a call was refused because the holder's lease has ended.
 func isHoldEnded(err error) bool {
 	return errors.Is(err, engine.ErrHoldExpired) || errors.Is(err, engine.ErrStaleFencingToken) || errors.Is(err, engine.ErrHoldReleased)
 }

@@ -10,12 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file defines the event of the realistic benchmarks: its settings, and a generated stadium.
-
 const stadiumSection = 50 // rows in a section
 
-// RealSpec returns the settings of a real on-sale: a waiting room, prices, a fee, a ticket type, a per-holder limit and the
-// orphan rule.
 func RealSpec(c *chart.Chart) engine.EventSpec {
 	full := map[string]engine.Money{}
 	reduced := map[string]engine.Money{}
@@ -33,8 +29,7 @@ func RealSpec(c *chart.Chart) engine.EventSpec {
 	return spec
 }
 
-// addTaxAndCap gives a RealSpec an included tax on its tickets and another on its fee, and limits its ticket type. Every claim is
-// counted against the cap, but none reaches it.
+// addTaxAndCap sets a cap that every claim is counted against, but that none reaches.
 func addTaxAndCap(spec *engine.EventSpec, seats int) {
 	spec.Taxes = tax.Rates{"VAT": {Percent: 7_0000, Included: true}} // 7 %
 	for name, fee := range spec.Fees {
@@ -44,11 +39,9 @@ func addTaxAndCap(spec *engine.EventSpec, seats int) {
 	spec.TicketTypeInfo = map[string]engine.TicketTypeInfo{buyer.ChildTicket: {Until: "2999-12-31", Tickets: seats}}
 }
 
-// Stadium returns a chart with coordinates and one category. Its sections form a grid that is ten sections wide.
 func Stadium(seats int) *chart.Chart {
 	c := &chart.Chart{Name: "Stadium", Categories: []chart.Category{{Name: "seat"}}}
 	for i := range seats {
-		// s, r and n are the seat's section, its row in the section, and its number in the row, all counted from 0.
 		s := i / (buyer.RowSeats * stadiumSection)
 		r := i / buyer.RowSeats % stadiumSection
 		n := i % buyer.RowSeats
@@ -67,5 +60,4 @@ func Stadium(seats int) *chart.Chart {
 	return c
 }
 
-// inEuros returns an amount in the currency of the benchmark's prices.
 func inEuros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }

@@ -17,7 +17,6 @@ type Response struct {
 	Last   bool   // the server closes the connection
 }
 
-// Read reads the next response.
 func (r *Response) Read(in *bufio.Reader) error {
 	line, err := in.ReadSlice('\n')
 	if err != nil {
@@ -28,7 +27,7 @@ func (r *Response) Read(in *bufio.Reader) error {
 	}
 	r.Status, _ = strconv.Atoi(string(line[9:12])) // an invalid status becomes 0, which callers reject
 
-	// Read the headers up to the empty line. Only three of them matter, and only in the spelling that Usher's servers use.
+	// Only the spelling of headers that Usher's servers use is recognized.
 	r.Last = false
 	var length uint64
 	var chunked bool
@@ -51,7 +50,6 @@ func (r *Response) Read(in *bufio.Reader) error {
 		}
 	}
 
-	// Read the body.
 	if chunked {
 		r.Body, err = io.ReadAll(httputil.NewChunkedReader(in))
 		if err == nil {

@@ -9,10 +9,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// This file defines the sections that the reports of several benchmarks share: rates, errors, and the audit of granted seats. A
-// report embeds them, so their fields appear in its JSON.
-
-// totals counts a benchmark's attempts to claim seats. An attempt wins, is refused, or fails with an error.
+// totals counts attempts to claim seats. An attempt wins, is refused, or fails with an error.
 type totals struct {
 	AttemptsPerSecond float64 `json:"attempts_per_second"`
 	WinsPerSecond     float64 `json:"wins_per_second"`
@@ -24,7 +21,6 @@ type totals struct {
 	All, Won Latency `json:"-"` // of won and refused attempts together, and of won attempts alone
 }
 
-// Totals merges the latencies that the load's workers have recorded over all runs, and computes the rates.
 func (l *load) Totals() totals {
 	refused, won := NewHistogram(), NewHistogram()
 	for i := range l.shards {
@@ -41,13 +37,12 @@ func (l *load) Totals() totals {
 	return t
 }
 
-// PrintRates prints the lines of a report that have the rates.
 func (s *totals) PrintRates(t *cli.Term) {
 	t.Printf("  attempts  %12.0f /s  (%d)\n", s.AttemptsPerSecond, s.Attempts)
 	t.Printf("  wins      %12.0f /s  (%d; refused %d, failed %d)\n", s.WinsPerSecond, s.Wins, s.Refused, s.Attempts-s.Wins-s.Refused)
 }
 
-// microsEach returns d divided by n, in microseconds with two decimals. It returns 0 if n is 0.
+// microsEach returns d/n in microseconds, or 0 if n is 0.
 func microsEach(d time.Duration, n int64) float64 {
 	if n == 0 {
 		return 0
@@ -55,14 +50,12 @@ func microsEach(d time.Duration, n int64) float64 {
 	return math.Round(float64(d)/float64(n)/10) / 100
 }
 
-// Audit is the result of comparing the clients' own ledger of granted seats with the engine. Any difference invalidates the
-// benchmark.
+// Audit is the result of comparing the clients' ledger with the engine. Any difference invalidates the benchmark.
 type Audit struct {
 	DoubleAllocations int64 `json:"double_allocations"` // seats granted while another client had them
 	LostGrants        int64 `json:"lost_grants"`        // seats on which the ledger and the seat map differ
 }
 
-// Verdict returns an error for any difference.
 func (a Audit) Verdict() error {
 	return cmp.Or(
 		Fault(a.DoubleAllocations > 0, "%s allocated twice", cli.Counted(int(a.DoubleAllocations), "seat")),
@@ -70,14 +63,12 @@ func (a Audit) Verdict() error {
 	)
 }
 
-// faults is an Audit with the errors of calls.
 type faults struct {
 	Audit
 	Errors     int64  `json:"errors"`
 	FirstError string `json:"first_error,omitempty"`
 }
 
-// AddErrors adds the errors of a load.
 func (f *faults) AddErrors(l *load) {
 	if err := l.Err(); err != nil {
 		f.Errors += l.errors.Load()
@@ -85,12 +76,10 @@ func (f *faults) AddErrors(l *load) {
 	}
 }
 
-// Verdict returns an error for any fault.
 func (f faults) Verdict() error {
 	return errors.Join(Fault(f.Errors > 0, "%s failed, the first with: %s", cli.Counted(int(f.Errors), "call"), f.FirstError), f.Audit.Verdict())
 }
 
-// PrintAudit prints the last lines of a report.
 func (a Audit) PrintAudit(t *cli.Term, soldOut bool) {
 	t.Printf("  double allocations %d, lost grants %d\n", a.DoubleAllocations, a.LostGrants)
 	if soldOut {

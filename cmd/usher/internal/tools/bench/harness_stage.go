@@ -22,21 +22,20 @@ const (
 	stageName = "bench" // of the venue, the chart and the first series
 )
 
-// stage holds the events that a benchmark sells, which all use one chart. A series is a named set of events that the engine keeps in
-// the same Raft group, and so in one log. With several series, a benchmark spreads its claims over several logs.
+// stage holds the events that a benchmark sells, which all use one chart. With several series, it spreads claims over several
+// Raft logs.
 type stage struct {
 	Engine  *engine.Engine
-	Spec    engine.EventSpec // the settings of the events that Open creates
-	Series  int              // the number of series; one event of each is on sale at a time
+	Spec    engine.EventSpec
+	Series  int // the number of series; one event of each is on sale at a time
 	Index   *chart.Index
 	SeatIDs []string // in chart order
-	Events  []*Event // each with the clients' own ledger of granted seats
+	Events  []*Event
 
 	stride   int       // from one claimed seat to the next; coprime with the seat count, so each seat comes once
 	firstDay time.Time // the date of event 0; each further event is a day later
 }
 
-// newStage stores the chart, and creates n events.
 func newStage(ctx context.Context, e *engine.Engine, c *chart.Chart, spec engine.EventSpec, series, n int) (*stage, error) {
 	if _, _, err := e.PutChart(ctx, stageName, c); err != nil {
 		return nil, err
@@ -48,15 +47,13 @@ func newStage(ctx context.Context, e *engine.Engine, c *chart.Chart, spec engine
 	return s, s.Open(ctx, n)
 }
 
-// eventsFor returns how many events of the given size are needed to sustain rate claims per second for d, within the limits on
-// memory.
 func eventsFor(rate float64, d time.Duration, seats int) int {
 	return int(min(math.Ceil(rate*d.Seconds()/float64(seats))+1, maxEvents, math.Ceil(maxTotalSeats/float64(seats))))
 }
 
 // Open creates n more events, with all seats free. n is a multiple of s.Series.
 func (s *stage) Open(ctx context.Context, n int) error {
-	// The first event of a series decides its group, so create those one by one, and the others concurrently.
+	// The first event of a series decides its group, so those are created one by one.
 	next := len(s.Events)
 	s.Events = append(s.Events, make([]*Event, n)...)
 	for ; next < min(s.Series, len(s.Events)); next++ {
@@ -72,7 +69,6 @@ func (s *stage) Open(ctx context.Context, n int) error {
 	return wg.Wait()
 }
 
-// create creates event number i. Consecutive events belong to the series in turn.
 func (s *stage) create(ctx context.Context, i int) error {
 	day := s.firstDay.AddDate(0, 0, i)
 	spec := s.Spec
@@ -96,8 +92,7 @@ func (s *stage) create(ctx context.Context, i int) error {
 func (s *stage) Seat(n int) (e *Event, seat int) {
 	seats := len(s.SeatIDs)
 
-	// s.Series events are on sale at a time, and form a batch. The claims go to these events in turn until they are full, and then to
-	// the next batch. With two series, they go to the events 0, 1, 0, 1, … and later to 2, 3, 2, 3, …
+	// With two series, claims go to the events 0, 1, 0, 1, … until these are full, and then to 2, 3, 2, 3, …
 	batch := n / (s.Series * seats)
 	event := batch*s.Series + n%s.Series
 	if event >= len(s.Events) {
@@ -107,14 +102,11 @@ func (s *stage) Seat(n int) (e *Event, seat int) {
 	return s.Events[event], nthInEvent * s.stride % seats
 }
 
-// SoldOut reports whether a run has asked for more seats than there are. The load runs the clients, and counts the numbers that they
-// have drawn as arguments for Seat.
 func (s *stage) SoldOut(l *load) bool {
-	asked := l.Take(0) // taking no numbers only reads the load's counter
+	asked := l.Take(0)
 	return asked > len(s.Events)*len(s.SeatIDs)
 }
 
-// plainChart returns a chart with rows of a hundred seats, and sections of a hundred rows.
 func plainChart(seats int) *chart.Chart {
 	c := &chart.Chart{Name: "Bench", Categories: []chart.Category{{Name: "seat"}}}
 	for n := 0; n < seats; {
@@ -132,5 +124,4 @@ func plainChart(seats int) *chart.Chart {
 	return c
 }
 
-// FanName returns the holder id of a person in a waiting room.
 func FanName(who uint32) string { return "fan-" + strconv.Itoa(int(who)) }

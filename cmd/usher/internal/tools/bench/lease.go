@@ -11,8 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// LeaseCmd is usher bench lease. A lease is a short hold whose fencing token must be presented for every later operation. Many
-// callers lease random seats of one event. Some holders release early, renew, or come back too late.
+// LeaseCmd lets many callers lease random seats of one event. Some holders release early, renew, or come back too late.
 type LeaseCmd struct {
 	engineFlags
 
@@ -37,7 +36,6 @@ type leaseReport struct {
 	LeaseMS    int64 `json:"lease_ms"`
 }
 
-// leaseCounts counts what happened to leases after they were granted. Clients add to it atomically.
 type leaseCounts struct {
 	Renewed      int64 `json:"renewed"`
 	Released     int64 `json:"released"`
@@ -51,8 +49,6 @@ const (
 	maxLeaseAttempts = 1_000_000_000
 )
 
-// Run measures and reports. It fails on any error, on a double allocation, and if a holder's
-// token was accepted after its lease had ended.
 func (c *LeaseCmd) Run(ctx context.Context, t *cli.Term) error {
 	c.Clients = clientsOr(c.Clients, c.Batch)
 	if err := c.validate(); err != nil {
@@ -72,7 +68,6 @@ func (c *LeaseCmd) validate() error {
 	)
 }
 
-// measure creates the event, runs the load, and evaluates the clients' records.
 func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport, error) {
 	stage, err := newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, 1, 1)
 	if err != nil {
@@ -80,8 +75,7 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	}
 	l := &leaseLoad{stage: stage, cmd: c, ledger: newLeaseLedger(8 * runtime.GOMAXPROCS(0))}
 
-	// The measured time ends with the last attempt. Each client then still has renewals and releases scheduled, and finishes
-	// them in a goroutine of its own.
+	// The measured time ends with the last attempt. Clients finish their scheduled renewals and releases afterwards.
 	var finishing sync.WaitGroup
 	err = c.Profiled(func() error {
 		l.start = time.Now()
@@ -98,9 +92,7 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 		return nil, err
 	}
 
-	// Fill in the report. ledger.verify checks the clients' records for leases that overlap.
 	report := &leaseReport{Bench: "lease", totals: l.Totals(), leaseCounts: l.counts, LeaseCmd: *c, LeaseMS: leaseTTL.Milliseconds()}
-	// All and Won come from the embedded totals. They hold the latencies of all attempts and of the granted ones.
 	report.AllP50 = report.All.P50
 	report.P50 = report.Won.P50
 	report.AllP99 = report.All.P99
@@ -109,14 +101,12 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	report.Audit = l.ledger.verify()
 	report.AddErrors(&l.load)
 
-	// Check that every seat is free again. stage.Audit compares the seat map with the stage's own ledger of grants, which is
-	// empty because leases are recorded in l.ledger instead. So each "lost grant" is a seat that is still taken.
+	// The stage's own ledger is empty, because leases are recorded in l.ledger. So each "lost grant" is a seat that is still taken.
 	stuck, err := stage.Audit(ctx, 2*leaseTTL+maxLag, seatTaken, stage.Events...)
 	report.StuckSeats = stuck.LostGrants
 	return report, err
 }
 
-// Verdict fails for any error or double allocation, and if a lease outlived its end.
 func (r *leaseReport) Verdict() error {
 	return cmp.Or(
 		r.faults.Verdict(),
@@ -125,7 +115,6 @@ func (r *leaseReport) Verdict() error {
 	)
 }
 
-// Print writes the report as text.
 func (r *leaseReport) Print(t *cli.Term) {
 	t.Printf("%d clients, %s, %.2f s\n", *r.Clients, r.Setup(), r.Seconds)
 	if r.Batch > 0 {

@@ -12,26 +12,17 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file simulates the clients of usher bench lease. A lease is a hold of one second. A client leases random seats, and
-// schedules what to do with each lease later: release it, renew it, or use its token after it has ended, which must not work. When
-// it is done with a lease, it adds a record to the ledger, which is checked for overlapping leases at the end. "Log time" is the
-// engine's clock, as stamped on its responses.
-//
-// A scheduledCall holds a client's record of one lease, and the next action on it. The embedded load provides Running, Take (a
-// shared counter of attempts) and Fail, which ignores a nil error. The embedded worker records latencies.
-
 const (
 	// One lease in oneIn is released early, and one in oneIn is renewed. Independently of that,
 	// one holder in oneIn comes back after its lease has ended.
 	oneIn = 10
-	// lateAfter is how long a late holder waits after the end of its lease before it uses the token again. The holder measures that on
-	// its own clock. If the lease is still valid by the engine's clock, the call is not counted as late.
+	// lateAfter is how long a late holder waits after the end of its lease, by its own clock. If the lease is still valid by the
+	// engine's, the call is not counted as late.
 	lateAfter = 50 * time.Millisecond
 	// attemptsTaken is how many attempts a client reserves at a time, to reduce contention on the shared counter.
 	attemptsTaken = 32
 )
 
-// leaseLoad simulates many clients that lease seats of one event.
 type leaseLoad struct {
 	load
 	*stage
@@ -41,7 +32,6 @@ type leaseLoad struct {
 	counts leaseCounts
 }
 
-// leaseClient is one caller. It claims seats, and renews or releases some of its leases.
 type leaseClient struct {
 	*leaseLoad
 	worker
@@ -57,7 +47,6 @@ type leaseClient struct {
 	requests []engine.HoldRequest
 }
 
-// client returns the client for a worker, with requests that are complete except for their seats.
 func (l *leaseLoad) client(ctx context.Context, w worker) *leaseClient {
 	n := max(1, l.cmd.Batch)
 	holder := holderName(w)
@@ -68,12 +57,10 @@ func (l *leaseLoad) client(ctx context.Context, w worker) *leaseClient {
 	return c
 }
 
-// work claims seats until no attempts are left.
 func (c *leaseClient) work() {
 	c.now = time.Since(c.start)
 	size := max(attemptsTaken, c.cmd.Batch)
 	for c.Running() {
-		// Reserve some of the run's attempts, and make them one call at a time.
 		reservedBefore := c.Take(size)
 		n := min(size, int(c.cmd.Attempts)-reservedBefore)
 		if n <= 0 {
@@ -86,7 +73,6 @@ func (c *leaseClient) work() {
 	}
 }
 
-// runDue makes the calls whose time has come.
 func (c *leaseClient) runDue() {
 	if c.cmd.Batch > 0 {
 		c.runDueConcurrently()
@@ -98,8 +84,7 @@ func (c *leaseClient) runDue() {
 	}
 }
 
-// runDueConcurrently makes all due calls in parallel, because a client with --batch has many leases. Each call runs on a temporary
-// client, whose follow-up calls are then moved to c's schedule.
+// runDueConcurrently is for --batch, with which a client has many leases. Each call runs on a temporary client.
 func (c *leaseClient) runDueConcurrently() {
 	var helpers []*leaseClient
 	var calls sync.WaitGroup
@@ -122,8 +107,7 @@ func (c *leaseClient) runDueConcurrently() {
 	}
 }
 
-// finish runs the calls that are still in the schedule, each at its time. If the run has failed or was cancelled, it only records
-// their leases.
+// finish runs the remaining scheduled calls, or after a failure only records their leases.
 func (c *leaseClient) finish() {
 	for len(c.schedule) > 0 {
 		call := c.schedule.pop()
@@ -135,15 +119,14 @@ func (c *leaseClient) finish() {
 	}
 }
 
-// attempt calls Hold, or HoldMany with up to limit claims, and returns how many claims it made. A refusal takes less than a
-// microsecond, so reading the clock is a noticeable cost. attempt therefore reads it only after the call, and uses the end of the
-// previous call as the start time.
+// attempt makes up to limit claims in one call, and returns how many. A refusal takes less than a microsecond, so to save reading
+// the clock, a call's start time is the end of the previous one.
 func (c *leaseClient) attempt(limit int) int {
 	n := min(limit, len(c.requests))
 	began := c.now
 	for i := range n {
 		c.seats[i] = c.rng.IntN(len(c.SeatIDs))
-		// Format the id here, so that it is in the CPU cache as a real caller's would be. One from SeatIDs would not be.
+		// An id from SeatIDs would not be in the CPU cache, as a real caller's is.
 		c.seatIDs[i] = strconv.Itoa(c.seats[i])
 	}
 	if c.cmd.Batch == 0 {
@@ -167,13 +150,12 @@ func (c *leaseClient) attempt(limit int) int {
 	return n
 }
 
-// granted records a new lease, and draws whether its holder will release it, renew it, or let it run out.
 func (c *leaseClient) granted(now time.Duration, seat int, h *engine.Hold) {
 	c.noteLogTime(h.ServerTime)
 	lease := scheduledCall{holdID: h.HoldID, leaseRecord: leaseRecord{
 		token: h.FencingToken, held: h.HeldAt.UnixMilli(), end: h.ExpiresAt.UnixMilli(), seat: uint32(seat), learnedAt: micros(now),
 	}}
-	lease.late = c.rng.IntN(oneIn) == 0 // the holder will come back after the lease has ended
+	lease.late = c.rng.IntN(oneIn) == 0
 	switch c.rng.IntN(oneIn) {
 	case 0:
 		c.schedule.add(lease, (*leaseClient).release, now+c.withinLease())
@@ -184,13 +166,11 @@ func (c *leaseClient) granted(now time.Duration, seat int, h *engine.Hold) {
 	}
 }
 
-// withinLease returns a random duration within the first nine tenths of a lease.
 func (c *leaseClient) withinLease() time.Duration {
 	return time.Duration(c.rng.Int64N(int64(leaseTTL) * 9 / 10))
 }
 
-// endUse adds a lease whose holder is done with it to the ledger. If the holder is one who comes back late, endUse instead
-// schedules a late renewal or release for the time at, and that call adds the lease.
+// endUse adds a lease to the ledger or, for a late holder, schedules a call at the time at that will add it.
 func (c *leaseClient) endUse(lease scheduledCall, at time.Duration) {
 	if !lease.late {
 		c.ledger.add(c.No, lease.leaseRecord)
@@ -212,7 +192,7 @@ func (c *leaseClient) renew(lease scheduledCall) {
 	c.endUse(lease, time.Since(c.start)+leaseTTL+lateAfter)
 }
 
-// release gives a lease back early, and then reads the hold to learn at what log time the lease ended.
+// release reads the hold afterwards, to learn at what log time the lease ended.
 func (c *leaseClient) release(lease scheduledCall) {
 	seen := c.seen
 	asked := micros(time.Since(c.start))
@@ -221,7 +201,6 @@ func (c *leaseClient) release(lease scheduledCall) {
 	} else if h, err := c.Engine.HoldByID(c.ctx, lease.holdID); err != nil {
 		c.Fail(err)
 	} else {
-		// The lease ended when the hold says so, but not before the log time that this client had seen when it asked for the release.
 		lease.end = leaseEnd(lease.end, seen, h.ExpiresAt.UnixMilli())
 		if h.Status == engine.HoldReleased {
 			lease.releaseAskedAt = asked
@@ -231,15 +210,13 @@ func (c *leaseClient) release(lease scheduledCall) {
 	c.endUse(lease, time.Since(c.start)+lateAfter)
 }
 
-// lateRenew tries to renew a lease that has ended.
 func (c *leaseClient) lateRenew(lease scheduledCall) {
 	c.extend(&lease)
 	c.ledger.add(c.No, lease.leaseRecord)
 }
 
-// lateRelease releases a lease that has already ended. The engine must accept the call and change nothing, because the seat may have a
-// new holder by now. If the call wrongly freed the seat, a third client could lease it too, and the ledger would show a double
-// allocation.
+// lateRelease releases a lease that has ended. The engine must change nothing, because the seat may have a new holder. If it
+// freed the seat, the ledger would show a double allocation.
 func (c *leaseClient) lateRelease(lease scheduledCall) {
 	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: lease.holdID, FencingToken: lease.token})
 	switch {
@@ -253,14 +230,12 @@ func (c *leaseClient) lateRelease(lease scheduledCall) {
 	c.ledger.add(c.No, lease.leaseRecord)
 }
 
-// extend asks for a renewal of the lease.
 func (c *leaseClient) extend(lease *scheduledCall) {
 	h, err := c.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: lease.holdID, FencingToken: lease.token, TTL: leaseTTL})
 	c.extended(lease, h, err)
 }
 
-// extended evaluates the response to a renewal. The response carries the log time at which the engine handled it. If the lease had
-// already ended by then, the engine should have refused, so a success is counted as a fault (LateBelieved).
+// extended counts a renewal as a fault if the lease had ended by the log time at which the engine handled it.
 func (c *leaseClient) extended(lease *scheduledCall, h engine.Hold, err error) {
 	switch {
 	case err == nil && h.ServerTime.UnixMilli() >= lease.end:

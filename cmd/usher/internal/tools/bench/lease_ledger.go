@@ -7,14 +7,8 @@ import (
 	"time"
 )
 
-// This file checks the outcome of usher bench lease: no two leases, which are short holds, may have had the same seat at the same
-// time.
-//
-// "Log time" is the engine's clock, which it stamps on the entries of its Raft log. A fencing token is the number of a grant
-// within its event.
-
-// leaseRecord is one lease as its holder knows it. Log times are Unix milliseconds. The
-// client's own clock counts microseconds since the run began.
+// leaseRecord is one lease as its holder knows it. Log times are the engine's, in Unix milliseconds. The client's own clock
+// counts microseconds since the run began.
 type leaseRecord struct {
 	token          uint64
 	held           int64  // log time of the grant
@@ -24,23 +18,16 @@ type leaseRecord struct {
 	releaseAskedAt uint32 // own clock: when the holder asked for the release; 0 if it never did
 }
 
-// leaseLedger collects the clients' records of all leases. A client adds a record when it is
-// done with the lease, so records arrive in no order. verify sorts them by fencing token,
-// which is the order of the log.
+// leaseLedger collects the records of all leases in no order. Their fencing tokens give the order of the log.
 //
-// A seat is allocated twice if it was granted before an earlier lease of it had ended. Two
-// clocks are checked, and either one proves the fault:
+// A seat is allocated twice if it was granted before an earlier lease of it had ended. Either of two clocks proves that:
 //
-//   - The log's clock. A grant has the time at which it was made and its end, and a renewal
-//     has the new end. So both are exact, and held < end of any earlier lease of the seat is
-//     a double allocation. The end of a released lease comes from a query after the release.
-//     A release cannot take effect before it is sent, so leaseEnd raises that end to the
-//     newest log time that the holder had seen when it asked for the release.
-//   - The clients' clock. If a holder knew of its grant before the holder of an earlier lease
-//     asked for the release, both had the seat at the same time, whatever the log's clock says.
+//   - The log's clock: held < end of an earlier lease. Grants and renewals report exact times.
+//     The end of a released lease comes from a later query, and is bounded by leaseEnd.
+//   - The clients' clock: a holder knew of its grant before the holder of an earlier lease
+//     asked for the release.
 //
-// Neither clock shows a grant in the same millisecond as a release that was still in
-// progress, because log time has no finer unit.
+// Neither shows a grant in the same millisecond as a release that was still in progress, because log time has no finer unit.
 type leaseLedger struct{ shards []leaseShard }
 
 // leaseShard holds the records of some of the clients, in chunks. A single slice would copy hundreds of megabytes as it grows,
@@ -54,7 +41,6 @@ const leaseChunk = 8192
 
 func newLeaseLedger(shards int) *leaseLedger { return &leaseLedger{make([]leaseShard, shards)} }
 
-// add stores the record of a lease whose holder is done with it.
 func (l *leaseLedger) add(client int, r leaseRecord) {
 	s := &l.shards[client%len(l.shards)]
 	s.mu.Lock()
@@ -67,18 +53,15 @@ func (l *leaseLedger) add(client int, r leaseRecord) {
 	s.chunks[last] = append(s.chunks[last], r)
 }
 
-// leaseEnd returns the log time at which a released lease ended. This is the end that the
-// engine reported, but not before seen, the newest log time that the holder knew when it asked,
-// and not after expires, the end of the lease without a release.
+// leaseEnd returns the log time at which a released lease ended. A release cannot take effect before it is sent, so that is not
+// before seen, the newest log time that the holder knew when it asked.
 func leaseEnd(expires, seen, reported int64) int64 { return min(expires, max(seen, reported)) }
 
-// verify checks every lease once. Call it after all clients are done. A repeated token counts as a double allocation, and a token
-// that no client received counts as a lost grant.
+// verify must be called after all clients are done. A repeated token counts as a double allocation, and a missing one as a lost grant.
 func (l *leaseLedger) verify() (a Audit) {
 	all := l.sorted()
 	a.DoubleAllocations, a.LostGrants = tokenFaults(all)
 
-	// Check the leases of each seat, which are adjacent after sorting.
 	for i := 0; i < len(all); {
 		n := i + 1
 		for n < len(all) && all[n].seat == all[i].seat {
@@ -90,7 +73,6 @@ func (l *leaseLedger) verify() (a Audit) {
 	return a
 }
 
-// sorted returns all records in order of seat and token, and empties the ledger.
 func (l *leaseLedger) sorted() []leaseRecord {
 	var chunks [][]leaseRecord
 	for i := range l.shards {
@@ -102,9 +84,8 @@ func (l *leaseLedger) sorted() []leaseRecord {
 	return all
 }
 
-// seatDoubles counts the grants of one seat, in order of their tokens, that came before
-// all earlier leases had ended. It compares a grant with all earlier leases, because the
-// last one may have ended before another.
+// seatDoubles takes one seat's leases in order of their tokens. It compares a grant with all earlier leases, because the last one
+// may have ended before another.
 func seatDoubles(leases []leaseRecord) (doubles int64) {
 	latestEnd, latestReleaseAsked := leases[0].end, leases[0].releaseAskedAt
 	for i := 1; i < len(leases); i++ {
@@ -117,8 +98,7 @@ func seatDoubles(leases []leaseRecord) (doubles int64) {
 	return doubles
 }
 
-// tokenFaults counts the fencing tokens that occur twice, and those that are missing. An event numbers its grants without gaps, so
-// the tokens must be consecutive.
+// tokenFaults relies on an event numbering its grants without gaps.
 func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 	if len(all) == 0 {
 		return 0, 0
@@ -129,7 +109,6 @@ func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 		high = max(high, all[i].token)
 	}
 
-	// Every token from low to high should occur once. Count the distinct tokens in a bitmap.
 	expected := int64(high-low) + 1
 	if expected > int64(len(all))*64+1024 { // far too sparse to be worth a bitmap
 		return 0, expected - int64(len(all))
@@ -146,6 +125,5 @@ func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 	return int64(len(all)) - distinct, expected - distinct
 }
 
-// micros converts a time since the start of the run to the clients' clock in leaseRecord. It adds 1, because 0 means "never"
-// there.
+// micros converts to the clients' clock in leaseRecord. It adds 1, because 0 means "never" there.
 func micros(since time.Duration) uint32 { return uint32(since.Microseconds()) + 1 }

@@ -5,9 +5,7 @@ import (
 	"time"
 )
 
-// In usher bench lease, each simulated client keeps a schedule of what it will do with its leases, which are short holds.
-
-// scheduledCall is a future renewal or release of a lease. Its time, at, counts from the start of the run.
+// scheduledCall is a future renewal or release. Its time counts from the start of the run.
 type scheduledCall struct {
 	leaseRecord
 	holdID string
@@ -16,10 +14,9 @@ type scheduledCall struct {
 	at     time.Duration
 }
 
-// leaseSchedule holds one client's scheduled calls, sorted so that the earliest is last and can be removed cheaply.
+// leaseSchedule is sorted so that the earliest call is last and can be removed cheaply.
 type leaseSchedule []scheduledCall
 
-// add schedules do for the lease in call, at the given time.
 func (g *leaseSchedule) add(call scheduledCall, do func(*leaseClient, scheduledCall), at time.Duration) {
 	call.do = do
 	call.at = at
@@ -27,10 +24,8 @@ func (g *leaseSchedule) add(call scheduledCall, do func(*leaseClient, scheduledC
 	*g = slices.Insert(*g, i, call)
 }
 
-// due reports whether the time of the earliest call has come.
 func (g leaseSchedule) due(now time.Duration) bool { return len(g) > 0 && g[len(g)-1].at <= now }
 
-// pop removes and returns the earliest call. The schedule must not be empty.
 func (g *leaseSchedule) pop() scheduledCall {
 	last := len(*g) - 1
 	a := (*g)[last]

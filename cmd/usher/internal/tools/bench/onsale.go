@@ -11,9 +11,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// In usher bench onsale, a simulated crowd buys from the real engine until all is sold. This file holds the flags. onsale_model.go
-// describes the crowd, and onsale_sale.go is the loop that advances it.
-
 // OnsaleCmd runs an on-sale with a simulated crowd and the real engine, once with the waiting room and once without.
 type OnsaleCmd struct {
 	engineFlags
@@ -27,7 +24,6 @@ type OnsaleCmd struct {
 	Only     string        `json:"-" enum:"both,with,without" default:"both" help:"Which sales to simulate: with the waiting room, without it, or both."`
 }
 
-// Help explains what is simulated.
 func (*OnsaleCmd) Help() string {
 	return `The engine is real: its replicas, disks, and log. The crowd is a model. The clock of the sale runs --speed times as fast as real time, but Raft's own timers do not. Before the opening, the clock is stepped forward as fast as joins complete.
 
@@ -44,7 +40,6 @@ The fast clock makes the waiting room look worse than it is. The leader admits e
 The command fails if a seat was given twice, if the buyers' ledger differs from the seat map, if more people than max_active were inside, or if more than new_per_minute were admitted in any 60 s.`
 }
 
-// Run simulates the sales, and reports.
 func (c *OnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -66,11 +61,10 @@ func (c *OnsaleCmd) validate() error {
 	)
 }
 
-// seats returns the number of seats of one night at the chosen scale.
 func (c *OnsaleCmd) seats() int { return int(math.Ceil(onsaleSeats * c.Scale)) }
 
-// roomOf returns the waiting room's settings. At scale 1 it admits 5,500 people a minute. If 70% of them buy 2.6 seats each, 270,000
-// seats sell in under half an hour. MaxActive allows for five minutes in the shop.
+// roomOf admits 5,500 people a minute at scale 1. If 70% of them buy 2.6 seats each, 270,000 seats sell in under half an hour.
+// MaxActive allows for five minutes in the shop.
 func (c *OnsaleCmd) roomOf() engine.WaitingRoom {
 	perMinute := int(math.Ceil(5500 * c.Scale))
 	return engine.WaitingRoom{
@@ -79,7 +73,6 @@ func (c *OnsaleCmd) roomOf() engine.WaitingRoom {
 	}
 }
 
-// holdSales runs the wanted sales one after the other, and fills in the report's columns.
 func (c *OnsaleCmd) holdSales(ctx context.Context, t *cli.Term, e *engine.Engine, clock *fastClock, rep *onsaleReport) error {
 	for _, kind := range []string{"with", "without"} {
 		if c.Only != "both" && c.Only != kind {

@@ -9,27 +9,20 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// usher bench onsale simulates a crowd in one goroutine, which must never block. This file makes its calls of the engine on a pool
-// of goroutines: the simulation sends an engineCall to todo, and later reads it from done, with the response filled in.
-//
-// A person may join the waiting room with a request, which names the seats that they want. Their admission then tries to hold such
-// seats, and that hold is called an offer. s.line is the engine's handle on the waiting room, and nil in a sale without one.
-
 var sandboxPayment = json.RawMessage(`{"method":"sandbox"}`)
 
 const (
-	maxCalls    = 512  // goroutines in the pool
+	maxCalls    = 512
 	joinsAtOnce = 8192 // people in one joinCall, at most
 )
 
-// engineCall is one call of the engine for a person in the sale, with its response.
 type engineCall struct {
 	what   callKind
-	who    []uint32             // indexes in onsale.fans: one person, or several for joinCall
-	night  int                  // index in onsale.events
-	req    engine.HoldRequest   // for claimCall
-	joins  []engine.JoinRequest // for joinCall
-	ticket uint32               // the number of the person's queue ticket
+	who    []uint32 // indexes in onsale.fans: one person, or several for joinCall
+	night  int      // index in onsale.events
+	req    engine.HoldRequest
+	joins  []engine.JoinRequest
+	ticket uint32 // the number of the person's queue ticket
 
 	// The pool fills in these fields with the response.
 	hold      engine.Hold     // the granted hold, or the one to book or release
@@ -42,16 +35,17 @@ type engineCall struct {
 type callKind uint8
 
 const (
-	joinCall    callKind = iota // join the waiting room
-	offerCall                   // read the hold that an admission has made for a person's request
-	enterCall                   // begin to use an admission
-	claimCall                   // hold seats
-	bookCall                    // pay for a hold
-	releaseCall                 // release a hold, and leave the waiting room
-	leaveCall                   // leave the waiting room
+	joinCall  callKind = iota
+	offerCall          // read the offer: the hold that an admission has made for a request
+	enterCall          // begin to use an admission
+	claimCall
+	bookCall
+	releaseCall // and leave the waiting room
+	leaveCall
 )
 
-// onsaleCallers make up to maxCalls calls of the engine at once.
+// onsaleCallers make the engine calls of the simulation, whose one goroutine must never block. A call that is sent to todo comes
+// back on done with its response.
 type onsaleCallers struct {
 	todo chan *engineCall
 	done chan *engineCall
@@ -82,7 +76,6 @@ func (r *onsaleCallers) close() {
 	r.wg.Wait()
 }
 
-// call makes one call, and stores its response in call.
 func (s *onsale) call(ctx context.Context, call *engineCall) (err error) {
 	e := s.engine
 	switch call.what {
@@ -107,7 +100,6 @@ func (s *onsale) call(ctx context.Context, call *engineCall) (err error) {
 	return err
 }
 
-// enter makes an enterCall: it reads a person's admission, and begins to use it.
 func (s *onsale) enter(ctx context.Context, call *engineCall) error {
 	position, err := s.line.Place(ctx, call.ticket)
 	if err != nil {
@@ -118,7 +110,6 @@ func (s *onsale) enter(ctx context.Context, call *engineCall) error {
 	}
 	call.position = position
 
-	// A person with an offer begins by accepting it. Any other begins by presenting the admission's token.
 	holder := FanName(call.who[0])
 	if position.HoldID != "" {
 		call.hold, err = s.engine.AcceptHold(ctx, engine.AcceptRequest{HoldID: position.HoldID, HolderID: holder})

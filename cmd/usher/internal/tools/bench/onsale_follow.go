@@ -8,15 +8,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file simulates the people of usher bench onsale while they are in the waiting room. Each person, a fan, arrives and joins.
-// Those who come before the opening wait in the lobby until a draw gives them a position. Then they read their estimated wait (ETA)
-// now and then, and either give up or are admitted to the shop, where onsale_shop.go takes over. Times are in milliseconds since
-// the opening.
-//
-// who is a person's index in s.fans, and a ticket is the number under which the waiting room knows the person. s.line is the
-// engine's handle on the waiting room, and nil in a sale without one. Capitalized fields of s are counters for the report.
-
-// runDue runs the steps that are due. A step is one scheduled action of one person, such as arriving or giving up.
 func (s *onsale) runDue(now int64) error {
 	var needETA []fanStep // these steps share one view of the waiting room
 	for {
@@ -34,7 +25,6 @@ func (s *onsale) runDue(now int64) error {
 		return nil
 	}
 
-	// A person either notes the estimate, to compare it with the real wait later, or uses it to decide whether to stay.
 	return s.line.Inspect(func(v serving.LineDetails) {
 		for _, step := range needETA {
 			person := &s.fans[step.who]
@@ -51,7 +41,7 @@ func (s *onsale) runDue(now int64) error {
 	})
 }
 
-// noteEstimate keeps the first estimate that a person is shown: the middle of the range. Without one, the person asks again in a minute.
+// noteEstimate keeps the first estimate that a person is shown, to compare it with the real wait later.
 func (s *onsale) noteEstimate(who uint32, person *fan, eta *serving.Wait, now int64) {
 	if eta == nil {
 		s.schedule.add(now+minute, who, toAskETA)
@@ -61,7 +51,6 @@ func (s *onsale) noteEstimate(who uint32, person *fan, eta *serving.Wait, now in
 	person.estimate = int32(int64(eta.Low+eta.High) * second / 2)
 }
 
-// act carries out a step that needs no estimate of the wait.
 func (s *onsale) act(step fanStep, now int64) {
 	person := &s.fans[step.who]
 	switch step.what {
@@ -83,11 +72,10 @@ func (s *onsale) act(step fanStep, now int64) {
 	}
 }
 
-// send queues a call of the engine. Its response arrives in onsale.returned.
+// send queues a call, whose response arrives in onsale.returned.
 func (s *onsale) send(call *engineCall) { s.queue = append(s.queue, call) }
 
-// arrive lets a person join the waiting room, or enter the shop if there is no room. A person who has a ticket is coming back, and
-// is not counted again.
+// arrive does not count a person with a ticket, who is coming back.
 func (s *onsale) arrive(who uint32, person *fan, now int64) {
 	if person.ticket == 0 {
 		s.People++
@@ -101,7 +89,6 @@ func (s *onsale) arrive(who uint32, person *fan, now int64) {
 	s.advance(who, person, buyer.Entered, max(now, 0))
 }
 
-// sendJoins sends the joins of all who arrived since its last call, in batches.
 func (s *onsale) sendJoins() {
 	for len(s.pending) > 0 {
 		n := min(len(s.pending), joinsAtOnce)
@@ -124,7 +111,6 @@ func (s *onsale) sendJoins() {
 	}
 }
 
-// joined stores the tickets, and schedules what their owners do next.
 func (s *onsale) joined(call *engineCall, now int64) {
 	for i, who := range call.who {
 		person := &s.fans[who]
@@ -139,10 +125,9 @@ func (s *onsale) joined(call *engineCall, now int64) {
 		}
 		s.fanByTicket[ticket] = who
 
-		// A person in the lobby may give up before the opening.
 		if call.positions[i].State == engine.QueueLobby && !s.drawn {
 			person.state = fanInLobby
-			// lobbyLeaves is the share of people who leave in a minute. A negative time is before the opening.
+			// A negative time is before the opening.
 			meanStay := int64(float64(minute) / lobbyLeaves)
 			leavesAt := now + exponential(s.rng, meanStay)
 			if leavesAt < 0 {
@@ -154,20 +139,16 @@ func (s *onsale) joined(call *engineCall, now int64) {
 	}
 }
 
-// placed schedules what a person does after learning their position in the line.
 func (s *onsale) placed(who uint32, person *fan, now int64) {
 	person.state = fanWaits
 	s.schedule.add(now+minute, who, toAskETA)
 	s.schedule.add(now+s.rng.Int64N(s.reconsiderInterval()), who, toReconsider)
 }
 
-// reconsiderInterval returns the mean time between two decisions of a person whether to keep waiting. It grows with crowds above
-// checkCrowd.
 func (s *onsale) reconsiderInterval() int64 {
 	return int64(float64(checkEvery) * max(1, float64(len(s.fans))/checkCrowd))
 }
 
-// stayOrLeave decides whether a person keeps waiting, given the estimated wait.
 func (s *onsale) stayOrLeave(who uint32, person *fan, eta *serving.Wait, now int64) {
 	every := s.reconsiderInterval()
 	estimate := time.Hour // no estimate: no seats are left, or nobody is admitted
@@ -182,7 +163,6 @@ func (s *onsale) stayOrLeave(who uint32, person *fan, eta *serving.Wait, now int
 	s.schedule.add(now+every/2+s.rng.Int64N(every), who, toReconsider)
 }
 
-// quit lets a person leave the queue or the shop.
 func (s *onsale) quit(who uint32, person *fan) {
 	person.state = fanGone
 	delete(s.tokens, who)
@@ -191,19 +171,16 @@ func (s *onsale) quit(who uint32, person *fan) {
 	}
 }
 
-// pollRoom handles new admissions, and checks the room's limits.
 func (s *onsale) pollRoom(now int64) error {
 	return s.line.Inspect(func(v serving.LineDetails) {
 		if !s.drawn && v.Drawn() {
 			s.endLobby(now)
 		}
 
-		// Track how full the shop gets.
 		s.InsideMost = max(s.InsideMost, v.Inside())
 		s.OverActive = max(s.OverActive, v.Inside()-s.room.MaxActive)
 
-		// Find the admissions that have not been used yet. Each must be used within firstUseSeconds, so its deadline tells when it was
-		// made.
+		// The deadline of an unused admission tells when it was made.
 		v.Admitted(func(ticket uint32, deadline int64, started bool) {
 			if int(ticket) >= len(s.fanByTicket) || started {
 				return
@@ -221,7 +198,6 @@ func (s *onsale) pollRoom(now int64) error {
 	})
 }
 
-// endLobby notes that the draw is done, and lets everybody in the lobby learn their position.
 func (s *onsale) endLobby(now int64) {
 	s.drawn = true
 	for who := range s.fans {
@@ -231,14 +207,12 @@ func (s *onsale) endLobby(now int64) {
 	}
 }
 
-// recordAdmission records that a person was admitted, and how good their estimate was. at is the engine's time of the admission, in
-// Unix milliseconds.
+// recordAdmission takes at as the engine's time, in Unix milliseconds.
 func (s *onsale) recordAdmission(who uint32, person *fan, at, now int64) {
 	person.state = fanAdmitted
 	s.Admitted++
 	s.admissions = append(s.admissions, at)
 
-	// Compare the estimate with the real wait, if that took a minute or more.
 	if person.estimate > 0 {
 		if waited := at - s.opens.UnixMilli() - int64(person.estimatedAt); waited >= minute {
 			relativeError := float64(int64(person.estimate)-waited) / float64(waited)
@@ -249,7 +223,7 @@ func (s *onsale) recordAdmission(who uint32, person *fan, at, now int64) {
 		}
 	}
 
-	// If the person asked for seats on joining, the admission may have held some. Read that hold before the person is told.
+	// The admission may have held seats. Read that hold before the person is told.
 	if s.cmd.HasRequest(int(who)) {
 		s.send(&engineCall{what: offerCall, who: []uint32{who}, ticket: person.ticket})
 	} else {
@@ -257,7 +231,6 @@ func (s *onsale) recordAdmission(who uint32, person *fan, at, now int64) {
 	}
 }
 
-// notify schedules when an admitted person enters the shop. Some never do.
 func (s *onsale) notify(who uint32, now int64) {
 	if after, ok := reaction(s.rng); ok {
 		s.schedule.add(now+after, who, toEnterShop)

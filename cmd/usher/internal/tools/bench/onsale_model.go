@@ -8,22 +8,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// This file models the crowd of usher bench onsale, which simulates the sale of three nights of a concert. All times are
-// milliseconds of the simulated clock since the opening, and negative before it. The scale multiplies seats, people and admissions,
-// but not durations.
-//
-// Waiting people check their estimate about once a minute, and may leave. They take the midpoint of eta_seconds, or an hour if
-// there is none. Above 500,000 people they check less often to save CPU time, but leave at the same rate per minute.
-//
-// In the shop (onsale_shop.go), buyers choose the first wanted night with free seats after a median of 25 s. Half pick adjacent seats
-// on the map. The others ask for the best available, as do those who find nothing in 16 rows. Rejected buyers retry after a
-// median of 6 s, if the map shows enough free seats for their party, and then accept seats that are not adjacent.
-// Buyers with a hold decide after a median of 75 s.
-//
-// A request, which names the wanted seats on joining (onsale_requests.go), changes neither what a buyer wants nor how long they
-// think.
-//
-// Without a waiting room, those who came early click a mean of 3 s after the opening, and retry up to 20 times.
+// The crowd's times are milliseconds of the simulated clock since the opening, and negative before it. The scale multiplies
+// seats, people and admissions, but not durations. A request changes neither what a buyer wants nor how long they think.
 
 const (
 	onsaleNights    = 3
@@ -56,9 +42,8 @@ const (
 // onsaleCrowd is the number of people whose first choice is night 1, 2 and 3, at scale 1.
 var onsaleCrowd = [onsaleNights]float64{2_100_000, 1_800_000, 1_600_000}
 
-// onsaleHabits returns how people behave in the shop. Without a waiting room everybody has the page open at the opening, and tries
-// more often. gated is true for the sale with a waiting room. Parties lists the party sizes to draw from. Releases and Abandons are
-// the shares of buyers who give their hold back and who let it expire.
+// onsaleHabits returns how people behave in the shop. Without a waiting room (gated is false), everybody has the page open at the
+// opening, and tries more often.
 func onsaleHabits(gated bool) *buyer.Habits {
 	h := &buyer.Habits{
 		Parties: []uint8{1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6},
@@ -101,7 +86,7 @@ type fan struct {
 	state       fanState
 }
 
-// newCrowdOf returns the people for a seed. Both sales get the same people.
+// newCrowdOf is deterministic, so that both sales get the same people.
 func newCrowdOf(scale float64, seed uint64) []fan {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	habits := onsaleHabits(true)
@@ -114,7 +99,6 @@ func newCrowdOf(scale float64, seed uint64) []fan {
 	return fans
 }
 
-// newFan draws the arrival, the acceptable nights and the tier of a person whose first choice is night.
 func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 	f := fan{Buyer: b, first: night, arrives: int32(arrival(rng))}
 	switch x := rng.Float64(); {
@@ -124,7 +108,6 @@ func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 		f.otherNights = 1
 	}
 
-	// One person in a hundred is in the platinum tier, and five are in the gold tier.
 	switch x := rng.Float64(); {
 	case x < 0.01:
 		f.tier = 2
@@ -134,10 +117,9 @@ func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 	return f
 }
 
-// fanTiers lists the waiting room's priority tiers. The empty name stands for no tier.
+// fanTiers lists the waiting room's priority tiers.
 var fanTiers = [...]string{"", "gold", "platinum"}
 
-// arrival draws when a person comes: in the lobby before the opening, in the spike just after it, or in the long tail.
 func arrival(rng *rand.Rand) int64 {
 	switch x := rng.Float64(); {
 	case x < inLobby:
@@ -156,8 +138,7 @@ func (f *fan) wants(i int) (night int, ok bool) {
 	return (int(f.first) + i) % onsaleNights, i <= int(f.otherNights)
 }
 
-// leaveProbability returns the probability that a waiting person gives up within a time, given the estimated
-// wait: 0.2 % a minute, and 0.05 % more for each minute of the estimate, up to 4 %.
+// leaveProbability returns the probability that a waiting person gives up within a time. The hazard is per minute.
 func leaveProbability(estimate time.Duration, within int64) float64 {
 	hazard := min(0.002+0.0005*estimate.Minutes(), 0.04)
 	return 1 - math.Exp(-hazard*float64(within)/float64(minute))

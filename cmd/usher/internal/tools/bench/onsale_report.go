@@ -11,12 +11,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// This file is the report of usher bench onsale.
-//
-// People who come before the opening wait in a lobby, and then in a line until they are admitted to the shop. A request names the
-// seats that a person wants on joining, so that the admission can hold them. An ETA is the estimated wait that the room showed.
-
-// onsaleReport is the report of usher bench onsale. It compares the same simulated sale with a waiting room and without.
 type onsaleReport struct {
 	Bench string `json:"bench"`
 	OnsaleCmd
@@ -33,7 +27,7 @@ type onsaleColumn struct {
 	People       int64  `json:"people"` // people who came before the sale ended
 	PeakArrivals int    `json:"peak_arrivals_per_second"`
 
-	// These fields describe the admissions. The Over fields say by how many people a limit of the room was exceeded.
+	// The Over fields say by how many people a limit of the room was exceeded.
 	Admitted     int64   `json:"admitted"`
 	AdmittedPeak int     `json:"admitted_peak_per_second"`
 	AdmittedMean float64 `json:"admitted_mean_per_second"`
@@ -42,7 +36,6 @@ type onsaleColumn struct {
 	OverActive   int     `json:"over_max_active"`
 	OverMinute   int     `json:"over_new_per_minute"`
 
-	// These fields describe the claims and the sales.
 	P50          float64           `json:"hold_p50_ms"`
 	P99          float64           `json:"hold_p99_ms"`
 	Attempts     int64             `json:"attempts"`
@@ -50,11 +43,10 @@ type onsaleColumn struct {
 	RefusedNoFit int64             `json:"refused_after_no_fit"` // refused attempts of the people counted in NoFit
 	Offers       int64             `json:"offers"`               // holds that admissions have made
 	NoFit        int64             `json:"no_fit"`               // admissions with a request that nothing fitted
-	Sold         [onsaleNights]int `json:"sold"`                 // by night
+	Sold         [onsaleNights]int `json:"sold"`
 	Buyers       int64             `json:"buyers"`
 	Audit
 
-	// These fields describe how good the estimated waits were.
 	ETAs       int     `json:"etas"`
 	ETAsWithin float64 `json:"etas_within_20_percent"` // share
 	ETAMedian  float64 `json:"eta_median_error"`       // as a share of the real wait; positive if the estimate was too long
@@ -73,9 +65,7 @@ type onsaleColumn struct {
 	Real       float64 `json:"real_s"`
 }
 
-// sumUp completes the results of the sale. Most counters are already in the embedded onsaleColumn. sumUp derives the rest from the
-// sale's raw data: the arrivals in each second (perSec), the relative errors of the estimated waits, and the times of the admissions
-// in milliseconds.
+// sumUp derives the results that are not plain counters.
 func (s *onsale) sumUp() *onsaleColumn {
 	latency := s.latency.Latency()
 	c := s.onsaleColumn
@@ -111,7 +101,6 @@ func mostWithin(times []int64, span int64) (most int) {
 	return most
 }
 
-// Verdict fails if the audit of either sale found a fault, or if the waiting room exceeded a limit.
 func (r *onsaleReport) Verdict() (err error) {
 	for _, c := range []*onsaleColumn{r.With, r.Without} {
 		if c != nil {
@@ -123,7 +112,6 @@ func (r *onsaleReport) Verdict() (err error) {
 	return err
 }
 
-// Print writes the report as text.
 func (r *onsaleReport) Print(t *cli.Term) {
 	t.Printf("%s at scale %g, seed %d: %d nights, %d seats in all; %g times real time, %s\n",
 		r.Scenario, r.Scale, r.Seed, onsaleNights, r.Seats, r.Speed, r.Setup())
@@ -150,7 +138,6 @@ func (c *onsaleColumn) printEnd(t *cli.Term, name string) {
 	}
 }
 
-// cell formats one result of a sale. It returns "-" if the sale was not run.
 func (c *onsaleColumn) cell(format func(*onsaleColumn) string) string {
 	if c == nil {
 		return "-"
@@ -158,16 +145,14 @@ func (c *onsaleColumn) cell(format func(*onsaleColumn) string) string {
 	return format(c)
 }
 
-// A row of the table applies to both sales, or only to the sale with a waiting room.
 const (
 	bothSales = false
 	roomOnly  = true
 )
 
-// onsaleRows lists the rows of the printed table.
 var onsaleRows = []struct {
 	name      string
-	needsRoom bool // the row is roomOnly
+	needsRoom bool
 	format    func(*onsaleColumn) string
 }{
 	{"people who came", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.People) }},

@@ -8,14 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file simulates the people in usher bench onsale who have a request: on joining the waiting room, they say what seats they
-// want. Their admission then tries to hold such seats for them, which is called an offer.
-//
-// who is a person's index in s.fans, and now is in milliseconds since the opening. call holds the engine's response. Capitalized
-// fields of s are counters for the report.
-
-// offered handles the result of an admitted person's request. If seats were held, it records them at once in the benchmark's ledger of
-// granted seats. They are taken from now on, even if the person never enters the shop.
+// offered records an offer's seats in the ledger at once. They are taken even if the person never enters the shop.
 func (s *onsale) offered(call *engineCall, who uint32, now int64) {
 	switch {
 	case call.err != nil:
@@ -33,23 +26,20 @@ func (s *onsale) offered(call *engineCall, who uint32, now int64) {
 	s.notify(who, now)
 }
 
-// accepted handles a person who enters the shop and finds seats already held. The person still spends as much time as a buyer who has
-// to choose seats. Otherwise the simulation would favour requests merely by assuming that these buyers are quicker.
+// accepted lets a person whose seats are already held spend as much time as a buyer who has to choose. Otherwise the simulation
+// would favour requests merely by assuming that these buyers are quicker.
 func (s *onsale) accepted(call *engineCall, who uint32, person *fan, now int64) {
 	person.state = fanInside
 	s.holds[who] = call
 	call.night = slices.Index(s.events, call.hold.EventID)
 	s.setHeldUntil(call, call.hold.ExpiresAt.UnixMilli())
 
-	// Draw the two pauses that a buyer without a request would make: after entering, and after getting a hold.
 	_, looking := person.Next(s.habits, s.rng, buyer.Entered)
 	_, deciding := person.Next(s.habits, s.rng, buyer.Held)
 	s.schedule.add(now+min(looking+deciding, longestDecision).Milliseconds(), who, toDecide)
 }
 
-// countRefusal counts a refused claim. A person with a request normally gets an offer, and makes no claim. If they do claim, no seats
-// fitted their request, so the refusal is also counted in RefusedNoFit. s.line is nil in the sale without a waiting room, which has no
-// requests.
+// countRefusal relies on a person with a request making a claim only if no seats fitted it.
 func (s *onsale) countRefusal(who uint32) {
 	s.Refused++
 	if s.line != nil && s.cmd.HasRequest(int(who)) {

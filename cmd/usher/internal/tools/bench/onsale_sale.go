@@ -16,28 +16,21 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file is the main loop of usher bench onsale, which simulates a crowd buying three nights from the real engine, on a fast
-// clock. Each tick collects the responses of the engine, runs the people's steps that are due, and sends their next calls. Times of
-// type int64 are milliseconds of the simulated clock since the opening, unless a comment says otherwise.
-//
-// A fan is a simulated person. The ledger, heldUntil, is the benchmark's own record of who has which seat. The capitalized fields
-// come from the embedded onsaleColumn, which holds the results.
-
 const (
-	onsaleTick   = 10 * time.Millisecond
-	pollInterval = 40 * time.Millisecond  // between polls of the room
-	mapEvery     = 200 * time.Millisecond // between reads of the seat maps that people see
-	lobbyStep    = 10 * second            // how far skipToOpening advances the clock at a time
-	saleEnds     = 3 * 60 * minute        // even if seats are left
-	checkEvery   = minute                 // how often a waiting person thinks about leaving; less often in a large crowd
-	checkCrowd   = 500_000                // above this many people, that interval grows in proportion
-	// openingTakes is how long after the opening the clock runs slower.
+	onsaleTick    = 10 * time.Millisecond
+	pollInterval  = 40 * time.Millisecond  // between polls of the room
+	mapEvery      = 200 * time.Millisecond // between reads of the seat maps that people see
+	lobbyStep     = 10 * second
+	saleEnds      = 3 * 60 * minute // even if seats are left
+	checkEvery    = minute          // how often a waiting person thinks about leaving
+	checkCrowd    = 500_000         // above this many people, that interval grows to save CPU time; the rate of leaving stays the same
 	openingTakes  = 2 * minute
 	bookedForever = math.MaxInt64 // the value in heldUntil for a booked seat
 	onsaleVenue   = "wembley"
 )
 
-// onsale is one sale of the three nights. One goroutine owns all its fields; only calls of the engine run in others.
+// onsale is one sale of the three nights. One goroutine owns all its fields; only calls of the engine run in others. Times of
+// type int64 are simulated milliseconds since the opening, unless noted.
 type onsale struct {
 	engine *engine.Engine
 	clock  *fastClock
@@ -49,50 +42,43 @@ type onsale struct {
 	rng    *rand.Rand
 	habits *buyer.Habits
 
-	// The people, and what each does next.
 	fans        []fan
 	schedule    fanSchedule
 	fanByTicket []uint32 // ticket → person
 	pending     []uint32 // people whose joins are sent next
 
-	// Calls of the engine that wait for a caller, or are in progress.
 	queue           []*engineCall
 	callsInProgress int
 	callers         *onsaleCallers
 
-	// The shop.
 	tokens    map[uint32]string             // the admission tokens of the people inside
 	holds     map[uint32]*engineCall        // of people who have not decided yet
 	heldUntil [onsaleNights][]int64         // the ledger: when the hold of each seat ends, unix ms
-	maps      [onsaleNights]*engine.SeatMap // the seat maps that people see, by night
+	maps      [onsaleNights]*engine.SeatMap // the slightly old maps that people see; nil until first read
 	free      [onsaleNights]int             // the free seats on each of those maps
-	seenAt    time.Time                     // when the maps were read
+	seenAt    time.Time
 
-	// The waiting room.
-	roomReadAt time.Time // when the room was polled
-	drawn      bool      // the people who came before the opening have got their positions
+	roomReadAt time.Time
+	drawn      bool // the people who came before the opening have got their positions
 	room       engine.WaitingRoom
 
-	// Statistics for the report.
 	admissions []int64 // when people were admitted, unix ms
 	latency    Histogram
 	perSec     map[int64]int // arrivals by second
 	progress   io.Writer
-	progressAt time.Time // when progress was last printed
+	progressAt time.Time
 	etaErrors  []float64 // of each estimated wait, as a share of the real one
 	etasWithin int       // estimates that were off by 20 % at most
-	err        error     // of the first call that failed
+	err        error
 	onsaleColumn
 }
 
-// newOnsale creates the three events, and schedules the arrival of every person. gated gives the events a shared waiting room.
 func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *OnsaleCmd, gated bool) (*onsale, error) {
 	s := &onsale{
 		engine: e, clock: clock, cmd: c, habits: onsaleHabits(gated), rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
 		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: NewHistogram(), perSec: map[int64]int{}, fanByTicket: make([]uint32, 1),
 	}
 
-	// Store the chart, and set the opening so that the lobby starts to fill in a minute.
 	seats := c.seats()
 	layout := plainChart(seats)
 	if _, _, err := e.PutChart(ctx, "onsale", layout); err != nil {
@@ -101,7 +87,7 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 	s.index = chart.NewIndex(layout)
 	s.opens = clock.Wall().Add(time.Duration(lobbyOpens+minute) * time.Millisecond).Truncate(time.Millisecond)
 
-	// Create the nights. Both sales use the same engine and venue, so each has its own series and show time.
+	// Both sales use the same engine and venue, so each has its own series and show time.
 	series := "open"
 	if gated {
 		series = "gated"
@@ -123,7 +109,6 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 		s.heldUntil[night] = make([]int64, seats)
 	}
 
-	// Schedule the arrivals.
 	for i := range s.fans {
 		s.schedule.add(int64(s.fans[i].arrives), uint32(i), toArrive)
 	}
@@ -137,10 +122,8 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 
 var showTimes = map[string]string{"gated": "19:00", "open": "21:00"}
 
-// now returns the milliseconds since the opening.
 func (s *onsale) now() int64 { return s.clock.Wall().Sub(s.opens).Milliseconds() }
 
-// run simulates the sale until all seats are sold, nobody wants to buy any more, or the time is up.
 func (s *onsale) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -170,10 +153,9 @@ func (s *onsale) run(ctx context.Context) error {
 	return errors.Join(s.finish(ctx), s.err)
 }
 
-// skipToOpening saves real time before the opening, when nothing happens but people joining. If no call is outstanding, it advances
-// the clock by lobbyStep. It reports whether it did.
+// skipToOpening saves real time before the opening, when people only join. It reports whether it has advanced the clock.
 func (s *onsale) skipToOpening() bool {
-	tooLate := s.now() > -2*lobbyStep // the opening is less than two steps away, or has passed
+	tooLate := s.now() > -2*lobbyStep
 	if tooLate || s.hasCalls() {
 		return false
 	}
@@ -181,8 +163,7 @@ func (s *onsale) skipToOpening() bool {
 	return true
 }
 
-// speed returns the rate of the simulated clock. Most happens around the opening, so until openingTakes the clock runs at a third of
-// its normal speed. After that, it runs at normal speed in the sale with a waiting room, and at twice that in the sale without one.
+// speed returns the rate of the simulated clock, which is lower around the opening because most happens then.
 func (s *onsale) speed(now int64) float64 {
 	switch {
 	case now < openingTakes:
@@ -193,7 +174,6 @@ func (s *onsale) speed(now int64) float64 {
 	return s.cmd.Speed
 }
 
-// step advances the sale to the current time.
 func (s *onsale) step(ctx context.Context) error {
 	s.collect()
 	if err := errors.Join(s.err, ctx.Err(), s.engine.Err()); err != nil {
@@ -216,7 +196,6 @@ func (s *onsale) step(ctx context.Context) error {
 	return nil
 }
 
-// refreshViews refreshes the seat maps that people see, and polls the waiting room.
 func (s *onsale) refreshViews(ctx context.Context, now int64) error {
 	if time.Since(s.seenAt) >= mapEvery {
 		for night, id := range s.events {
@@ -248,14 +227,13 @@ func countFree(m *engine.SeatMap) (n int) {
 	return n
 }
 
-// endIfOver sets s.Ended if all seats are sold, no buyers are left, or the sale has closed.
 func (s *onsale) endIfOver(now int64) {
 	allSeats := len(s.heldUntil[0]) * onsaleNights
 	left := allSeats
 	for _, n := range s.Sold {
 		left -= n
 	}
-	if s.NearlySold == 0 && 100*left <= allSeats { // 99 % are sold
+	if s.NearlySold == 0 && 100*left <= allSeats {
 		s.NearlySold = float64(now) / 1000
 	}
 
@@ -270,13 +248,10 @@ func (s *onsale) endIfOver(now int64) {
 	}
 }
 
-// isIdle reports whether nobody has a step ahead of them, and no call is outstanding.
 func (s *onsale) isIdle() bool { return len(s.schedule) == 0 && len(s.pending) == 0 && !s.hasCalls() }
 
-// hasCalls reports whether any call of the engine waits for a caller, or is in progress.
 func (s *onsale) hasCalls() bool { return s.callsInProgress > 0 || len(s.queue) > 0 }
 
-// hasWaiting reports whether anybody still waits for an admission.
 func (s *onsale) hasWaiting() bool {
 	if s.line == nil {
 		return false
@@ -289,7 +264,6 @@ func (s *onsale) hasWaiting() bool {
 	return err == nil && waiting > 0
 }
 
-// dispatch hands calls to idle callers.
 func (s *onsale) dispatch() {
 	for len(s.queue) > 0 {
 		select {
@@ -302,7 +276,6 @@ func (s *onsale) dispatch() {
 	}
 }
 
-// collect handles the responses that have arrived, without waiting for more.
 func (s *onsale) collect() {
 	for {
 		select {
@@ -315,7 +288,6 @@ func (s *onsale) collect() {
 	}
 }
 
-// finish waits for the calls in progress, and compares the ledger with the seat maps.
 func (s *onsale) finish(ctx context.Context) error {
 	for until := time.Now().Add(CallTimeout); s.callsInProgress > 0 && time.Now().Before(until); time.Sleep(onsaleTick) {
 		s.collect()
@@ -328,7 +300,6 @@ func (s *onsale) finish(ctx context.Context) error {
 	return err
 }
 
-// differing counts the seats that are booked only on the map or only in the ledger.
 func (s *onsale) differing(ctx context.Context) (n int64, err error) {
 	for night, id := range s.events {
 		m, err := s.engine.SeatMap(ctx, id, 0)

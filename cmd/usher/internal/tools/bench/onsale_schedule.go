@@ -2,8 +2,6 @@ package bench
 
 import "container/heap"
 
-// fanSchedule is the event queue of the simulation in usher bench onsale: a heap of the simulated people's next steps, the earliest
-// first.
 type fanSchedule []fanStep
 
 type fanStep struct {
@@ -15,13 +13,13 @@ type fanStep struct {
 type intent uint8
 
 const (
-	toArrive     intent = iota
-	toGiveUp            // leave the lobby
-	toAskETA            // read the estimated wait, a minute after the position is known
-	toReconsider        // decide whether to keep waiting
-	toEnterShop         // use the admission
-	toChoose            // choose and claim seats
-	toDecide            // pay, release the hold, or let it expire
+	toArrive intent = iota
+	toGiveUp        // leave the lobby
+	toAskETA        // read the estimated wait, a minute after the position is known
+	toReconsider
+	toEnterShop
+	toChoose
+	toDecide // pay, release the hold, or let it expire
 )
 
 func (d fanSchedule) Len() int { return len(d) }
@@ -41,7 +39,6 @@ func (d *fanSchedule) Pop() any {
 
 func (d *fanSchedule) add(at int64, who uint32, what intent) { heap.Push(d, fanStep{at, who, what}) }
 
-// due removes and returns the earliest entry if its time has come.
 func (d *fanSchedule) due(now int64) (e fanStep, ok bool) {
 	if len(*d) == 0 || (*d)[0].at > now {
 		return e, false

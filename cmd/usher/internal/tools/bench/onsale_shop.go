@@ -8,15 +8,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file simulates the people of usher bench onsale once they are in the shop: they choose seats, claim them, and then pay,
-// release the hold or let it expire. Calls of the engine are asynchronous. A step sends an engineCall, and returned handles its
-// response later. who is a person's index in onsale.fans, and now is in milliseconds since the opening. The ledger, heldUntil, is
-// the benchmark's own record of who has which seat.
-//
-// Capitalized fields of s are counters for the report. Wasted counts the people who entered the shop and bought nothing, and
-// Lapsed those who came too late for their admission.
-
-// returned handles the response to a call.
 func (s *onsale) returned(call *engineCall) {
 	who := call.who[0]
 	now := s.now()
@@ -45,30 +36,27 @@ func (s *onsale) returned(call *engineCall) {
 
 func (s *onsale) failed(err error) { s.err = cmp.Or(s.err, err) }
 
-// isAdmissionEnded reports whether a call was refused because the admission has ended.
 func isAdmissionEnded(err error) bool {
 	return errors.Is(err, engine.ErrAdmissionExpired) || errors.Is(err, engine.ErrAdmissionReplayed)
 }
 
-// entered handles a person who has entered the shop, or came too late.
 func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 	switch {
 	case call.err == nil && call.hold.HoldID != "":
-		// The person asked for seats on joining the waiting room, and the admission has held them.
+		// The admission has held seats for the person's request.
 		s.accepted(call, who, person, now)
 	case call.err == nil:
 		person.state = fanInside
 		s.tokens[who] = call.position.AdmissionToken
 		if call.position.NoHold != "" {
-			// No seats fitted the request that the person made on joining. Count that as a refusal, so that they choose like a buyer
-			// whose first claim has failed.
+			// A request that nothing fitted counts as a first claim that failed.
 			person.Refusals++
 		}
 		s.advance(who, person, buyer.Entered, now)
 	case isAdmissionEnded(call.err), isHoldEnded(call.err):
 		s.Lapsed++
 		person.state = fanGone
-		if s.rng.Float64() < rejoins { // this share of the latecomers joins the waiting room again
+		if s.rng.Float64() < rejoins {
 			person.estimate = 0
 			s.schedule.add(now+second, who, toArrive)
 		}
@@ -77,9 +65,7 @@ func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 	}
 }
 
-// choose claims seats for a person, in the first of their nights that has free seats. s.maps and s.free are the slightly old seat maps
-// that people see, with their counts of free seats. A map is nil until it is first read. If no night qualifies, the outcome is NoRoom
-// when seats are left but too few for the party, and Done when none are left.
+// choose claims seats in the first of a person's nights that seems to have room.
 func (s *onsale) choose(who uint32, person *fan, now int64) {
 	if person.state != fanInside {
 		return
@@ -91,7 +77,6 @@ func (s *onsale) choose(who uint32, person *fan, now int64) {
 			break
 		}
 
-		// Skip a night that the map shows as sold out. After a refusal, also skip one with too few seats for the party.
 		if s.free[night] == 0 && s.maps[night] != nil {
 			continue
 		}
@@ -104,7 +89,6 @@ func (s *onsale) choose(who uint32, person *fan, now int64) {
 		return
 	}
 
-	// No night was worth a claim.
 	if tooFew {
 		s.advance(who, person, buyer.NoRoom, now)
 		return
@@ -113,7 +97,6 @@ func (s *onsale) choose(who uint32, person *fan, now int64) {
 	s.advance(who, person, buyer.Done, now)
 }
 
-// sendClaim claims seats for a person's party in one night. The person picks them on the map, or else asks for the best available.
 func (s *onsale) sendClaim(who uint32, person *fan, night int) {
 	call := &engineCall{what: claimCall, who: []uint32{who}, night: night}
 	call.req = engine.HoldRequest{EventID: s.events[night], HolderID: FanName(who), AdmissionToken: s.tokens[who]}
@@ -130,7 +113,6 @@ func (s *onsale) sendClaim(who uint32, person *fan, night int) {
 	s.send(call)
 }
 
-// claimed handles the response to a claim.
 func (s *onsale) claimed(call *engineCall, who uint32, person *fan, now int64) {
 	s.latency.Add(call.took, 1)
 	switch {
@@ -141,7 +123,7 @@ func (s *onsale) claimed(call *engineCall, who uint32, person *fan, now int64) {
 	case errors.Is(call.err, engine.ErrSeatsUnavailable), errors.Is(call.err, engine.ErrNotOnSale):
 		s.countRefusal(who)
 
-		// If even the best available seats were refused when they need not be adjacent, the party does not fit at all.
+		// If even seats apart were refused, the party does not fit at all.
 		outcome := buyer.Refused
 		if call.req.Best != nil && call.req.Best.Apart {
 			outcome = buyer.NoRoom
@@ -157,7 +139,6 @@ func (s *onsale) claimed(call *engineCall, who uint32, person *fan, now int64) {
 	}
 }
 
-// recordGrant records a grant in the ledger. If another hold of the seat has not ended, the seat was given twice.
 func (s *onsale) recordGrant(call *engineCall) {
 	for _, id := range call.hold.SeatIDs {
 		seat, ok := s.index.Find(id)
@@ -170,7 +151,7 @@ func (s *onsale) recordGrant(call *engineCall) {
 	}
 }
 
-// setHeldUntil records in the ledger until when the seats of the call's hold are taken, in Unix milliseconds. 0 frees them.
+// setHeldUntil takes Unix milliseconds. 0 frees the seats.
 func (s *onsale) setHeldUntil(call *engineCall, until int64) {
 	for _, id := range call.hold.SeatIDs {
 		if seat, ok := s.index.Find(id); ok {
@@ -179,8 +160,6 @@ func (s *onsale) setHeldUntil(call *engineCall, until int64) {
 	}
 }
 
-// advance asks the buyer model what a person does after the given outcome, and after what pause. It schedules that step, or lets
-// the person leave.
 func (s *onsale) advance(who uint32, person *fan, outcome buyer.Outcome, now int64) {
 	switch step, pause := person.Next(s.habits, s.rng, outcome); step {
 	case buyer.Claim:
@@ -193,7 +172,6 @@ func (s *onsale) advance(who uint32, person *fan, outcome buyer.Outcome, now int
 	}
 }
 
-// decide pays for a hold, releases it, or lets it expire.
 func (s *onsale) decide(who uint32, person *fan) {
 	call := s.holds[who]
 	delete(s.holds, who)
@@ -210,7 +188,6 @@ func (s *onsale) decide(who uint32, person *fan) {
 	s.Wasted++
 }
 
-// bought handles the response to a payment.
 func (s *onsale) bought(call *engineCall, person *fan) {
 	person.state = fanBooked
 	switch {

@@ -11,8 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// PatternsCmd is usher bench patterns. It runs the same flash sale of a real stadium once with each allocation pattern, which is a
-// way to ask for seats. Help describes the patterns and the buyers, and patterns_buyer.go implements them.
+// PatternsCmd runs the same flash sale once with each allocation pattern, which is a way to ask for seats.
 type PatternsCmd struct {
 	engineFlags
 
@@ -28,7 +27,6 @@ type PatternsCmd struct {
 	Rounds     int             `json:"rounds" default:"1" placeholder:"N" help:"How often to hold all sales. The report has the medians."`
 }
 
-// Help describes how the buyers behave, because the results mean nothing without that.
 func (*PatternsCmd) Help() string {
 	return `All sales are in the stadium of usher demo, with 39,616 seats in 1,453 rows. Each sale is a new event, and the same crowd comes to it: buyer 7 wants the same seats in every sale.
 
@@ -51,7 +49,6 @@ The heat map counts by the second, and these sales are over sooner. So two more 
 --map-every shows what older maps cost in rejected claims. It holds only the sale without the heat map, once for each interval. Buyers first choose from a map that is updated at that interval. A buyer who is rejected gets a current one, as from a server.`
 }
 
-// Run measures and reports; it fails on any error and on any seat sold twice.
 func (c *PatternsCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -85,7 +82,6 @@ func (c *PatternsCmd) validate() error {
 	)
 }
 
-// saleKinds returns the sales of a round, in order.
 func (c *PatternsCmd) saleKinds() (kinds []saleKind) {
 	for _, every := range c.MapEvery {
 		kinds = append(kinds, saleKind{name: "every " + every.String(), mode: engine.ModeDirect, over: c.Over, mapEvery: every})

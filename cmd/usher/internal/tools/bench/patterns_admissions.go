@@ -12,9 +12,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// admissions replaces the engine's waiting room in usher bench patterns, because that benchmark decides by itself which buyer enters
-// next. It issues admission tokens, and checks them for the engine. A token is a MAC over event and holder, and is valid until the
-// buyer leaves.
+// admissions replaces the engine's waiting room, because usher bench patterns decides by itself which buyer enters next. A token
+// is valid until its buyer leaves.
 type admissions struct {
 	key    [32]byte
 	inside sync.Map // token → struct{}
@@ -42,7 +41,6 @@ func (g *admissions) enter(event, holder string) (token string) {
 
 func (g *admissions) leave(event, holder string) { g.inside.Delete(g.sign(event, holder)) }
 
-// Admitted checks a buyer's token. The engine calls it before each claim.
 func (g *admissions) Admitted(_ context.Context, event, holder, token string) error {
 	if !hmac.Equal([]byte(token), []byte(g.sign(event, holder))) {
 		return fmt.Errorf("%w: not ours", engine.ErrAdmissionInvalid)

@@ -10,19 +10,14 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// In usher bench patterns, simulated buyers choose their seats from a seat map that may be a little old, as a browser's would be.
-// The board is that shared map.
-//
-// Rows are identified by their rank: their position in the order in which buyers prefer them.
-
 // boardView is a seat map as buyers see it. It is never modified.
 type boardView struct {
 	seats *engine.SeatMap
-	room  []uint8   // longest run of free seats in each row, by rank; 255 means 255 or more
-	read  time.Time // when the map was fetched
+	room  []uint8 // longest run of free seats in each row, in the buyers' order of preference; 255 means 255 or more
+	read  time.Time
 }
 
-// board caches the seat map that the buyers of a sale share. It is refreshed when a buyer finds it older than stale.
+// board caches the seat map that the buyers of a sale share. It may be as old as stale, like a browser's.
 type board struct {
 	stadium *rankedStadium
 	event   string
@@ -30,11 +25,10 @@ type board struct {
 	view    atomic.Pointer[boardView]
 	mu      sync.Mutex // held by the buyer who reads the map
 
-	heat heatBoard // caches the engine's heat map, for buyers who avoid contended seats
+	heat heatBoard
 }
 
-// look returns a view that is not stale, and whose version is at least the given one. A buyer learns of a newer version from a
-// refusal. Only one buyer at a time refreshes the map, so the check is repeated under the mutex.
+// look returns a view that is not stale, and has at least the given version.
 func (b *board) look(ctx context.Context, version uint64) (*boardView, error) {
 	if v := b.view.Load(); b.isFresh(v, version) {
 		return v, nil
@@ -59,8 +53,7 @@ func (b *board) isFresh(v *boardView, version uint64) bool {
 	return v != nil && v.seats.Version >= version && time.Since(v.read) <= b.stale
 }
 
-// next returns a new view: old with the changes since its version, or the whole map if old is nil. Reading the whole map each time
-// would cost more than the measured claims.
+// next applies the changes since old to a copy, because reading the whole map each time would cost more than the measured claims.
 func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	if old == nil {
 		return b.first(ctx)
@@ -70,7 +63,7 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 		return nil, err
 	}
 
-	// Other buyers may still be reading the old view, so change a copy. Recount only the rows that have changed.
+	// Other buyers may still be reading the old view.
 	seats := *old.seats
 	seats.Packed = append([]byte(nil), seats.Packed...)
 	v := &boardView{seats: &seats, room: append([]uint8(nil), old.room...)}
@@ -86,7 +79,6 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	return v, nil
 }
 
-// first reads the whole seat map.
 func (b *board) first(ctx context.Context) (*boardView, error) {
 	m, err := b.stadium.Engine.SeatMap(ctx, b.event, 0)
 	if err != nil {

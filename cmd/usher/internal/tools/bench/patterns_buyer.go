@@ -15,11 +15,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file simulates one buyer of usher bench patterns, which compares ways to ask for seats in a flash sale. The buyer picks
-// seats on a shared and slightly old map (the board), thinks, claims them in the sale's mode, and pays or tries again.
-//
-// b.kind describes the sale. If b.kind.over is 0, all buyers come at once; otherwise their arrivals are spread over that time.
-
 const (
 	leaseFor = time.Second
 	maxTurns = 8 // how often a thinking buyer lets others run, at most
@@ -32,7 +27,7 @@ type flashBuyer struct {
 	ctx    context.Context
 	worker worker
 	holder string
-	hold   engine.Hold // the result of the last claim
+	hold   engine.Hold
 	rng    *rand.Rand
 	token  string             // the admission token, in the sale with a waiting room
 	viewer serving.HeatViewer // tells the heat map what the buyer looks at; nil if all buyers come at once
@@ -45,11 +40,9 @@ func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
 	return b
 }
 
-// shop runs the whole visit of a buyer.
 func (b *flashBuyer) shop() (err error) {
 	atomic.AddInt64(&b.visits.buyers, 1)
 
-	// With a waiting room, wait for a free slot.
 	if b.kind.mode == engine.ModeQueue {
 		b.slots <- struct{}{}
 		b.token = b.gate.enter(b.event.ID, b.holder)
@@ -59,7 +52,6 @@ func (b *flashBuyer) shop() (err error) {
 		}()
 	}
 
-	// In a sale that is spread over time, buyers tell the heat map which seats they are looking at.
 	if b.kind.over > 0 {
 		b.viewer, err = serving.Of(b.Engine).HeatViewer(b.ctx, b.event.ID)
 		if err != nil {
@@ -68,7 +60,6 @@ func (b *flashBuyer) shop() (err error) {
 		defer b.viewer.Close()
 	}
 
-	// Visit asks for one step after the other, a claim or a payment, until the buyer is done or gives up.
 	return b.Visit(b.ctx, &b.habits, b.rng, func(step buyer.Step) (buyer.Outcome, error) {
 		if step == buyer.Pay {
 			return b.pay()
@@ -77,11 +68,8 @@ func (b *flashBuyer) shop() (err error) {
 	})
 }
 
-// pick chooses seats, and returns the version of the map that they were chosen from. The seats are nil if no row has room for the
-// party. With b.kind.heat, the buyer consults the engine's heat map, which shows where others compete, and avoids those seats.
+// pick returns nil seats if no row has room for the party. version is that of the map that they were chosen from.
 func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
-	// A sale has two cached maps. A buyer who has not been refused yet reads b.first, which may be older. After a refusal, the buyer
-	// reads b.board.
 	from := b.board
 	if b.known == 0 {
 		from = b.first
@@ -105,7 +93,7 @@ func (b *flashBuyer) lookAt(seats []int) error {
 	return b.viewer.Look(heat.Sight{SeatIDs: buyer.SeatIDs(b.Index, seats)})
 }
 
-// think lets time pass, so that other buyers can take the chosen seats. In a sale where all come at once, it only yields the CPU.
+// think lets time pass, so that other buyers can take the chosen seats.
 func (b *flashBuyer) think() {
 	if b.kind.over > 0 {
 		time.Sleep(b.cmd.Think/2 + time.Duration(b.rng.Int64N(int64(b.cmd.Think))))
@@ -116,7 +104,6 @@ func (b *flashBuyer) think() {
 	}
 }
 
-// claim chooses seats, thinks, and asks for them in the way of the sale's pattern.
 func (b *flashBuyer) claim() (buyer.Outcome, error) {
 	seats, version, err := b.pick()
 	if err != nil || seats == nil {
@@ -134,7 +121,7 @@ func (b *flashBuyer) claim() (buyer.Outcome, error) {
 		request.Accept = engine.AcceptSubstitute
 	}
 
-	// Claim the seats. A refusal tells the buyer how new the next map must be.
+	// A refusal tells the buyer how new the next map must be.
 	start := time.Now()
 	b.hold, err = b.Engine.Hold(context.Background(), request) // a deadline would slow the caller down
 	took := time.Since(start)
@@ -155,7 +142,7 @@ func (b *flashBuyer) claim() (buyer.Outcome, error) {
 	return buyer.Refused, nil
 }
 
-// pay books the seats. A buyer whose lease has ended by then is refused, and may try again.
+// pay treats an ended lease as a refusal, so the buyer may try again.
 func (b *flashBuyer) pay() (buyer.Outcome, error) {
 	err := b.book()
 	if b.kind.mode == engine.ModeLease && isHoldEnded(err) {
@@ -166,7 +153,6 @@ func (b *flashBuyer) pay() (buyer.Outcome, error) {
 		return buyer.Done, err
 	}
 
-	// Record the sale in the benchmark's ledger of grants, and count it.
 	h := &b.hold
 	b.Grant(b.event, h.SeatIDs)
 	atomic.AddInt64(&b.visits.seated, 1)
@@ -180,7 +166,6 @@ func (b *flashBuyer) pay() (buyer.Outcome, error) {
 	return buyer.Done, nil
 }
 
-// book turns the hold into a booking. A buyer with a lease first thinks, renews the lease, and thinks again.
 func (b *flashBuyer) book() error {
 	h := &b.hold
 	if b.kind.mode == engine.ModeLease {
@@ -195,5 +180,4 @@ func (b *flashBuyer) book() error {
 	return err
 }
 
-// anyRow accepts every row.
 func anyRow(buyer.Row) bool { return true }

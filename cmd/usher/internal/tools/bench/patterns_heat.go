@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file simulates the buyers of usher bench patterns who use the heat map. The engine's heat map estimates, from what other
-// buyers look at and claim, the chance that a claim for given seats wins. These buyers avoid seats with a low chance.
-
 const (
 	// heatEvery is how old a heat report may be. Making one reads every seat.
 	heatEvery = 250 * time.Millisecond
@@ -20,15 +17,13 @@ const (
 	heatChoices = 8
 )
 
-// heatBoard caches the heat map for a sale's buyers.
 type heatBoard struct {
 	mu        sync.Mutex
-	read      time.Time          // when contended was computed
-	contended map[string]bool    // sections with less than the wanted chance
-	frames    serving.HeatFrames // computes the chance for given seats; created at first use
+	read      time.Time
+	contended map[string]bool // sections with less than the wanted chance
+	frames    serving.HeatFrames
 }
 
-// sections returns the sections in which the chance to get a seat is below the given one.
 func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, error) {
 	h := &b.heat
 	h.mu.Lock()
@@ -51,7 +46,6 @@ func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, 
 	return contended, nil
 }
 
-// chance returns the probability of getting the seats that a buyer looks at.
 func (b *board) chance(ctx context.Context, at heat.Focus) (float64, error) {
 	h := &b.heat
 	h.mu.Lock()
@@ -70,9 +64,8 @@ func (b *board) chance(ctx context.Context, at heat.Focus) (float64, error) {
 	return looks[0].Chance, nil
 }
 
-// chooseByHeat considers up to heatChoices sets of seats, and prefers rows outside the contended sections. It takes the first set
-// that has the wanted chance, or else the set with the best chance. The buyer keeps looking at the chosen seats, which the heat
-// map counts.
+// chooseByHeat takes the first set of seats that has the wanted chance, or else the best. The buyer keeps looking at the chosen
+// seats, which the heat map counts.
 func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 	contended, err := b.board.sections(b.ctx, b.cmd.HeatChance)
 	if err != nil {

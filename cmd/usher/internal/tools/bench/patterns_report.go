@@ -9,17 +9,15 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// patternsReport is the report of usher bench patterns, which runs the same flash sale with each way to ask for seats. It holds the
-// medians of all rounds, and the sums of all faults. "Conversion" is the share of buyers who leave with seats.
+// patternsReport holds the medians of all rounds, and the sums of all faults.
 type patternsReport struct {
 	Bench    string       `json:"bench"`
 	Patterns []patternRow `json:"patterns,omitempty"`
-	// FanOut is the conversion that buyers gain by accepting substitute seats. It is the conversion of the pattern skip_locked, which
-	// accepts substitutes, minus that of the pattern direct, which insists on the chosen seats.
+	// FanOut is the conversion that buyers gain by accepting substitutes: that of skip_locked minus that of direct.
 	FanOut float64 `json:"fan_out_adds_conversion"`
 	// FanOutFirst is the same for the first attempt of each buyer.
 	FanOutFirst float64 `json:"fan_out_adds_first_try"`
-	// Heat holds the two sales that compare buyers without and with the heat map. It is empty with --over 0s.
+	// Heat holds the sales without and with the heat map. It is empty with --over 0s.
 	Heat        []patternRow `json:"heat,omitempty"`
 	HeatRetries float64      `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
 	HeatAdds    float64      `json:"heat_adds_conversion,omitempty"`
@@ -33,7 +31,6 @@ type patternsReport struct {
 	ThinkS  float64 `json:"think_s"`
 }
 
-// patternRow holds the results of one kind of sale.
 type patternRow struct {
 	Pattern           string  `json:"pattern"`
 	AttemptsPerSecond float64 `json:"attempts_per_second"`
@@ -54,7 +51,6 @@ type patternRow struct {
 	Audit
 }
 
-// rowOf sums up one sale.
 func rowOf(t totals, v visits) patternRow {
 	return patternRow{
 		AttemptsPerSecond: t.AttemptsPerSecond, P50: t.All.P50, P99: t.All.P99, GrantedP50: t.Won.P50, GrantedP99: t.Won.P99,
@@ -72,13 +68,12 @@ func share(n, total int64) float64 {
 	return float64(n) / float64(total)
 }
 
-// metric points to a field of a patternRow, and says to how many decimals its median is rounded.
 type metric struct {
 	v        *float64
 	decimals int
 }
 
-// measured lists the fields of the row of which a median is taken. The order is the same for every row.
+// measured lists the fields of which a median is taken.
 func (l *patternRow) measured() []metric {
 	return []metric{
 		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4},
@@ -86,7 +81,6 @@ func (l *patternRow) measured() []metric {
 	}
 }
 
-// medianRow returns the median of each number, and the sums of the faults.
 func medianRow(name string, rows []patternRow) patternRow {
 	out := patternRow{Pattern: name}
 	for i := range rows {
@@ -113,7 +107,6 @@ func median(x []float64) float64 {
 	return (x[(len(x)-1)/2] + x[len(x)/2]) / 2
 }
 
-// sumUp makes the report. rowsByKind[i] holds the results of kinds[i], one row for each round.
 func (c *PatternsCmd) sumUp(stadium *rankedStadium, kinds []saleKind, rowsByKind [][]patternRow) *patternsReport {
 	r := &patternsReport{Bench: "patterns", PatternsCmd: *c, Seats: stadium.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds(), ThinkS: c.Think.Seconds()}
 	for i, kind := range kinds {
@@ -128,7 +121,7 @@ func (c *PatternsCmd) sumUp(stadium *rankedStadium, kinds []saleKind, rowsByKind
 		}
 	}
 
-	// Derive the comparisons. They rely on the order of the kinds: direct, then skip_locked; without heat, then with it.
+	// The comparisons rely on the order of saleKinds.
 	if r.Maps != nil {
 		return r
 	}
@@ -146,7 +139,6 @@ func (c *PatternsCmd) sumUp(stadium *rankedStadium, kinds []saleKind, rowsByKind
 	return r
 }
 
-// Verdict returns the first fault of any sale.
 func (r *patternsReport) Verdict() error {
 	for _, row := range slices.Concat(r.Patterns, r.Heat, r.Maps) {
 		if err := row.Verdict(); err != nil {
@@ -156,7 +148,6 @@ func (r *patternsReport) Verdict() error {
 	return nil
 }
 
-// Print writes the report as text.
 func (r *patternsReport) Print(t *cli.Term) {
 	if r.Maps != nil {
 		t.Printf("%d buyers for %d seats over %v s, who think for %v s, by how often their maps are updated; %s, %s\n",
@@ -176,7 +167,6 @@ func (r *patternsReport) Print(t *cli.Term) {
 	t.Printf("  the heat map avoids %.0f %% of the attempts after the first, and adds %.1f percentage points to the buyers who leave with seats\n", 100*r.HeatRetries, 100*r.HeatAdds)
 }
 
-// printTimed prints sales that should have lasted for --over.
 func (r *patternsReport) printTimed(t *cli.Term, rows []patternRow) {
 	printRows(t, rows)
 	for _, row := range rows {

@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/charts/sample"
 )
 
-// This file sets up and runs one sale of usher bench patterns: a crowd rushes for the seats of a stadium, and all its buyers ask
-// for seats in the same way. A board is the cached seat map from which they choose.
-
-// saleKind is an allocation pattern, and how buyers behave in the sale.
 type saleKind struct {
 	name string
 	mode engine.Mode
@@ -26,38 +22,35 @@ type saleKind struct {
 	mapEvery time.Duration // the age limit of the map for first attempts; if 0, they use the sale's board
 }
 
-// flashSale is one event on sale, with its buyers.
 type flashSale struct {
 	*rankedStadium
-	load   load // runs the clients, and hands out the numbers of the buyers
+	load   load
 	cmd    *PatternsCmd
 	kind   saleKind
 	habits buyer.Habits
-	event  *Event // with the benchmark's own ledger of granted seats
+	event  *Event
 	board  *board
-	first  *board        // the map for first attempts; the same as board unless kind.mapEvery is set
-	gate   *admissions   // issues the admission tokens in the sale with a waiting room
+	first  *board // the map for first attempts; the same as board unless kind.mapEvery is set
+	gate   *admissions
 	slots  chan struct{} // a semaphore for the buyers whom the waiting room has admitted
 	visits visits
 }
 
-// visits counts how the buyers' visits ended. Buyers add to it atomically.
+// visits is updated atomically.
 type visits struct {
-	buyers       int64 // buyers who came
-	seats        int64 // seats that were sold
+	buyers       int64
+	seats        int64
 	leasesLost   int64 // leases that ended before the payment
-	seated       int64 // buyers who left with seats
-	substituted  int64 // buyers who got other seats than they chose
-	foundNothing int64 // buyers who saw no room for their party
-	firstTry     int64 // buyers who got seats with the first attempt
+	seated       int64
+	substituted  int64
+	foundNothing int64
+	firstTry     int64
 }
 
-// run lets the buyers in, with no more in the shop than there are clients, and waits until the last one has left.
 func (s *flashSale) run(ctx context.Context) (patternRow, error) {
 	start := time.Now()
 	s.load.Run(ctx, s.cmd.Clients, MaxDuration, func(ctx context.Context, w worker) error {
 		for i := s.load.Take(1); i < s.cmd.Buyers && s.load.Running(); i = s.load.Take(1) {
-			// Spread the buyers' arrivals evenly over the sale's duration.
 			due := time.Duration(float64(s.kind.over) * float64(i) / float64(s.cmd.Buyers))
 			if early := due - time.Since(start); early > time.Millisecond && !cli.Sleep(ctx, early) {
 				break
@@ -78,7 +71,6 @@ type rankedStadium struct {
 	buyer.RowTaste
 }
 
-// newStadium stores the stadium's chart.
 func newStadium(ctx context.Context, e *engine.Engine) (*rankedStadium, error) {
 	c, err := charts.Import(sample.Metalist, "csv", "")
 	if err != nil {
@@ -91,7 +83,6 @@ func newStadium(ctx context.Context, e *engine.Engine) (*rankedStadium, error) {
 	return &rankedStadium{stage, buyer.NewRowTaste(stage.Index)}, nil
 }
 
-// open creates an event, and returns its sale.
 func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, gate *admissions) (*flashSale, error) {
 	h.Spec.WaitingRoom = nil
 	if k.mode == engine.ModeQueue {
@@ -107,8 +98,7 @@ func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, ga
 		board:  &board{stadium: h, event: event.ID, stale: c.Stale},
 	}
 	s.first = s.board
-	// Give first attempts a cached map of their own. A refused buyer refreshes the map that it reads. If all shared one map, that
-	// would also refresh it for first attempts, and --map-every would have little effect.
+	// A refused buyer refreshes the map that it reads. If first attempts shared that map, --map-every would have little effect.
 	if k.mapEvery > 0 {
 		s.first = &board{stadium: h, event: event.ID, stale: k.mapEvery}
 	}

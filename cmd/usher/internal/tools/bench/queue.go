@@ -9,11 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A ticket here is a queue ticket: a person's entry in the waiting room. The "places" in the help and the report are positions in
-// the line.
-
-// QueueCmd is usher bench queue, which measures a waiting room. People join its lobby before the opening, a draw gives them their
-// positions, some are admitted, and more join the line.
+// QueueCmd measures a waiting room. The "places" in its help and report are positions in the line.
 type QueueCmd struct {
 	engineFlags
 	RequestsFlag
@@ -21,7 +17,6 @@ type QueueCmd struct {
 	Tickets int `json:"tickets" required:"" placeholder:"N" help:"How many people join before the opening, up to 50000000. A tenth as many join after the draw."`
 }
 
-// Help explains the results.
 func (*QueueCmd) Help() string {
 	return `People join with engine.JoinMany: 16,384 in a call, four calls at once, each person under another name. joins_per_second is measured from the first call to the last response. A join returns once it is in the log of a majority. line_joins_per_second is the same for people who join after the draw, while others are admitted.
 
@@ -71,7 +66,6 @@ const (
 	queuePerMinute = 60_000
 )
 
-// Run measures and reports. It fails on any error, and on any wrong position.
 func (c *QueueCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := cmp.Or(InRange("--tickets", c.Tickets, 1, maxQueueTickets), c.CheckRequests()); err != nil {
 		return err
@@ -89,7 +83,6 @@ func (c *QueueCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// run takes the benchmark's steps in order. Each step fills in its fields of the report.
 func (q *queueStage) run(ctx context.Context, rep *queueReport) error {
 	q.empty = heapInUse() // the baseline for measureMemory
 	for _, step := range []func(context.Context, *queueReport) error{
@@ -102,7 +95,6 @@ func (q *queueStage) run(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// Verdict fails for any wrong ticket or position.
 func (r *queueReport) Verdict() error {
 	return cmp.Or(
 		Fault(r.SecondTickets > 0, "%d of %d people who joined again got another ticket", r.SecondTickets, r.Sampled),
@@ -112,7 +104,6 @@ func (r *queueReport) Verdict() error {
 	)
 }
 
-// Print writes the report as text.
 func (r *queueReport) Print(t *cli.Term) {
 	t.Printf("%d people in the lobby, %d after them, %s\n", r.Tickets, r.LineTickets, r.Setup())
 	t.Printf("  joins     %12.0f /s in the lobby, %.0f /s after the draw\n", r.JoinsPerSecond, r.LineJoins)

@@ -12,19 +12,13 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file holds the last steps of usher bench queue, which run once everybody has joined the waiting room and admissions are
-// paused. They measure memory and lookups, and check the positions. Queue tickets are numbered from 1.
-//
-// q.line is the engine's handle on the waiting room. A view is read access to the room's state on one replica.
-
 const (
 	positionLookups   = 200_000
 	positionShared    = 1000 // lookups in one view; bounded, because a view blocks the room's writers
 	positionsCompared = 100_000
 )
 
-// heapInUse returns the bytes of reachable objects. It collects twice, because the memory of objects
-// with finalizers is freed by the second collection.
+// heapInUse collects twice, because objects with finalizers are freed by the second collection.
 func heapInUse() uint64 {
 	runtime.GC()
 	runtime.GC()
@@ -33,14 +27,12 @@ func heapInUse() uint64 {
 	return m.HeapAlloc
 }
 
-// measureMemory measures the memory that a ticket takes.
 func (q *queueStage) measureMemory(_ context.Context, rep *queueReport) error {
 	grown := float64(int64(heapInUse() - q.empty))
 	rep.BytesPerTicket = grown / float64(q.joined) / float64(q.line.Replicas())
 	return q.line.Inspect(func(v serving.LineDetails) { rep.StructureBytes = float64(v.Bytes()) / float64(q.joined) })
 }
 
-// timePositions measures how long it takes to find a random ticket's position.
 func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(1, 1))
 	tickets := make([]uint32, positionLookups)
@@ -53,7 +45,6 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 		sum += at
 	}
 
-	// First take a view of the room for each lookup, and then share a view among many.
 	var ticket uint32
 	lookUpTicket := func(v serving.LineView) { lookUp(v, ticket) } // made once, so that no allocation is timed
 	start := time.Now()
@@ -79,7 +70,6 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	return nil
 }
 
-// compare checks that all replicas have the same positions.
 func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(2, 2))
 	tickets := make([]uint32, min(positionsCompared, q.joined))
@@ -91,13 +81,11 @@ func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	return err
 }
 
-// positionSeen is what one replica reports about a ticket.
 type positionSeen struct {
 	state    string
 	position int
 }
 
-// differing counts how often a replica disagrees with the first replica about one of the tickets.
 func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 	first := make([]positionSeen, len(tickets))
 	for replica := range q.line.Replicas() {
@@ -119,7 +107,6 @@ func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 	return n, nil
 }
 
-// redraw replays the draw from its published list, and compares the results.
 func (q *queueStage) redraw(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
 	draw, err := q.engine.Rooms().DrawOf(ctx, q.event)

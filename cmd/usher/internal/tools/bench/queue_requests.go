@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file is usher bench queue --requests. A person who joins the waiting room may say which seats they want: how many, of which
-// categories, and at what price. That is a request. When the person is admitted, the engine holds matching seats, and that hold is an
-// offer. The file generates varied requests, and checks that they are stored correctly and that the offers fit them.
-
 var (
 	queueCategories = []string{"upper tier", "corner", "lower tier", "side", "pitch", "premium"} // the cheapest first
 	queueTypes      = []string{"child", "student", "senior"}
@@ -26,7 +22,6 @@ func queuePrice(category string) int64 {
 	return 6000 * int64(1+slices.Index(queueCategories, category))
 }
 
-// queueEvent returns a chart whose rows take the categories in turn, and its prices.
 func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
 	c := plainChart(seats)
 	spec := engine.EventSpec{Prices: map[string]engine.Money{}}
@@ -53,7 +48,6 @@ func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
 // measurement.
 type queueParties [509]engine.SeatRequest
 
-// newQueueParties draws the pool: each request has a party size, some categories, and one or two ticket types.
 func newQueueParties() *queueParties {
 	parties := new(queueParties)
 	rng := rand.New(rand.NewPCG(3, 3))
@@ -71,14 +65,12 @@ func newQueueParties() *queueParties {
 	return parties
 }
 
-// requestBuffer is reusable memory for one person's request and the maximum price that it points to.
 type requestBuffer struct {
 	request engine.SeatRequest
 	price   engine.Money
 }
 
-// request returns a person's request, or nil if they have none. It builds the request in b, to avoid allocating. The maximum price is
-// scattered over many values, so that requests differ.
+// request returns a person's request, or nil. It builds the request in b, to avoid allocating.
 func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 	if !q.HasRequest(person) {
 		return nil
@@ -90,8 +82,6 @@ func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 	return &b.request
 }
 
-// checkRequests reads back the requests of the people in q.sample, and compares them with the requests that were sent. q.sample maps
-// the numbers of some people to their queue tickets.
 func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
 	for person, ticket := range q.sample {
 		position, err := q.engine.QueuePlace(ctx, ticket)
@@ -105,7 +95,7 @@ func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
 	return nil
 }
 
-// checkOffers checks the holds that admissions have made. The room must be paused.
+// checkOffers needs the room to be paused.
 func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	var admitted []uint32
 	if err := q.line.View(func(v serving.LineView) {
@@ -137,14 +127,11 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// acceptsCategory reports whether a request names a category, and can afford it.
 func acceptsCategory(r *engine.SeatRequest, category string) bool {
 	return slices.Contains(r.Categories, category) && queuePrice(category) <= r.MaxPrice.Amount
 }
 
-// readOffer returns the status of queue ticket n, and the hold that its admission has made, if any. It does not accept the hold.
-// It fails if the admission has ignored a request, or has held the wrong number of seats. Fault returns an error only if its
-// condition is true.
+// readOffer returns the status of queue ticket n and the hold that its admission has made, if any, without accepting it.
 func readOffer(ctx context.Context, e *engine.Engine, line serving.LocalLine[engine.Place], n uint32) (position engine.Place, hold engine.Hold, err error) {
 	position, err = line.Place(ctx, n)
 	if err != nil {

@@ -14,32 +14,27 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file holds the first steps of usher bench queue: people join a waiting room's lobby, some join again, the room opens and
-// draws their positions, more join the line, and admissions are paused. Each step fills in its fields of the report.
-
 const (
 	queueCallers = 4
 	queueBatch   = 16_384 // joins a call
 	queueSample  = 4096   // people who join again
 )
 
-// queueStage is an event with a waiting room, and a sample of its tickets.
 type queueStage struct {
 	RequestsFlag
 	index   *chart.Index
-	parties *queueParties // with --requests: the seats that people ask for on joining
+	parties *queueParties
 	engine  *engine.Engine
 	clock   *fastClock
 	event   string
 	line    serving.LocalLine[engine.Place]
-	joined  int    // people who came
+	joined  int
 	empty   uint64 // heap size before the first join
 
 	mu     sync.Mutex
 	sample map[int]string // person → ticket
 }
 
-// newQueueStage creates an event whose room opens when its clock is stepped.
 func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *QueueCmd) (*queueStage, error) {
 	layout, spec := queueEvent(min(1000+c.Tickets, onsaleSeats))
 	spec.OnsaleAt = new(clock.Wall().Add(queueLead))
@@ -55,8 +50,7 @@ func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *Q
 	}, err
 }
 
-// nameAll gives the requests the holder ids fan-N, counting up from firstPerson. The ids are slices of one string, so that allocations do
-// not distort the measurement.
+// nameAll makes the holder ids slices of one string, so that allocations do not distort the measurement.
 func nameAll(joins []engine.JoinRequest, firstPerson int) {
 	names := make([]byte, 0, 16*len(joins))
 	ends := make([]int, len(joins))
@@ -72,8 +66,7 @@ func nameAll(joins []engine.JoinRequest, firstPerson int) {
 	}
 }
 
-// join lets the given number of people join, numbered from firstPerson. Several callers take batches of them from a shared
-// counter. It returns the load that ran the callers, which holds their elapsed time and CPU time.
+// join returns the load that ran the callers, for its elapsed time and CPU time.
 func (q *queueStage) join(ctx context.Context, firstPerson, people int) (*load, error) {
 	var l load
 	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ worker) (err error) { // ctx has the real limit
@@ -91,8 +84,6 @@ func (q *queueStage) join(ctx context.Context, firstPerson, people int) (*load, 
 	return &l, l.Err()
 }
 
-// call joins one batch, whose people are numbered from firstPerson, and adds some of their tickets to q.sample. people is the
-// total over all batches, which determines how sparse the sample is.
 func (q *queueStage) call(ctx context.Context, joins []engine.JoinRequest, firstPerson, people int) error {
 	nameAll(joins, firstPerson)
 	positions, err := q.engine.JoinMany(ctx, q.event, joins)
@@ -100,7 +91,6 @@ func (q *queueStage) call(ctx context.Context, joins []engine.JoinRequest, first
 		return fmt.Errorf("joining: %w", err)
 	}
 
-	// Sample the people whose number is a multiple of stride.
 	stride := max(people/queueSample, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -111,7 +101,6 @@ func (q *queueStage) call(ctx context.Context, joins []engine.JoinRequest, first
 	return nil
 }
 
-// joinLobby joins the people who come before the opening.
 func (q *queueStage) joinLobby(ctx context.Context, rep *queueReport) error {
 	l, err := q.join(ctx, 0, rep.Tickets)
 	rep.JoiningSeconds = l.Elapsed.Seconds()
@@ -120,7 +109,6 @@ func (q *queueStage) joinLobby(ctx context.Context, rep *queueReport) error {
 	return err
 }
 
-// joinAgain lets the people in the sample join once more: each must get the ticket they have.
 func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	var joins []engine.JoinRequest
 	var had []string
@@ -141,8 +129,7 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// open steps the clock to the opening, and waits until all positions are drawn and somebody is admitted. It records when it first
-// saw each of the two, in milliseconds; 0 means not yet.
+// open steps the clock to the opening, and times the draw and the first admission.
 func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
 	q.clock.AdvanceTo(q.clock.Monotonic() + queueLead)
@@ -169,7 +156,6 @@ func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// joinLine joins the people who come after the draw.
 func (q *queueStage) joinLine(ctx context.Context, rep *queueReport) error {
 	if rep.LineTickets == 0 {
 		return nil
@@ -179,7 +165,6 @@ func (q *queueStage) joinLine(ctx context.Context, rep *queueReport) error {
 	return err
 }
 
-// pause stops the admissions, and counts the tickets.
 func (q *queueStage) pause(ctx context.Context, rep *queueReport) error {
 	paused := "paused"
 	room, err := q.engine.Rooms().SetRoom(ctx, q.event, engine.RoomChange{State: &paused, Reason: "counting"})

@@ -12,14 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file prepares realistic buyers for the benchmarks with --real. A stage is the set of events that a benchmark sells.
-
-// realStage holds events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
-// per-holder limit and the rule against leaving single seats. Call Open, then pairs, then admit; each buyer can then make one
-// claim.
+// realStage holds events with the settings of [RealSpec]. Call Open, then pairs, then admit; each buyer can then make one claim.
 type realStage struct {
 	*stage
-	buyers int // how many were created so far, which numbers the holders
+	buyers int
 }
 
 // realBuyer holds what one real claim needs. The claim is the first use of the buyer's admission.
@@ -33,7 +29,6 @@ type realBuyer struct {
 	tickets   []engine.TicketRequest // one child ticket, for the first named seat or for one of the best available
 }
 
-// newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
 func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int, taxed bool) (*realStage, error) {
 	spec := RealSpec(c)
 	if taxed {
@@ -48,7 +43,6 @@ func (s *realStage) isFull() bool {
 	return len(s.Events) >= maxEvents || len(s.Events)*len(s.SeatIDs) >= maxRealSeats
 }
 
-// minSeats returns the size of the smallest event.
 func minSeats(real bool) int {
 	if real {
 		return buyer.RowSeats
@@ -57,14 +51,13 @@ func minSeats(real bool) int {
 }
 
 // pairs returns the buyers of the events from number first on, in the order in which they claim. The chart must be a stadium.
-// Each buyer wants two seats: the best available, or a pair that nobody else wants, far from that of the buyer before.
+// Each wants the best available pair, or one that nobody else wants.
 func (s *realStage) pairs(first int, best bool) []realBuyer {
 	pairs := buyer.PairsOf(len(s.SeatIDs))
 	perEvent := pairs.Buyers()
 	buyersPerBatch := s.Series * perEvent
 	buyers := make([]realBuyer, perEvent*(len(s.Events)-first))
 	for i := range buyers {
-		// s.Series events are on sale at a time. Their buyers form a batch, and go to those events in turn.
 		batch := i / buyersPerBatch
 		inBatch := i % buyersPerBatch
 		event := s.Events[first+batch*s.Series+inBatch%s.Series]
@@ -96,8 +89,7 @@ func (s *realStage) newBuyer(event *Event) realBuyer {
 	return realBuyer{event: event, holder: holder, key: key, tickets: []engine.TicketRequest{{Type: buyer.ChildTicket}}}
 }
 
-// admit lets the buyers join their events' waiting rooms, and waits until each has an admission token. They must claim
-// within buyer.AdmissionTime.
+// admit waits until each buyer has an admission token. They must claim within buyer.AdmissionTime.
 func (s *realStage) admit(ctx context.Context, buyers []realBuyer) error {
 	ctx, cancel := context.WithTimeout(ctx, buyer.AdmissionTime/2)
 	defer cancel()
@@ -115,7 +107,6 @@ func (s *realStage) admit(ctx context.Context, buyers []realBuyer) error {
 	return nil
 }
 
-// admitTo joins the buyers to one event's waiting room, and polls their tickets in order until each is admitted.
 func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*realBuyer) error {
 	joins := make([]engine.JoinRequest, len(buyers))
 	for i, b := range buyers {
@@ -140,7 +131,6 @@ func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*realB
 	return nil
 }
 
-// request returns the buyer's claim.
 func (s *realStage) request(b *realBuyer) engine.HoldRequest {
 	return engine.HoldRequest{
 		EventID: b.event.ID, HolderID: b.holder, SeatIDs: b.seats, Best: b.best, Tickets: b.tickets,
