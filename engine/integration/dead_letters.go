@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists, retries and drops the dead letters of a venue's webhook. They are kept by s.outbox, which delivers webhooks and
-// knows each webhook as a "subscriber" with a 16-byte id.
-
 // DeadLetter is a message that a webhook's receiver has rejected for so long that later ones were sent instead. It stays in the list
 // until it is delivered or dropped. It also leaves the list if its booking changes again, because the new change is sent as a new
 // message.
@@ -25,7 +22,7 @@ type DeadLetter struct {
 	Retrying  bool      `json:"retrying,omitempty"` // it is being sent again
 }
 
-// DeadLetterQuery selects a page of a webhook's dead letters. The embedded Ref names the webhook by its venue and its id.
+// DeadLetterQuery selects a page of a webhook's dead letters.
 type DeadLetterQuery struct {
 	Ref
 	After string // DeadLetterPage.Next of the previous page
@@ -44,7 +41,6 @@ type DeadLetterPage struct {
 func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLetterPage, error) {
 	s := serviceOf(svc)
 
-	// find looks the webhook up, unless its last argument is a validation error.
 	webhook, err := s.find(ctx, q.Ref, input.PageLimit(&q.Limit))
 	if err != nil {
 		return DeadLetterPage{}, err
@@ -52,7 +48,6 @@ func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLet
 	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(webhook.ID)}, nil, q.After, q.Limit)
 	page := DeadLetterPage{Items: []DeadLetter{}, Next: next, Incomplete: incomplete}
 
-	// A message's field Aside is the record of its failure.
 	for _, message := range found {
 		page.Items = append(page.Items, DeadLetter{
 			MessageID: message.ID(), Type: message.Type(), EventID: message.EventID, BookingID: message.BookingID,
@@ -83,11 +78,9 @@ func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) 
 	return serviceOf(svc).changeDeadLetters(ctx, c, shard.AsideDrop)
 }
 
-// changeDeadLetters retries or drops the chosen dead letters, and returns how many there were. action is shard.AsideRetry or
-// shard.AsideDrop.
 func (s *service) changeDeadLetters(ctx context.Context, c Choice, action shard.AsideStep) (int, error) {
 	which, invalid := s.outbox.Choose(c.MessageIDs, c.All)
-	webhook, err := s.find(ctx, c.Ref, invalid) // fails with invalid, if that is an error
+	webhook, err := s.find(ctx, c.Ref, invalid)
 	if err != nil {
 		return 0, err
 	}

@@ -22,16 +22,13 @@ type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
-// service implements Service. outbox delivers webhooks, and gives access to this node's replicas. ready returns an error if the
-// engine cannot serve a call, or if one of invalid, the results of input checks, is an error. origins caches which venues allow each
-// web origin.
 type service struct {
 	outbox  *webhooks.Outbox
 	ready   func(ctx context.Context, invalid ...error) error
 	origins atomic.Pointer[originIndex]
 }
 
-// serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
+// serviceOf returns nil for a nil or zero Service, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
 	if svc != nil {
 		s, _ = svc.impl.(*service)
@@ -47,23 +44,20 @@ func New(o engineOutbox, ready func(ctx context.Context, invalid ...error) error
 	return &Service{&service{outbox: o, ready: ready}}
 }
 
-// read is the first step of an operation on a venue. It returns the webhooks and origins of all venues, as recent as the context
-// asks for. They are stored in the directory, the Raft group that holds the cluster's shared data. read fails if one of invalid is
-// an error.
+// read returns the webhooks and origins of all venues, as recent as ctx asks for.
 func (s *service) read(ctx context.Context, venueID string, invalid ...error) (x directory.Integrations, err error) {
 	if err := s.ready(ctx, append(invalid, checkVenue("venue_id", venueID))...); err != nil {
 		return x, err
 	}
-	if err := s.outbox.Replicas.AwaitFreshness(ctx, 0); err != nil { // group 0 is the directory
+	if err := s.outbox.Replicas.AwaitFreshness(ctx, 0); err != nil {
 		return x, err
 	}
 	return s.outbox.Integrations()
 }
 
-// withLeaderRead returns a context in which read sees all that the directory's leader has.
 func withLeaderRead(ctx context.Context) context.Context {
 	if ctx == nil {
-		return nil // read rejects it
+		return nil
 	}
 	return replicas.WithLevel(ctx, replicas.Linearizable)
 }

@@ -14,11 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file stores the web origins that each venue allows, for CORS. They are kept in the directory, the Raft group that holds the
-// cluster's settings. Service is the exported handle, and serviceOf returns its implementation, which reaches the node's replicas
-// through s.outbox.
-
-// directoryGroup is the number of the directory's Raft group.
 const directoryGroup = 0
 
 // Origins are the web origins whose pages may call the API and open the websocket for a venue. At other venues they may do
@@ -38,7 +33,6 @@ func (svc *Service) Origins(ctx context.Context, venueID string) (Origins, error
 func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) {
 	s := serviceOf(svc)
 	list, err := checkOrigins(o.Origins)
-	// ready also reports the validation errors that it is given.
 	if err := s.ready(ctx, checkVenue("venue_id", o.VenueID), err); err != nil {
 		return Origins{}, err
 	}
@@ -55,7 +49,6 @@ func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) 
 // originForm excludes wildcards, paths, and the origin "null", which any page can have.
 var originForm = regexp.MustCompile(`^[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\[[0-9a-f:.]+\])(:[0-9]{1,5})?$`)
 
-// checkOrigins validates the origins, and returns them in canonical form and without duplicates.
 func checkOrigins(given []string) ([]string, error) {
 	if len(given) > directory.MaxVenueOrigins {
 		return nil, input.Invalid("origins", "has %d origins; at most %d are allowed", len(given), directory.MaxVenueOrigins)
@@ -94,8 +87,8 @@ var defaultPorts = map[string]string{"http": "80", "https": "443"}
 // originIndex is a copy of the origins, which requests read without a lock.
 type originIndex struct {
 	applied uint64                  // the last entry of the directory's log that this copy includes
-	from    []*directory.SetOrigins // each venue's origins, from which venues was built
-	venues  map[string][]string     // maps an origin to the venues that allow it
+	from    []*directory.SetOrigins // venues was built from these
+	venues  map[string][]string
 }
 
 // VenuesOf returns the venues that allow an origin, as far as this node knows; the caller must not change them. anyOrigin reports
@@ -112,7 +105,6 @@ func (svc *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 //go:noinline
 func (svc *Service) AllOrigins() map[string][]string { return serviceOf(svc).originIndex().venues }
 
-// originIndex returns the current index. It is rebuilt only if the directory has applied an entry that changed the origins.
 func (s *service) originIndex() *originIndex {
 	old := s.origins.Load()
 	applied := s.outbox.Replicas.Reader(directoryGroup).Applied()
@@ -120,13 +112,12 @@ func (s *service) originIndex() *originIndex {
 		return old
 	}
 
-	// The directory has changed, but perhaps not its origins.
 	stored, err := s.outbox.Integrations()
 	x := &originIndex{applied: applied, from: stored.Origins}
 	switch {
 	case old == nil:
 		x.venues = venuesByOrigin(x.from)
-	case err != nil, slices.Equal(old.from, x.from): // the origins cannot be read because the replica has halted, or are the same
+	case err != nil, slices.Equal(old.from, x.from): // the replica has halted, or the origins are the same
 		x.from, x.venues = old.from, old.venues
 	default:
 		x.venues = venuesByOrigin(x.from)
@@ -135,7 +126,6 @@ func (s *service) originIndex() *originIndex {
 	return x
 }
 
-// venuesByOrigin maps each origin to the venues that allow it.
 func venuesByOrigin(all []*directory.SetOrigins) map[string][]string {
 	venues := map[string][]string{}
 	for _, o := range all {

@@ -20,12 +20,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file creates, changes and lists a venue's webhooks. They are stored in the directory, the Raft group (number 0) that holds
-// the cluster's shared data. Creating and changing go through put, a compare-and-swap. Delivering the messages is not done here.
-//
-// Service is the exported handle, and serviceOf returns its implementation, s. s.read returns the stored webhooks of all venues, and
-// s.outbox gives access to the replicas, the clock and the state of deliveries.
-
 var (
 	// ErrUnknownWebhook means that the venue has no webhook with this id.
 	ErrUnknownWebhook = directory.ErrUnknownWebhook
@@ -45,9 +39,8 @@ type Settings struct {
 	URL      string `json:"url"`
 	News     bool   `json:"news"`     // also send event notifications, as in engine.Hook
 	Imported bool   `json:"imported"` // also send imported bookings, as in engine.Hook
-	// OtherVenues are venues that a booking may include besides the webhook's own. A booking can cover events at several venues, say
-	// first at A and then at B. It is sent only to the webhooks of A, the venue of its first event. Such a webhook receives it only if
-	// OtherVenues lists all the booking's other venues, here B.
+	// OtherVenues are venues that a booking may include besides the webhook's own. A booking over several venues is sent only to
+	// the webhooks of its first event's venue, and only to those that list all its other venues here.
 	OtherVenues []string `json:"other_venues,omitempty"`
 }
 
@@ -81,11 +74,10 @@ type NewWebhook struct {
 func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
 	s := serviceOf(svc)
 
-	// The webhook's id is derived from the idempotency key, so a retry finds the webhook that the first request stored.
 	request, invalid := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	create := func(w *directory.Webhook) (changed bool, err error) {
-		if w.Revision == 0 { // the webhook does not exist yet
+		if w.Revision == 0 {
 			w.Secret = newSecret()
 			w.Created = s.outbox.Wall().UnixMilli()
 			return true, s.set(w, n.Settings)
@@ -101,8 +93,8 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 }
 
 // ChangeWebhook calls change with a webhook's settings, and stores them unless it returns an error. If the webhook is changed
-// meanwhile, change is called again. The webhook keeps its position in the feed of changes and its dead letters (the messages that
-// were given up on), and its deliveries are retried at once.
+// meanwhile, change is called again. The webhook keeps its position in the feed of changes and its dead letters, and its
+// deliveries are retried at once.
 //
 // Errors: ErrUnknownWebhook, ErrWebhookExists.
 func (svc *Service) ChangeWebhook(ctx context.Context, r Ref, change func(*Settings) error) (Webhook, error) {
@@ -199,8 +191,7 @@ func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, er
 	return all, nil
 }
 
-// id decodes WebhookID to the id under which the webhook is stored. For a malformed WebhookID it returns the zero id, which no
-// webhook has.
+// id returns the zero id, which no webhook has, for a malformed WebhookID.
 func (r Ref) id() (id [10]byte) {
 	digits, ok := strings.CutPrefix(r.WebhookID, webhooks.WebhookPrefix)
 	if b, err := publicid.Encoding.DecodeString(digits); ok && err == nil && len(b) == len(id) {
@@ -209,8 +200,7 @@ func (r Ref) id() (id [10]byte) {
 	return id
 }
 
-// find returns a webhook. It may just have been created through another node, so only the leader can say that it does not exist.
-// find therefore reads twice if need be: first as ctx says, and then from the leader. It fails if one of invalid is an error.
+// find asks the leader before it reports ErrUnknownWebhook, because the webhook may just have been created through another node.
 func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory.Webhook, error) {
 	for _, ctx := range []context.Context{ctx, withLeaderRead(ctx)} {
 		stored, err := s.read(ctx, r.VenueID, invalid...)
@@ -224,7 +214,6 @@ func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory
 // edit changes a copy of a webhook. It must be idempotent, because put may call it again on its own result.
 type edit func(*directory.Webhook) (changed bool, err error)
 
-// update edits and stores a webhook that must exist. Otherwise it returns ErrUnknownWebhook.
 func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...error) (*directory.Webhook, error) {
 	return s.put(ctx, r.VenueID, r.id(), func(w *directory.Webhook) (bool, error) {
 		if w.Revision == 0 {
@@ -234,12 +223,11 @@ func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...err
 	}, invalid...)
 }
 
-// put reads a webhook, edits it and writes it with compare-and-swap, retrying after a conflict. If the webhook does not exist,
-// change gets a new one with Revision 0. invalid holds the results of the caller's input checks; if one is an error, put fails with
-// it.
+// put edits a webhook with compare-and-swap, and retries after a conflict. If the webhook does not exist, change gets a new one
+// with Revision 0.
 //
-// A write whose result was lost can conflict with itself when it is sent again. After a conflict the change may therefore have taken
-// effect, and AfterSteps marks the outcome of any later error as unknown.
+// A write whose result was lost can conflict with itself when it is sent again, so after a conflict the outcome of any error is
+// unknown.
 func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
 	for conflicts := 0; ; conflicts++ {
 		stored, err := s.read(withLeaderRead(ctx), venueID, invalid...)
@@ -247,14 +235,12 @@ func (s *service) put(ctx context.Context, venueID string, id [10]byte, change e
 			return nil, replicas.AfterSteps(conflicts, err)
 		}
 
-		// Edit a copy of the webhook, inside the command that will store it.
 		current := cmp.Or(stored.Webhook(venueID, id), &directory.Webhook{ID: id, Venue: venueID})
 		c := &directory.PutWebhook{Webhook: *current}
 		if changed, err := change(&c.Webhook); err != nil || !changed {
 			return &c.Webhook, err
 		}
 
-		// The command succeeds only if the stored webhook still has the revision that was read.
 		c.Replaces = c.Revision
 		c.Revision++
 		if _, err := s.outbox.Replicas.Commit(ctx, directoryGroup, c); !errors.Is(err, directory.ErrConflict) {
@@ -263,8 +249,7 @@ func (s *service) put(ctx context.Context, venueID string, id [10]byte, change e
 	}
 }
 
-// requestID returns a hash that identifies a request and its retries; without a key, the hash is random. The error is that of an
-// invalid key.
+// requestID identifies a request and its retries. Without a key it is random.
 func requestID(operation, venueID, idempotencyKey string) ([16]byte, error) {
 	return input.HalfFingerprint(operation, venueID, cmp.Or(idempotencyKey, rand.Text())), input.CheckOptionalText("Idempotency-Key", idempotencyKey)
 }
@@ -275,7 +260,6 @@ func newSecret() string {
 	return "whsec_" + base64.StdEncoding.EncodeToString(key[:])
 }
 
-// set validates the settings, and copies them to w.
 func (s *service) set(w *directory.Webhook, to Settings) error {
 	if err := s.outbox.Networks.CheckURL(to.URL); err != nil {
 		return input.Invalid("url", "%v", err)
@@ -303,7 +287,6 @@ func (a *Settings) equal(b *Settings) bool {
 	return a.URL == b.URL && a.News == b.News && a.Imported == b.Imported && slices.Equal(a.OtherVenues, b.OtherVenues)
 }
 
-// shown returns the public form of a webhook, without its secret.
 func (s *service) shown(w *directory.Webhook) Webhook {
 	out := Webhook{WebhookID: webhooks.WebhookID(w), VenueID: w.Venue, Settings: settingsOf(w), CreatedAt: localtime.FromLog(w.Created)}
 	if until := localtime.FromLog(w.OldUntil); until.After(s.outbox.Wall()) {
@@ -312,7 +295,6 @@ func (s *service) shown(w *directory.Webhook) Webhook {
 	return out
 }
 
-// withSecret returns the public form of a webhook including its secret, or err if that is not nil.
 func (s *service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
 	if err != nil {
 		return Webhook{}, err
@@ -322,7 +304,6 @@ func (s *service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
 	return out, nil
 }
 
-// withProgress returns the public form of a webhook with PendingSince set.
 func (s *service) withProgress(ctx context.Context, w *directory.Webhook) (Webhook, error) {
 	out := s.shown(w)
 	at, err := s.outbox.OldestPending(ctx, w)

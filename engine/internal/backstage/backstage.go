@@ -1,5 +1,5 @@
-// Package backstage is the only way from package engine/boxoffice to the state of an engine. It hands over the engine's services, and
-// the steps of an operation, so that both packages validate, read, commit and describe bookings with the same code.
+// Package backstage is the only way from package engine/boxoffice to the state of an engine. It lets both packages validate, read
+// and commit with the same code.
 //
 // Package engine imports this one, so engine.Booking appears here as a type parameter.
 package backstage
@@ -35,7 +35,6 @@ var Hook func(engine any) any
 // Of returns the inside of an *engine.Engine. If that is nil or was never opened, the result has only Steps, whose checks fail.
 func Of[Booking any](engine any) *Engine[Booking] { return Hook(engine).(*Engine[Booking]) }
 
-// Engine is what the box office may use of an engine.
 type Engine[Booking any] struct {
 	Steps[Booking]
 
@@ -44,7 +43,7 @@ type Engine[Booking any] struct {
 	TokenAudience string
 	SendsMail     bool
 
-	// The services that the box office shares with package engine.
+	// Shared with package engine.
 	Replicas *replicas.Set
 	Catalog  *catalog.Catalog
 	Access   *access.Access
@@ -55,7 +54,7 @@ type Engine[Booking any] struct {
 	Mail     *mailing.Service
 	Renewals *renewals.Reporter
 
-	// What only the box office uses. It is kept here so that there is one of each for an engine.
+	// Only the box office uses these. They are kept here so that an engine has one of each.
 	Reports        *report.Service
 	Drafts         *draft.Service
 	Integrations   *integration.Service
@@ -84,12 +83,10 @@ type Steps[Booking any] struct {
 	ScanStock    func(ctx context.Context, ref *catalog.Event, channel string, at int64, visit func(progress.Category)) (*progress.Stock, error)
 }
 
-// Find is the first step of an operation on an event. It fails if the engine is closed, or with the first non-nil validation error in
-// invalid. Otherwise it resolves the target to an event and the number of a record in it.
+// Find resolves a target to an event and the number of a record in it. It fails if the engine is closed, or with the first
+// non-nil error in invalid.
 type Find func(ctx context.Context, target catalog.Target, invalid ...error) (*catalog.Event, uint32, error)
 
-// Read runs an operation that reads an event. It finds the target, and calls fn with a view of the event and the number of the
-// record that the target names.
 func Read[T any](ctx context.Context, find Find, target catalog.Target, fn func(v txn.View, n uint32) (T, error), invalid ...error) (T, error) {
 	var out, none T
 	ref, n, err := find(ctx, target, invalid...)
@@ -105,7 +102,6 @@ func Read[T any](ctx context.Context, find Find, target catalog.Target, fn func(
 	return out, nil
 }
 
-// Commit runs an operation that changes an event, and converts the log's rejection to one of the engine's errors.
 func Commit[T, Booking any](ctx context.Context, e *Steps[Booking], op txn.Op[T]) (T, error) {
 	return txn.Commit(ctx, op, e.Rejection)
 }

@@ -12,18 +12,11 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// This file plans the records that staff add by hand to a booking's journal, which is the stored list of what happened to its
-// payments. There are three kinds: a payout of refunds that no payment provider makes, a correction of a payment's "tender" (cash or
-// card), and a refund of money that the organizer kept at a cancellation.
-
-// tenders names the ways of paying at the counter. The journal stores them in a record's Reason.
 var tenders = map[shard.RefundReason]string{shard.TenderCash: "cash", shard.TenderCard: "card"}
 
-// IsTender reports whether a payment method is a way of paying at the counter.
 func IsTender(method string) bool { return method == "cash" || method == "card" }
 
-// Tender returns the code under which the journal stores "cash" or "card". It returns 0 for the empty name, and an error for any other
-// name.
+// Tender returns the journal's code for "cash" or "card", and 0 for the empty name.
 func Tender(name string) (shard.RefundReason, error) {
 	for reason, known := range tenders {
 		if known == name {
@@ -36,14 +29,11 @@ func Tender(name string) (shard.RefundReason, error) {
 	return 0, nil
 }
 
-// PlanPayout returns the records that settle the refunds owed on payments made with method, or on all payments if method is empty. by
-// names the person who pays out, and with is the tender. If amount is not nil, it must match what is owed, or the error is
-// ErrBookingChanged.
+// PlanPayout returns the records that settle the refunds owed on payments made with method, or on all if method is empty. A
+// non-nil amount must match what is owed, or the error is ErrBookingChanged.
 func (b *Booking) PlanPayout(method string, amount *payment.Money, by string, with shard.RefundReason) ([]shard.JournalEntry, error) {
 	var payouts []shard.JournalEntry
 	var owed payment.Money
-	// keepBooks builds the booking's ledger. Each of its Debts holds the payout record that would settle the owed refunds of one
-	// payment.
 	for _, debt := range b.keepBooks().Debts {
 		if method != "" && method != debt.Method {
 			continue
@@ -62,13 +52,11 @@ func (b *Booking) PlanPayout(method string, amount *payment.Money, by string, wi
 // maxCorrections limits the corrections of one payment's method, since each stays in memory.
 const maxCorrections = 20
 
-// Correction is a change of a payment's method.
 type Correction struct {
 	Method, By string
 	At         int64
 }
 
-// Corrections returns the corrections of a payment, the oldest first.
 func (b *Booking) Corrections(p *Payment) (all []Correction) {
 	for _, record := range b.journalOf(p) {
 		if record.Kind == shard.JournalTender {
@@ -78,7 +66,7 @@ func (b *Booking) Corrections(p *Payment) (all []Correction) {
 	return all
 }
 
-// PlanTender returns the record that changes a payment's method. It returns no record if the payment already has that method.
+// PlanTender returns the record that changes a payment's method, or none if the payment has that method.
 func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]shard.JournalEntry, error) {
 	tender, err := Tender(correction.Method)
 	if err != nil || tender == 0 {
@@ -87,12 +75,11 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 	for i := range b.Payments {
 		p := &b.Payments[i]
 
-		// Without a PaymentID, the correction is for the first payment, which is the sale.
+		// Without a PaymentID, the correction is for the sale.
 		if correction.PaymentID != "" && correction.PaymentID != p.Entry.PaymentID {
 			continue
 		}
 
-		// ByShop means that no provider has collected the money. EnteredAs is the payment's method before any correction.
 		wasTakenAtCounter := p.ByShop && IsTender(p.EnteredAs)
 		switch {
 		case !wasTakenAtCounter || p.Entry.Amount == 0:
@@ -108,16 +95,14 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", correction.PaymentID)
 }
 
-// PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set each
-// record's From field to the amount that is currently kept of the record's payment. The state machine then rejects the command if that
-// amount has changed in the meantime.
+// PlanKeptRefund returns the records that refund kept money, all of it if amount is nil. The caller must set each record's From
+// to what is now kept of its payment, so that the state machine can reject a stale plan.
 func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
 	current := b.keepBooks()
 	if slices.ContainsFunc(current.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
 		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
 	}
 
-	// Decide how much to refund.
 	kept := payment.Money{Amount: figuresOfRows(current.rows).Kept, Currency: b.Currency()}
 	left := kept.Amount
 	if amount != nil {
@@ -138,8 +123,7 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 			continue
 		}
 
-		// A chargeback has already returned money to the buyer, so it replaces refunds up to its own amount. For example, after a
-		// chargeback of 50 that has replaced refunds of 30, it would also replace the next 20. The buyer would not receive that money.
+		// A chargeback replaces refunds up to its own amount, so the buyer would not receive this one.
 		if sums.ChargedBack > replacedRefunds(rows) {
 			return nil, input.Invalid("amount", "cannot be refunded, because a lost chargeback would replace the refund")
 		}
@@ -154,7 +138,6 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 	return refunds, nil
 }
 
-// replacedRefunds adds up the refunds that chargebacks have replaced.
 func replacedRefunds(rows []row) (sum int64) {
 	for i := range rows {
 		if rows[i].Type == ledger.Refund && rows[i].State == ledger.Cancelled {

@@ -9,21 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/money"
 )
 
-// This file adds chargebacks to the rows of a booking's ledger. In a chargeback, or dispute, the buyer's bank takes a payment back.
-// The buyer then already has the money, so a chargeback "replaces" (cancels) refunds that are still to be made. A dispute that the
-// organizer wins is followed by a reversal. If the booking has several nights (events), the chargebacks are divided among them.
-//
-// The methods belong to books, a ledger under construction: k.rows holds one row for each movement of money. Money is "kept" if the
-// organizer did not refund it at a cancellation.
-
-// addDisputes adds rows for the chargebacks of a payment, and offsets them against its outstanding refunds in r. New rows are copied
-// from template, which is a row of the payment. It returns the amount that the bank has taken and not given back. r.returned is what
-// already counts as refunded, and the payment's Refunding is what is still being refunded.
+// addDisputes adds rows, copied from template, for a payment's chargebacks and reversals. The buyer already has that money, so a
+// chargeback replaces (cancels) the outstanding refunds in r. It returns what the bank has taken and not given back.
 func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
 
-	// Add a row for each chargeback, and a second row for its reversal if the dispute was won.
-	toOffset := int64(0) // what the bank has taken, less d.Covered: the refunds already recorded as replaced
+	toOffset := int64(0) // less the refunds already recorded as replaced
 	isOpen := false
 	for _, d := range p.Disputes {
 		k.Disputes = append(k.Disputes, d)
@@ -56,21 +47,19 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	}
 	replaced := r.replaceOutstanding(toOffset)
 
-	// The replaced refunds are first deducted from the refunds in progress, p.Refunding. The remainder is deducted from r.returned.
-	// There can be a remainder if a shop pays the refund: it counts as returned as soon as it is handed to the shop, even though the
-	// shop still owes it to the buyer.
+	// More than p.Refunding can be replaced if a shop pays the refund, which counts as returned while the shop still owes it to
+	// the buyer.
 	r.returned -= max(replaced-p.Refunding, 0)
 	return chargedBack
 }
 
-// replaceOutstanding cancels outstanding refunds up to amount, the newest first. It returns how much it has cancelled.
+// replaceOutstanding cancels outstanding refunds up to amount, the newest first.
 func (r *refunds) replaceOutstanding(amount int64) (replaced int64) {
 	for i := len(r.rows) - 1; i >= 0 && replaced < amount; i-- {
 		entry := &r.rows[i]
 		if !entry.isOutstandingRefund() {
 			continue
 		}
-		// Split the replaced share off the end of the refund, and cancel the row of that share.
 		if share := min(amount-replaced, entry.Amount); share > 0 {
 			replaced += share
 			replacedRow := r.split(i, entry.Amount-share)
@@ -80,17 +69,15 @@ func (r *refunds) replaceOutstanding(amount int64) (replaced int64) {
 	return replaced
 }
 
-// isOutstandingRefund reports whether the row is a refund that is still to be made, by hand or by a provider.
 func (l *row) isOutstandingRefund() bool {
 	return l.Type == ledger.Refund && (l.State == ledger.Owed || l.State == ledger.Pending)
 }
 
-// limitKeptToNet cancels kept money that the organizer no longer has. A chargeback can take more than was left of the disputed payment.
-// The excess then reduces what was kept of the booking's other payments.
+// limitKeptToNet cancels kept money that the organizer no longer has. A chargeback can take more than was left of its payment,
+// and the excess reduces what was kept of the others.
 func (k *books) limitKeptToNet() {
 	sums := figuresOfRows(k.rows)
 	if sums.Kept > max(sums.Net(), 0) {
-		// Treat all payments as one. limitKept cancels kept money beyond what the chargebacks and the refunds have left.
 		all := refunds{rows: k.rows}
 		all.limitKept(sums.Kept, sums.Paid-sums.ChargedBack)
 		k.rows = all.rows
@@ -100,7 +87,7 @@ func (k *books) limitKeptToNet() {
 // divideChargebacks gives each night its share of the chargebacks. A chargeback that was reversed stays with the first night, like
 // its reversal.
 func (k *books) divideChargebacks() {
-	if !k.namesNights() { // there is only one night, or the journal names no nights and dividePooled divides the rows
+	if !k.namesNights() { // one night, or dividePooled divides the rows
 		return
 	}
 	limits := k.chargebackLimits()
@@ -113,12 +100,10 @@ func (k *books) divideChargebacks() {
 			continue
 		}
 
-		// Fill the nights up to each limit in turn.
 		before := slices.Clone(taken)
 		rest := money.Fill(taken, entry.Amount, limits...)
 		taken[len(taken)-1] += rest // the bank has taken more than was paid
 
-		// Replace the row with one row for each night that has taken a share.
 		for night := range k.Nights {
 			entry.night = night
 			entry.Amount = taken[night] - before[night]
@@ -131,9 +116,9 @@ func (k *books) divideChargebacks() {
 	k.rows = divided
 }
 
-// chargebackLimits returns four rising limits for each night's share of the chargebacks, indexed by limit and then by night. All
-// nights reach one limit before any night exceeds it. So a chargeback takes first the refunds that it has replaced, then the money for
-// valid tickets, then what was kept. Last it takes what was refunded, which the buyer has then got back twice.
+// chargebackLimits returns rising limits for each night's share of the chargebacks, indexed by limit and then by night. A
+// chargeback takes first the refunds that it has replaced, then the money for valid tickets, then what was kept, and last what
+// was refunded.
 func (k *books) chargebackLimits() [][]int64 {
 	n := len(k.Nights)
 	replaced := make([]int64, n)
@@ -153,7 +138,6 @@ func (k *books) chargebackLimits() [][]int64 {
 	return [][]int64{replaced, unkept, net, paid}
 }
 
-// reversedChargebacks maps the index in k.rows of each reversed chargeback to the index of its reversal.
 func (k *books) reversedChargebacks() map[int]int {
 	rows := make([]*row, len(k.rows))
 	for i := range k.rows {

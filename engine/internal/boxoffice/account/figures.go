@@ -2,18 +2,16 @@ package account
 
 import "github.com/usherhq/usher/engine/ledger"
 
-// Figures are the money totals of a booking's ledger, or the share of one night (one event of the booking) or of one ticket. All are
-// in minor units.
+// Figures are the totals of a ledger, or one night's or one ticket's share of them.
 type Figures struct {
-	Paid        int64 // what the buyer paid
+	Paid        int64
 	Refunded    int64 // what was refunded, or is yet to be
-	ChargedBack int64 // what the buyer's bank took back, less reversals
+	ChargedBack int64 // less reversals
 	Owed        int64 // the share of Refunded that must still be paid out by hand
-	Kept        int64 // what the organizer kept of cancelled tickets
-	Transferred int64 // what exchanges of tickets moved in from other nights, less what they moved out
+	Kept        int64
+	Transferred int64 // in from other nights, less out
 }
 
-// FiguresOf returns the totals of a ledger.
 func FiguresOf(l *ledger.Ledger) Figures {
 	return Figures{Paid: l.Paid, Refunded: l.Refunded, ChargedBack: l.ChargedBack, Owed: l.Owed, Kept: l.Kept, Transferred: l.Transferred}
 }
@@ -43,7 +41,6 @@ func FiguresOfEntry(e *ledger.Entry, amount int64) (f Figures) {
 	return f
 }
 
-// Add adds other figures (sign 1), or subtracts them (sign -1).
 func (f *Figures) Add(more Figures, sign int64) {
 	f.Paid += sign * more.Paid
 	f.Refunded += sign * more.Refunded
@@ -53,5 +50,4 @@ func (f *Figures) Add(more Figures, sign int64) {
 	f.Transferred += sign * more.Transferred
 }
 
-// Net returns the money that the organizer has.
 func (f *Figures) Net() int64 { return f.Paid - f.Refunded - f.ChargedBack + f.Transferred }

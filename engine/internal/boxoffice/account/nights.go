@@ -9,15 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/money"
 )
 
-// This file divides a booking's money among its nights, which are its shares in several events. Payments and nights are independent: a
-// night has a balance, and any payment of the booking can refund it. The input is the booking's journal, the stored list of refunds,
-// kept money and transfers between nights. The output is rows of its ledger.
-//
-// The sale is the first payment, and a "surcharge" is a later payment for more expensive tickets. Money is "kept" if the organizer did
-// not refund it at a cancellation. A night is "loaded" if its Detail, which holds its tickets, was read. A night's PackageFees are
-// refunded only with the whole booking.
+// Payments and nights are independent: a night has a balance, and any payment of the booking can refund it.
 
-// addShares lists a payment, with one row for each night that it has paid for.
 func (k *books) addShares(p *Payment) {
 	rowsBefore := len(k.rows)
 	add := func(night int, amount int64) {
@@ -27,7 +20,6 @@ func (k *books) addShares(p *Payment) {
 		k.rows = append(k.rows, entry)
 	}
 
-	// The nights store their shares of the sale, and the journal stores their shares of a surcharge.
 	if p == k.Sale() {
 		for i := range k.Nights {
 			if k.Nights[i].Sold {
@@ -47,7 +39,6 @@ func (k *books) addShares(p *Payment) {
 
 var transferTypes = map[shard.JournalKind]ledger.Type{shard.JournalTransferOut: ledger.TransferOut, shard.JournalTransferIn: ledger.TransferIn}
 
-// addTransfers lists the money that exchanges have moved between nights.
 func (k *books) addTransfers() {
 	sale := k.Sale()
 	for i, record := range k.journalOf(sale) {
@@ -67,7 +58,6 @@ func (k *books) addTransfers() {
 
 // balances returns, for each night, the money that is neither refunded nor kept, including the night's PackageFees.
 func (b *Booking) balances() []int64 {
-	// Add up what the journal has moved into and out of each night.
 	left := make([]int64, len(b.Nights))
 	for i := range b.Journal {
 		record := &b.Journal[i]
@@ -83,9 +73,8 @@ func (b *Booking) balances() []int64 {
 		}
 	}
 
-	// Each night after the first also has its share of the sale. The first night is computed differently, because early releases of
-	// Usher made refunds without a journal record, so its sum above may be wrong. Its balance is the booking's total refundable money,
-	// less the balances of the other nights.
+	// Early releases made refunds without a journal record, so the first night's sum may be wrong. That night gets what the
+	// others leave of the refundable money.
 	left[0] = 0
 	for p := range b.spentPayments() {
 		left[0] += p.Refundable
@@ -107,9 +96,8 @@ func (b *Booking) WorthOf(night int) int64 {
 	return min(b.Nights[night].amountOfValid(), b.refundableFor(night))
 }
 
-// Discounts returns what the voucher has taken off the prices on all nights, which must be loaded. Cancelled tickets count, so that
-// their share of the voucher is not granted again. A ticket that was exchanged for another night does not count, because its successor
-// does.
+// Discounts sums the voucher's discounts on all nights, which must be loaded. Cancelled tickets count, so that their share is not
+// granted again. An exchanged ticket counts only through its successor.
 func (b *Booking) Discounts() (sum int64) {
 	for _, night := range b.Nights {
 		for i := range night.Tickets {
@@ -121,15 +109,14 @@ func (b *Booking) Discounts() (sum int64) {
 	return sum
 }
 
-// OwnFees returns the share of a night's refundable money that belongs to none of its tickets: the fees per booking that it was
-// sold with, other than those of a package. The night must be loaded.
+// OwnFees returns a night's refundable fees per booking, other than those of a package. The night must be loaded.
 func (b *Booking) OwnFees(night int) int64 {
 	n := &b.Nights[night]
 	return max(b.refundableFor(night)-amountOfAll(n.ForResale)-n.amountOfValid(), 0)
 }
 
-// dividePooled assigns rows to nights if the booking is pooled, which means that its journal names no nights. Refunds, chargebacks and
-// kept money use up the nights' shares of the sale in order.
+// dividePooled assigns the rows of a pooled booking to nights. Refunds, chargebacks and kept money use up the nights' shares of
+// the sale in order.
 func (k *books) dividePooled() {
 	if !k.Pooled {
 		return
@@ -139,27 +126,25 @@ func (k *books) dividePooled() {
 		shares[i] = k.Nights[i].Share
 	}
 
-	// A cancellation can specify how much is kept for each night. In that case the rows of kept money are already assigned to nights.
-	// Deduct them from those nights' shares first.
+	// A cancellation can say how much is kept for each night. Those rows use up their nights' shares first.
 	used := make([]int64, len(shares))
 	keptIsDivided := slices.ContainsFunc(k.rows, func(entry row) bool { return entry.Type == ledger.Kept && entry.night > 0 })
 	if keptIsDivided {
 		used = k.keptByNight()
 	}
 
-	// Split each of the other rows into one row for each night whose share it uses.
 	reversed := k.reversedChargebacks()
 	var divided []row
 	for i, entry := range k.rows {
 		isDividedKept := entry.Type == ledger.Kept && keptIsDivided
-		if entry.Type == ledger.Payment || isDividedKept { // the row has its night already
+		if entry.Type == ledger.Payment || isDividedKept {
 			divided = append(divided, entry)
 			continue
 		}
 		taken := used
 		_, isReversed := reversed[i]
 		if isReversed || entry.Type == ledger.ChargebackReversal || entry.State == ledger.Cancelled {
-			taken = make([]int64, len(shares)) // the row leaves the totals as they are, so it uses nothing up
+			taken = make([]int64, len(shares)) // the row changes no total
 		}
 		for night, amount := range useUp(taken, shares, entry.Amount) {
 			entry.night = night
@@ -172,7 +157,6 @@ func (k *books) dividePooled() {
 	k.rows = divided
 }
 
-// keptByNight adds up the rows of kept money for each night.
 func (k *books) keptByNight() []int64 {
 	kept := make([]int64, len(k.Nights))
 	for i := range k.rows {
@@ -183,9 +167,8 @@ func (k *books) keptByNight() []int64 {
 	return kept
 }
 
-// useUp divides an amount among the nights, and returns each night's portion. used holds how much of each night's share is already
-// taken, and is updated. A chargeback of money that was already refunded exceeds the shares. It then uses them up a second time, and
-// the last night gets any remainder.
+// useUp returns each night's portion of an amount, and adds it to used. A chargeback of refunded money exceeds the shares, and
+// uses them up a second time.
 func useUp(used, shares []int64, amount int64) []int64 {
 	usedBefore := slices.Clone(used)
 	twice := make([]int64, len(shares))

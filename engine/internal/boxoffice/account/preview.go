@@ -10,11 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file previews what a change would do to a booking's money. A preview has no rules of its own. It applies the planned command to
-// a "future", which is a copy of the booking, builds the ledger rows of that copy, and reports how they differ from today's rows.
-//
-// A "night" is the booking's share in one event. Money is "kept" if the organizer does not refund it. A refund is "covered" if a
-// chargeback has already returned the money to the buyer.
+// A preview has no rules of its own: it applies the planned command to a copy of the booking, and compares the two ledgers.
 
 // Preview returns what a command would add to the ledger, without its Fees and Cancelled. The command is a *shard.CancelSeats for the whole
 // booking, a *boxoffice.ChangeTickets or a *boxoffice.ChangeNights.
@@ -32,8 +28,7 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	after := planned.settle()
 	totalsBefore, totalsAfter := figuresOfRows(before), figuresOfRows(after)
 
-	// Report the differences. planned.givenBack is the total that the change would refund or keep. If the ledger's totals grow by less
-	// than that, the missing amount was covered by a chargeback.
+	// If the totals grow by less than givenBack, a chargeback has covered the rest.
 	preview := ledger.Preview{Currency: b.Currency(), Due: planned.due}
 	preview.Refund = max(totalsAfter.Refunded-totalsBefore.Refunded, 0)
 	preview.Kept = max(totalsAfter.Kept-totalsBefore.Kept, 0)
@@ -48,7 +43,6 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	return preview
 }
 
-// refundsByPayment returns what a change adds to the refunds of each payment.
 func (b *Booking) refundsByPayment(before, after []row) (refunds []ledger.PaymentRefund) {
 	added := make(map[uint32]int64)
 	add := func(rows []row, sign int64) {
@@ -70,7 +64,6 @@ func (b *Booking) refundsByPayment(before, after []row) (refunds []ledger.Paymen
 	return refunds
 }
 
-// changeOfTax returns the tax in what a change adds to the ledger's net; nil if no rate has any.
 func changeOfTax(before, after []row) *tax.Breakdown {
 	var net int64
 	change := new(tax.Breakdown)
@@ -91,15 +84,13 @@ func changeOfTax(before, after []row) *tax.Breakdown {
 	return tax.Sum(net, change)
 }
 
-// addedTax returns the tax in an amount that a change adds to the rows of one type; nil if the new rows have no tax.
 func addedTax(before, after []row, kind ledger.Type, amount int64) *tax.Breakdown {
-	plannedAt := localtime.FromLog(later) // the time that marks the rows of the planned change
+	plannedAt := localtime.FromLog(later)
 	isNewAndTaxed := func(entry row) bool { return entry.Type == kind && entry.Tax != nil && entry.At.Equal(plannedAt) }
 	if !slices.ContainsFunc(after, isNewAndTaxed) {
 		return nil
 	}
 
-	// Subtract the tax of the rows before the change from the tax of the rows after it.
 	added := new(tax.Breakdown)
 	add := func(rows []row, sign int64) {
 		for i := range rows {
@@ -116,11 +107,10 @@ func addedTax(before, after []row, kind ledger.Type, amount int64) *tax.Breakdow
 // Refunds is what the cancellation of an event would add to the refunds of a booking.
 type Refunds struct {
 	Currency   string
-	ByProvider int64 // what a payment provider would refund
-	ByHand     int64 // what staff or a shop would have to pay out
+	ByProvider int64
+	ByHand     int64
 }
 
-// keepNothing is the amount that the organizer keeps when it cancels an event.
 const keepNothing = 0
 
 // RefundsOfNight returns the refunds if one night were called off. If no other night remains, the whole booking is cancelled too.
@@ -132,15 +122,13 @@ func (b *Booking) RefundsOfNight(night int) Refunds {
 	return b.addedRefunds(f, nil)
 }
 
-// RefundsOfAll returns the refunds if the whole booking were cancelled. counted says for each night whether to add its share; nil
-// means all nights.
+// RefundsOfAll returns the refunds if the whole booking were cancelled. counted selects the nights to add up; nil means all.
 func (b *Booking) RefundsOfAll(counted []bool) Refunds {
 	f := b.future()
 	f.cancelAll(keepNothing, nil)
 	return b.addedRefunds(f, counted)
 }
 
-// addedRefunds returns how much more the simulated booking, planned, refunds than b does, on the counted nights.
 func (b *Booking) addedRefunds(planned *future, counted []bool) Refunds {
 	added := Refunds{Currency: b.Currency()}
 	add := func(rows []row, sign int64) {
@@ -166,8 +154,8 @@ func (b *Booking) addedRefunds(planned *future, counted []bool) Refunds {
 	return added
 }
 
-// forResale returns, for each night, what will be refunded once its listed tickets are resold. That is less than their amounts if a
-// chargeback has already returned some of the money. It returns nil if no loaded night has listed tickets.
+// forResale returns, for each night, what will be refunded once its listed tickets are resold, which a chargeback may reduce. It
+// is nil if no loaded night has any.
 func (b *Booking) forResale() (byNight []int64) {
 	for night := range b.Nights {
 		n := &b.Nights[night]
@@ -184,8 +172,8 @@ func (b *Booking) forResale() (byNight []int64) {
 		return byNight
 	}
 
-	// Simulate the resales night by night, so that each night sees only the chargebacks that the earlier nights have not used up. That
-	// builds a ledger for each night. Dropping the details avoids computing tax, which is most of a ledger's cost.
+	// Simulate night by night, so that each sees only the chargebacks that earlier nights have left. Dropping the details avoids
+	// computing tax, which is most of a ledger's cost.
 	planned := b.future()
 	for night := range planned.Nights {
 		planned.Nights[night].Detail = nil

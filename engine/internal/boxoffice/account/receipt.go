@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file summarizes a booking's ledger for the people who handled the money: as a Receipt for the buyer, and as Takings for the
-// staff at a till.
-
 // Receipt is what a buyer has paid and gets back. Paid - Refunded - Owed is the ledger's net amount before chargebacks, and the same
 // holds for the tax.
 type Receipt struct {
@@ -20,14 +17,13 @@ type Receipt struct {
 	Owed     Sum // refunds that are yet to be paid out by hand
 }
 
-// Sum is an amount with its tax.
 type Sum struct {
 	Amount int64
 	Tax    *tax.Breakdown // nil if there is none
 }
 
-// ReceiptOf sums up the ledger of a whole booking. When tickets move to another tax rate, within one event or between events, the tax
-// of money that was paid earlier changes. Such entries therefore count towards Paid.
+// ReceiptOf sums up the ledger of a whole booking. A move to another tax rate changes the tax of money that was paid earlier, so
+// it counts towards Paid.
 func ReceiptOf(l *ledger.Ledger) Receipt {
 	var r Receipt
 	for i := range l.Entries {
@@ -44,19 +40,15 @@ func ReceiptOf(l *ledger.Ledger) Receipt {
 	return r
 }
 
-// add adds an entry's amount and tax to the sum (sign 1), or subtracts them (sign -1).
 func (s *Sum) add(e *ledger.Entry, sign int64) {
 	s.Amount += sign * e.Amount
 	s.Tax = tax.Sum(s.Amount, s.Tax, signedTax(e, sign))
 }
 
-// onlyMovesTax reports whether an entry moves no money to or from the buyer, but may change the booking's tax. Such an entry is either
-// an adjustment for tickets that have moved to another tax rate, or a transfer of money between two events of the booking.
 func onlyMovesTax(e *ledger.Entry) bool {
 	return e.Type == ledger.TaxAdjustment || e.Type == ledger.TransferIn || e.Type == ledger.TransferOut
 }
 
-// signedTax returns a copy of an entry's tax (sign 1), or its negative (sign -1); nil if the entry has none.
 func signedTax(e *ledger.Entry, sign int64) *tax.Breakdown {
 	if e.Tax == nil {
 		return nil
@@ -66,15 +58,14 @@ func signedTax(e *ledger.Entry, sign int64) *tax.Breakdown {
 	return signed
 }
 
-// Tax returns the tax that is included in s.Amount, which is the sale plus the later payments for more expensive tickets. It returns
-// nil if there is no tax.
+// Tax returns the tax in s.Amount, or nil.
 func (s *Statement) Tax() *tax.Breakdown {
 	if s.Ledger == nil {
 		return nil
 	}
 	var paid Sum
 	for i := range s.Ledger.Entries {
-		// Cancelled entries are not skipped here, because s.Amount includes a sale that was never collected.
+		// Cancelled entries count, because s.Amount includes a sale that was never collected.
 		if e := &s.Ledger.Entries[i]; e.Type == ledger.TransferOut {
 			paid.add(e, -1)
 		} else if e.Type == ledger.Payment || onlyMovesTax(e) {
@@ -87,15 +78,14 @@ func (s *Statement) Tax() *tax.Breakdown {
 // Taking is an entry of a ledger as the till of one person sees it.
 type Taking struct {
 	*ledger.Entry
-	Person string    // who has taken the payment, or paid the refund out
-	When   time.Time // when they did so
-	With   string    // the method by which the money has changed hands
-	Sum              // negative for a payout. The Amount is 0 if only tax has moved
+	Person string // who has taken the payment, or paid the refund out
+	When   time.Time
+	With   string
+	Sum    // negative for a payout. The Amount is 0 if only tax has moved
 }
 
-// Takings yields the entries of a ledger that concern a till: payments, refunds that were paid out by hand, and changes of tax. When
-// tickets move to another tax rate, the change of tax is assigned to the till that made the sale. Otherwise a later payout would refund
-// tax at a rate that no till had collected.
+// Takings yields a ledger's payments, payouts by hand and changes of tax. A change of tax goes to the till that made the sale, or
+// a later payout would refund tax at a rate that no till had collected.
 func Takings(l *ledger.Ledger) iter.Seq[Taking] {
 	return func(yield func(Taking) bool) {
 		for i := range l.Entries {

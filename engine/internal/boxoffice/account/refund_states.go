@@ -10,27 +10,21 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists the refunds of a payment as ledger rows, each with its state. The booking's journal stores the amount of each refund
-// but not its state, so that the journal cannot disagree with the checkout, which talks to the payment provider. The checkout only has
-// two totals: refunded, and still being refunded. A provider makes refunds in order, so the refunds are laid end to end, and the
-// totals tell which of them are done. An offset ("from") is a position in that sequence, in minor units.
-//
-// A refund is Succeeded, Pending at the provider, Owed if it must be paid out by hand, or Cancelled. A chargeback "covers" (replaces)
-// a refund, because the buyer's bank has already returned the money. Money is "kept" if the organizer did not refund it at a
-// cancellation.
+// The journal stores the amount of each refund but not its state, so that it cannot disagree with the checkout. The checkout has
+// only two totals: refunded, and still being refunded. A provider makes refunds in order, so the refunds are laid end to end, and
+// the totals tell which are done. An offset ("from") is a position in that sequence, in minor units.
 
-// refunds builds the rows for the refunds and the kept money of one payment.
 type refunds struct {
 	rows     []row
 	returned int64 // how much the checkout has refunded
 
-	// These fields hold what is still to be listed. They shrink as rows are added.
-	done    int64     // the share of returned that has no row yet
-	pending int64     // what the checkout is still refunding, and has no row yet
-	covered []covered // the refunds that chargebacks have replaced, and that have no row yet
+	// What has no row yet.
+	done    int64 // of returned
+	pending int64 // of what the checkout is still refunding
+	covered []covered
 }
 
-// covered is a refund that a chargeback has replaced. from is how much had been refunded before it.
+// covered is a refund that a chargeback has replaced.
 type covered struct{ from, amount int64 }
 
 // newRefunds starts the list with the refunds that early releases made without a journal record. earlier is the template for
@@ -40,8 +34,7 @@ func (b *Booking) newRefunds(earlier row) refunds {
 	r := refunds{returned: p.Refunded, done: p.Refunded, pending: p.Refunding, covered: b.coveredRefunds(p)}
 	journaled, _ := b.Journaled(p)
 
-	// If the checkout's totals exceed the refunds in the journal, the difference was refunded without a record. The reason and time of
-	// that refund are unknown, unless it came from cancelling the whole payment.
+	// The reason and time are unknown, unless the refund came from cancelling the whole payment.
 	earlier.Amount = p.Refunded + p.Refunding - journaled
 	earlier.Reason = ""
 	earlier.At = time.Time{}
@@ -55,7 +48,7 @@ func (b *Booking) newRefunds(earlier row) refunds {
 	return r
 }
 
-// coveredRefunds returns the refunds of a payment that chargebacks have replaced, less those whose chargeback was reversed.
+// coveredRefunds leaves out the refunds whose chargeback was reversed.
 func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
 	stillCovered := int64(0)
 	for i := range p.Disputes {
@@ -70,13 +63,11 @@ func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
 	return all
 }
 
-// add lists a refund, in several rows if its pieces have different states. byHand means that no provider moves its money.
+// add lists a refund, in several rows if its pieces have different states.
 func (r *refunds) add(refund row, byHand bool) {
 	rest := refund.Amount
 	refund.Type = ledger.Refund
 
-	// list adds a row with the given state for the next piece of the refund, of at most limit. It takes the piece off rest, and
-	// returns its amount, which may be 0.
 	list := func(state ledger.State, limit int64) int64 {
 		refund.State = state
 		refund.Refused = state == ledger.Pending && refund.payment.Refused
@@ -92,8 +83,7 @@ func (r *refunds) add(refund row, byHand bool) {
 		made = ledger.Owed
 	}
 
-	// Covered pieces lie between pieces that were made. List what was made up to the offset of the next covered piece, and then that
-	// piece.
+	// Covered pieces lie between pieces that were made.
 	for len(r.covered) > 0 && rest > 0 {
 		next := &r.covered[0]
 		offset := r.returned - r.done
@@ -104,8 +94,7 @@ func (r *refunds) add(refund row, byHand bool) {
 		}
 	}
 
-	// List the remainder against the checkout's totals, using up done before pending. A refund by hand is owed whichever total it is in,
-	// until payOut marks it as paid.
+	// A refund by hand is owed whichever total it is in, until payOut marks it as paid.
 	if byHand {
 		owed := list(ledger.Owed, r.done+r.pending)
 		fromDone := min(owed, r.done)
@@ -120,7 +109,6 @@ func (r *refunds) add(refund row, byHand bool) {
 	list(ledger.Cancelled, rest)
 }
 
-// each yields the refunds that are not cancelled, each with its offset: the sum of the refunds before it.
 func (r *refunds) each(yield func(from int64, refund *row) bool) {
 	from := int64(0)
 	for i := range r.rows {
@@ -135,7 +123,7 @@ func (r *refunds) each(yield func(from int64, refund *row) bool) {
 	}
 }
 
-// split splits row i in two, the first of which has amount. It returns the index of the second, or i if amount is 0.
+// split cuts row i after amount, and returns the index of the remainder.
 func (r *refunds) split(i int, amount int64) int {
 	if amount == 0 {
 		return i
@@ -147,14 +135,13 @@ func (r *refunds) split(i int, amount int64) int {
 	return i + 1
 }
 
-// limitKept cancels the rows of kept money that has since been refunded or charged back. kept is the journal's sum, and left is
-// what was paid less the chargebacks.
+// limitKept cancels the newest rows of kept money that has since been refunded or charged back. kept is the journal's sum, and
+// left is what was paid less the chargebacks.
 func (r *refunds) limitKept(kept, left int64) {
 	for _, refund := range r.each {
 		left -= refund.Amount
 	}
 
-	// No more can be kept than the refunds have left. The oldest rows of kept money stay up to that amount, and the rest is cancelled.
 	kept = max(min(kept, left), 0)
 	for i := 0; i < len(r.rows); i++ {
 		if !r.rows[i].counts(ledger.Kept) {
@@ -169,7 +156,6 @@ func (r *refunds) limitKept(kept, left int64) {
 	}
 }
 
-// cancelKept cancels the last rows of the money that was kept for one night, because an amount of it has been refunded.
 func (r *refunds) cancelKept(night int, amount int64) {
 	for i := len(r.rows) - 1; i >= 0 && amount > 0; i-- {
 		if !r.rows[i].counts(ledger.Kept) || r.rows[i].night != night {
@@ -182,8 +168,7 @@ func (r *refunds) cancelKept(night int, amount int64) {
 	}
 }
 
-// payOut marks the refunds that a payout by hand settles, which are those between the offsets payout.From and
-// payout.From+payout.Amount. method is the payment's method at the time of the payout; staff may have corrected it since.
+// payOut marks the refunds that a payout settles. method is the payment's method at the time, which staff may have corrected since.
 func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
 	end := payout.From + payout.Amount
 	from := int64(0)
@@ -208,8 +193,7 @@ func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
 	}
 }
 
-// debt returns the payout that would settle the refunds that are owed. Owed refunds are always the last refunds, so they form one
-// range of offsets.
+// debt returns the payout that would settle the owed refunds. They are always the last, so they form one range of offsets.
 func (r *refunds) debt(payment uint32) shard.JournalEntry {
 	payout := shard.JournalEntry{Payment: payment, Kind: shard.JournalPayout}
 	for from, refund := range r.each {

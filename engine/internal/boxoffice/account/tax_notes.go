@@ -1,10 +1,9 @@
 package account
 
-// A command that changes some tickets carries a "note": JSON that says how the change alters the booking's tax. The state machine
-// copies the note into the booking's journal. This file writes these notes, and tax_trail.go reads them. A "night" is the booking's
-// share in one event, and poolOf adds up tickets' amounts with their tax.
+// A command that changes some tickets carries a note: JSON that says how the change alters the booking's tax. The state machine
+// copies the note into the journal.
 
-// NoteOfReversedTax returns the note for tickets of the night that are cancelled, given back or exchanged for another night.
+// NoteOfReversedTax returns the note for tickets that leave the night.
 func (d *Detail) NoteOfReversedTax(tickets []Ticket) string {
 	if !d.Charges.Taxed() {
 		return ""
@@ -12,14 +11,14 @@ func (d *Detail) NoteOfReversedTax(tickets []Ticket) string {
 	return poolOf(tickets).times(-1).note()
 }
 
-// NoteOfMove returns the note for a change within a night that has these charges. before and after are all the night's tickets.
+// NoteOfMove returns the note for a change within a night. before and after are all the night's tickets.
 func NoteOfMove(c Charges, before, after []Ticket) string {
 	change := poolOfNight(c, after)
 	change.add(poolOfNight(c, before), -1)
 	return change.note()
 }
 
-// NoteOfPrices returns the note for new amounts of the night's tickets, which leave the fees per booking as they are.
+// NoteOfPrices returns the note for new amounts of the night's tickets. The fees per booking stay as they are.
 func (d *Detail) NoteOfPrices(after []Ticket) string {
 	if !d.Charges.Taxed() {
 		return ""
@@ -29,8 +28,7 @@ func (d *Detail) NoteOfPrices(after []Ticket) string {
 	return change.note()
 }
 
-// NotesOfPurchase returns the notes for new tickets that are paid from two sources: money transferred from another night, and a further
-// payment by the buyer (the surcharge). The tickets' tax is divided between the two notes in proportion to these amounts.
+// NotesOfPurchase divides the tax of new tickets between a transfer and a surcharge, in proportion.
 func NotesOfPurchase(tickets []Ticket, transfer, surcharge int64) (ofTransfer, ofSurcharge string) {
 	rest := poolOf(tickets)
 	if transfer > 0 {

@@ -14,8 +14,7 @@ import (
 // The adjustments depend only on the refund's own night and on the journal up to the refund. So a report can compute them without loading
 // the other nights, and they never change a till that is closed.
 
-// evenOutSurcharges returns the adjustments for the refunds of all surcharges, with their tax. It must run before addTax, which uses up
-// the refunds' sources.
+// evenOutSurcharges must run before addTax, which uses up the refunds' sources.
 func (k *books) evenOutSurcharges() (adjustments []row) {
 	sale := k.Sale()
 	if k.taxes.byRecord == nil || sale.Entry.State == ledger.Cancelled {
@@ -44,7 +43,6 @@ func (k *books) evenOutSurcharges() (adjustments []row) {
 	return adjustments
 }
 
-// collectedBy returns the money and tax that a surcharge has brought in, by night.
 func (k *books) collectedBy(surcharge *Payment) []Pool {
 	byNight := make([]Pool, len(k.Nights))
 	for _, record := range k.taxes.journal {
@@ -61,7 +59,6 @@ func (k *books) collectedBy(surcharge *Payment) []Pool {
 	return byNight
 }
 
-// takeFrom removes up to amount from the pools of some nights, beginning with one of them, and returns it.
 func takeFrom(byNight []Pool, first int, amount int64) Pool {
 	taken := byNight[first].take(amount)
 	for night := range byNight {
@@ -72,7 +69,6 @@ func takeFrom(byNight []Pool, first int, amount int64) Pool {
 	return taken
 }
 
-// taxOfRefund returns the tax of the refund with an index in the journal.
 func (k *books) taxOfRefund(i int) *tax.Breakdown {
 	var refunded Pool
 	if source := k.taxes.ofRecord(i); source != nil {
@@ -81,7 +77,6 @@ func (k *books) taxOfRefund(i int) *tax.Breakdown {
 	return refunded.breakdown(k.Journal[i].Amount)
 }
 
-// adjustment returns the row that adds tax to a payment (sign 1), or subtracts it (sign -1), because of a refund.
 func (k *books) adjustment(p *Payment, refund *Record, change *tax.Breakdown, sign int64) row {
 	entry := row{Entry: p.Entry, night: int(refund.Night), payment: p}
 	entry.Type = ledger.TaxAdjustment

@@ -4,20 +4,11 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file gives the rows of a booking's ledger their tax, in two steps. When a row is made, it only gets a "source": the Pool of
-// money and tax that it draws on. The row may still be split, for example into a paid and an owed refund. Once all rows are final,
-// addTax lets each row take its amount, with the proportional tax, from its source.
-//
-// A nil source means no tax. An empty source means a share of the tax that the night's other rows leave. A "night" is the booking's
-// share in one event, and its "trail" tracks its tax: the trail's pool "open" holds the money that is neither refunded nor kept, and
-// its pool "kept" holds what the organizer did not refund at a cancellation.
-//
-// The "journal" is the stored list of the booking's refunds, kept money and transfers. A booking is "pooled" if it has several nights
-// and its journal does not say which night a record is for.
+// Rows get their tax in two steps, because a row may still be split after it is made. At first a row has only a source. Once all
+// rows are final, each takes its amount, with the proportional tax, from that source.
 
-// addTax sets the Tax of all rows that have a source.
 func (k *books) addTax() {
-	if k.taxes.trails == nil { // the booking has no tax
+	if k.taxes.trails == nil {
 		return
 	}
 	if k.Pooled {
@@ -26,11 +17,10 @@ func (k *books) addTax() {
 	var rows []*row
 	for night := range k.taxes.trails {
 		nightTrail := &k.taxes.trails[night]
-		if nightTrail.payments == nil { // the night has no tax
+		if nightTrail.payments == nil {
 			continue
 		}
 
-		// Collect the rows that belong to this trail. With oneTrail, as in an imported booking, all nights share one trail.
 		rows = rows[:0]
 		for i := range k.rows {
 			entry := &k.rows[i]
@@ -38,9 +28,8 @@ func (k *books) addTax() {
 			if entry.source == nil || !isOnTrail {
 				continue
 			}
-			// Kept money can be refunded after all ("waived"). The ledger then cancels the newest rows of kept money, even if the
-			// refund was for tickets with another tax rate. The rows' own sources would no longer match, so the remaining rows all take
-			// their tax from the pool of money that is still kept.
+			// A refund of kept money cancels the newest kept rows, even if it was for tickets with another tax rate, so the rows'
+			// own sources no longer match.
 			if nightTrail.waived && entry.counts(ledger.Kept) {
 				entry.source = &nightTrail.kept
 			}
@@ -50,7 +39,6 @@ func (k *books) addTax() {
 	}
 }
 
-// ofPayment returns the source for a night's share of a payment.
 func (x *taxes) ofPayment(night int, p *Payment) *Pool {
 	if x.trails == nil {
 		return nil
@@ -58,7 +46,6 @@ func (x *taxes) ofPayment(night int, p *Payment) *Pool {
 	return x.trailOf(night).payments[p.Number]
 }
 
-// ofRecord returns the source for the record with an index in the journal.
 func (x *taxes) ofRecord(i int) *Pool {
 	if x.byRecord == nil {
 		return nil
@@ -114,12 +101,12 @@ func takeTax(rows []*row) {
 	taken := make([]Pool, len(rows))
 	reversalOf := pairReversals(rows)
 
-	// Each row takes from its own source. A chargeback that was reversed has the tax of its reversal, so the two change nothing.
+	// A reversed chargeback has the tax of its reversal, so the two change nothing.
 	var left Pool     // the total of the rows so far
 	var replaced Pool // the refunds that chargebacks have replaced
 	for i, entry := range rows {
 		if reversal, isReversed := reversalOf[i]; isReversed {
-			scratch := left.times(1) // a copy, so that left stays as it is
+			scratch := left.times(1)
 			taken[i] = scratch.take(entry.Amount)
 			taken[reversal] = taken[i]
 			continue
@@ -134,8 +121,7 @@ func takeTax(rows []*row) {
 		}
 	}
 
-	// Chargebacks have empty sources, so they still lack their tax. They take the tax of the refunds that they have replaced, and then
-	// a share of what is left. trail.end takes money in that order: first from ending, and then from open.
+	// Chargebacks still lack their tax. They take that of the refunds that they have replaced, and then a share of what is left.
 	rest := trail{open: left, ending: replaced}
 	lastOutflow := -1
 	for i, entry := range rows {
@@ -150,8 +136,7 @@ func takeTax(rows []*row) {
 		}
 	}
 
-	// If no money is left, no tax may be left either. Tax can remain if tickets moved to another tax rate and their sale was then
-	// voided. Add that remainder to the last row that takes money out.
+	// If no money is left, no tax may be left either. Some can remain if tickets moved to another rate and their sale was then voided.
 	if lastOutflow >= 0 && rest.open.gross() == 0 {
 		taken[lastOutflow].add(rest.open, 1)
 	}

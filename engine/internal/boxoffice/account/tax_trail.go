@@ -7,17 +7,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file works out how much tax each movement of a booking's money carried. It starts with the tax of the tickets as they were
-// sold, and replays the booking's journal of refunds, kept money and transfers. A change of some tickets has stored a "note" of their
-// tax. Any other refund takes its proportional share of the tax that is left.
-//
-// A Pool is money with its tax, and a "night" is the booking's share in one event.
-//
-// Money is "kept" if the organizer does not refund it, and "waived" if it is refunded after all. An exchange of tickets for another
-// night "transfers" their money there, and a "surcharge" pays for more expensive tickets. pool.add(x, -1) subtracts x, pool.times(1)
-// is a copy, and pool.times(-1) is a negated copy.
+// The tax of each movement of money is found by replaying the journal from the tickets as they were sold. A change of some
+// tickets has stored a note of their tax. Any other refund takes its share of the tax that is left.
 
-// taxes holds the money, with its tax, that each payment and each journal record has moved. The zero value means no tax.
+// taxes holds the money and tax that each payment and journal record has moved. The zero value means no tax.
 type taxes struct {
 	trails   []trail // by night
 	oneTrail bool    // all nights share trails[0]
@@ -26,8 +19,7 @@ type taxes struct {
 	journal []Record // as it was replayed: see balanceExchanges
 }
 
-// trail is the tax of one night while its journal is replayed. Payments and transfers add money to open, and refunds and kept money
-// take it out again, with the tax that it was charged.
+// trail is the tax of one night while its journal is replayed.
 type trail struct {
 	payments    map[uint32]*Pool // the night's share of each payment that has tax; nil if the night has none
 	adjustments []adjustment
@@ -51,19 +43,18 @@ func (b *Booking) followTax() taxes {
 		return taxes{}
 	}
 
-	// Start each taxed night's trail with its share of the sale. In an imported booking, all nights share one trail. The tax of the
-	// imported tickets is unknown, so only surcharges have tax, and that tax does not follow the tickets to other nights.
+	// The tax of imported tickets is unknown. In such a booking only surcharges have tax, which does not follow the tickets to
+	// other nights, so all nights share one trail.
 	result := taxes{trails: make([]trail, len(b.Nights)), oneTrail: b.Imported()}
 	for i := range b.Nights {
 		if n := &b.Nights[i]; n.mayHaveTax() {
 			result.trails[i].begin(b.Sale(), n)
 		}
 	}
-	if b.Pooled { // the journal names no nights, so followPooled adds the tax once the rows are divided among them
+	if b.Pooled { // followPooled adds the tax once the rows have their nights
 		return result
 	}
 
-	// Replay the journal.
 	result.byRecord = make([]*Pool, len(b.Journal))
 	result.journal = balanceExchanges(b.Journal)
 	for i := range result.journal {
@@ -75,7 +66,7 @@ func (b *Booking) followTax() taxes {
 	return result
 }
 
-// hasTax reports whether a night that is loaded may have tax. A booking that was sold without tax can gain some through a move.
+// hasTax reports whether a loaded night may have tax. A booking that was sold without tax can gain some through a move.
 func (b *Booking) hasTax() bool {
 	hasNotes := slices.ContainsFunc(b.Journal, func(r Record) bool { return len(r.Tax) > 0 })
 	return slices.ContainsFunc(b.Nights, func(n Night) bool {
@@ -86,7 +77,6 @@ func (b *Booking) hasTax() bool {
 	})
 }
 
-// mayHaveTax reports whether the night is loaded, and has taxes.
 func (n *Night) mayHaveTax() bool { return n.Detail != nil && (n.taxedByNotes || n.Charges.Taxed()) }
 
 func (x *taxes) trailOf(night int) *trail {
@@ -108,7 +98,6 @@ func (b *Booking) TaxOfSale() *tax.Breakdown {
 	return tax.Sum(b.Sale().Entry.Amount, shares...)
 }
 
-// begin starts the trail with the night's share of the sale, which is empty if an exchange has added the night.
 func (t *trail) begin(sale *Payment, n *Night) {
 	if !n.Sold {
 		t.pay(sale.Number, nil)
@@ -121,12 +110,11 @@ func (t *trail) begin(sale *Payment, n *Night) {
 	}
 }
 
-// follow applies a record of the journal. It returns the money that the record moves; nil if it moves none that has tax.
+// follow applies a record, and returns the money that it moves; nil if none of it has tax.
 func (t *trail) follow(b *Booking, record *Record) *Pool {
 	night := &b.Nights[record.Night]
 
-	// A note moves no money itself, but announces the tax of the records that follow. For a resale, the note is the resold ticket,
-	// whose index is Resold-1.
+	// A note moves no money, but announces the tax of the records that follow. For a resale, the resold ticket is the note.
 	if record.Resold != 0 && night.Detail != nil {
 		t.ending = poolOf(night.Tickets[record.Resold-1 : record.Resold])
 		return nil
@@ -137,8 +125,7 @@ func (t *trail) follow(b *Booking, record *Record) *Pool {
 		return nil
 	}
 
-	// Skip a record whose payment has no tax. A taxed night's refund does have that night's tax, even if it draws on a surcharge that
-	// was paid for another night.
+	// A taxed night's refund has that night's tax, even if it draws on a surcharge that was paid for another night.
 	_, hasTax := t.payments[record.Payment]
 	isTaxedNight := b.namesNights() && night.mayHaveTax()
 	if !hasTax && isTaxedNight {
@@ -148,7 +135,6 @@ func (t *trail) follow(b *Booking, record *Record) *Pool {
 		return nil
 	}
 
-	// Move the record's money out of the open pool, or into it.
 	switch {
 	case record.Kind == shard.JournalKept:
 		if sale := b.Sale(); sale.Cancelled && record.At == sale.CancelledAt && night.End == 0 {
@@ -201,7 +187,6 @@ func balanceExchanges(journal []Record) []Record {
 		case hasRefund:
 			out.Tax = in.Tax
 		case hasSurcharge:
-			// The transfer gets the tax of the old tickets, and the surcharge gets the rest of the tax of the new tickets.
 			surcharge := &journal[i-2]
 			surcharge.Tax = surcharge.Tax.times(1)
 			surcharge.Tax.add(in.Tax, 1)
@@ -212,13 +197,12 @@ func balanceExchanges(journal []Record) []Record {
 	return journal
 }
 
-// isSurchargeOf reports whether r is the surcharge of the exchange that has made a transfer into a night.
 func (r *Record) isSurchargeOf(transferIn *Record) bool {
 	return r.Kind == shard.JournalShare && r.Night == transferIn.Night && r.At == transferIn.At
 }
 
-// change applies the tax note of a change of tickets. A positive note is a payment for more expensive tickets. A negative note is the
-// money that the next records will refund or keep. A note that sums to zero alters only the tax.
+// change applies a tax note. A positive note is a surcharge, a negative one is what the next records will refund or keep, and one
+// that sums to zero alters only the tax.
 func (t *trail) change(record *Record) {
 	switch added := record.Tax.gross(); {
 	case added > 0:
@@ -231,7 +215,6 @@ func (t *trail) change(record *Record) {
 	}
 }
 
-// pay adds the night's share of a payment to the open money.
 func (t *trail) pay(payment uint32, money Pool) {
 	if t.payments == nil {
 		t.payments = make(map[uint32]*Pool, 1)
@@ -243,15 +226,13 @@ func (t *trail) pay(payment uint32, money Pool) {
 	t.open.add(money, 1)
 }
 
-// keep moves an amount from the open money to the kept money, fees first, and returns what it has moved.
 func (t *trail) keep(amount int64) Pool {
 	taken := t.end(amount, (*Pool).takeFeesFirst)
 	t.kept.add(taken, 1)
 	return taken
 }
 
-// waive removes an amount from the kept money, and returns it. Fees are kept before ticket prices, so they must be refunded last. waive
-// therefore picks the money that stays kept, fees first, and refunds the remainder.
+// waive removes an amount from the kept money, and returns it. Fees are kept before ticket prices, so they are refunded last.
 func (t *trail) waive(amount int64) Pool {
 	refunded := t.kept
 	t.kept = refunded.takeFeesFirst(max(refunded.gross()-amount, 0))
@@ -259,8 +240,7 @@ func (t *trail) waive(amount int64) Pool {
 	return refunded
 }
 
-// end removes up to amount from the open money, and returns it. It begins with t.ending, the money of the current change. take is the
-// rule by which a pool gives money: Pool.take or Pool.takeFeesFirst.
+// end removes up to amount from the open money, beginning with t.ending.
 func (t *trail) end(amount int64, take func(*Pool, int64) Pool) (taken Pool) {
 	// A change without a note ends the whole night. The fees of a package go last, since they outlast the night.
 	if t.packageFees != nil && len(t.ending) == 0 && t.open.gross() > t.packageFees.gross() {
