@@ -14,8 +14,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A ticket that is put up for resale is a listing, which its night stores. It no longer admits, and its seat is on sale again. Its
-// owner is refunded only when somebody else has paid for the seat.
+// A ticket that is put up for resale is a listing, which its night stores.
 
 // ErrNotForResale means that the booking has not listed the seat for resale, or that it has already been sold.
 var ErrNotForResale = boxoffice.ErrNotForResale
@@ -97,8 +96,6 @@ func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error
 	return instanceOf(eng).changeResale(ctx, &r, "take-back", boxoffice.ActionTakeBack)
 }
 
-// changeResale commits a GiveBack or a TakeBack, and returns the booking's listings afterwards. operation keeps their idempotency
-// keys apart.
 func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation string, action boxoffice.Action) (Resale, error) {
 	named := selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.Check())
@@ -108,7 +105,6 @@ func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation
 	change := &bookings.Change{Action: action, Booking: n, Selection: named, Override: r.Override, EventIDs: r.EventIDs}
 	change.Resolve = resolver(&change.Selection)
 
-	// These fields tell a retry from another request with the same idempotency key.
 	fields, numbered := keyFields(r.BookingID, change)
 	return changeTickets(ctx, e, change, nil, txn.Op[Resale]{
 		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
@@ -131,7 +127,6 @@ func (eng *Engine) Resale(ctx context.Context, bookingID string) (Resale, error)
 	return readResale(ctx, ref, n, txn.Fresh)
 }
 
-// readResale returns a booking's listings on all its nights.
 func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader txn.Reader) (resale Resale, err error) {
 	if err := reader.View(ctx, ref, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
@@ -158,7 +153,7 @@ func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader 
 	return resale, err
 }
 
-// resaleItem converts a listing of a booking to the API's form. It may change listing.EndedAt.
+// resaleItem may change listing.EndedAt.
 func resaleItem(ref *catalog.Event, listing *boxoffice.Resale, booking *inventory.Booking) ResaleItem {
 	item := ResaleItem{Status: resaleStatus[listing.Status], GivenAt: unixMilli(listing.GivenAt), TicketType: listing.Type}
 	if listing.Ticket != 0 { // older listings did not record their ticket
@@ -173,7 +168,6 @@ func resaleItem(ref *catalog.Event, listing *boxoffice.Resale, booking *inventor
 		listing.EndedAt = booking.CancelledAt
 	}
 
-	// listing.Seat is either a seat's number, or a code that stands for places in an area.
 	if areaNo, _, inArea := inventory.SplitCode(listing.Seat); inArea {
 		item.AreaID = ref.Chart.Areas()[areaNo].AreaID
 	} else {

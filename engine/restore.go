@@ -20,9 +20,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// A restore makes a new cluster of one node: from a backup file (Restore), from a continuous backup (RestoreFrom), or from the data
-// directory of a stopped node (Recover). Some decisions that were made after the restored moment must not be undone, so erasures,
-// revocations of keys and changes of access are applied again where a continuous backup knows of them.
+// A restore makes a new cluster of one node. Later erasures, revocations of keys and changes of access must not be undone, so
+// they are applied again where a continuous backup knows of them.
 
 // UnfinishedSale is a purchase or a paid move that was in flight in the restored data. The buyer may already have its tickets from the old
 // cluster. The new one completes or refunds it, and its tickets then have other ids: send them again.
@@ -35,13 +34,11 @@ type UnfinishedSale struct {
 	OrderReference string `json:"order_reference,omitempty"`
 }
 
-// restoredFacts collects what the reports say about the restored groups.
 type restoredFacts struct {
 	unfinished []UnfinishedSale
 	isolated   bool
 }
 
-// add collects the facts from one group's restored state.
 func (f *restoredFacts) add(group int, m machine.Machine) {
 	switch m := m.(type) {
 	case *machine.Directory:
@@ -86,14 +83,14 @@ type RestoreOptions struct {
 	// LogStore is the storage for its logs; empty means LogStoreWAL for Restore, and the old directory's
 	// store for Recover.
 	LogStore LogStore
-	// Replace says that the new cluster takes the place of the cluster that the data comes from. It also takes the place of any
-	// cluster that was restored earlier as a replacement for that one. A node of a replaced cluster stops selling permanently when it
-	// meets the new cluster, or a gateway that knows the new cluster: see OtherClusterError.
+	// Replace makes the new cluster take the place of the one that the data comes from, and of any earlier replacement for that
+	// one. A node of a replaced cluster stops selling permanently when it meets the new cluster, or a gateway that knows it: see
+	// OtherClusterError.
 	//
-	// Without Replace and Live, the result is an isolated copy. Whatever its Config, it sends no mail and no webhooks, ignores
-	// Config.Backup, and calls no payment provider but payment.Sandbox and payment.External, which contact nobody. That also holds for
-	// nodes that join it. To make it live later, give its directory to Recover, or its backup to Restore, with Live. At most one of
-	// Replace, Live and Isolated may be set.
+	// Without Replace and Live, the result is an isolated copy, as are nodes that join it. Whatever its Config, it sends no mail
+	// or webhooks, ignores Config.Backup, and calls no payment provider but payment.Sandbox and payment.External. To make it live
+	// later, pass its directory to Recover, or its backup to Restore, with Live. At most one of Replace, Live and Isolated may be
+	// set.
 	Replace bool
 	// Live makes a copy that contacts buyers, shops and providers just as the original does, but never stops the original.
 	Live bool
@@ -102,16 +99,16 @@ type RestoreOptions struct {
 	Isolated bool
 }
 
-// Restore creates the data directory dir from a backup; dir must not exist or must be empty. Open then finds a single node with all
-// data of the backup. Everything in it keeps its id, and each hold keeps its fencing token.
+// Restore creates the data directory dir, which must be missing or empty, from a backup. Open then finds a single node with all
+// its data, ids and fencing tokens.
 //
-// Everything that the old cluster granted after the backup is lost: its ids are unknown, and its fencing
-// tokens are lower than all new ones. What it ended after the backup is valid again: cancelled and used tickets,
-// withdrawn vouchers. Each event gets a new epoch, so that watchers read it again. Later erasures, revocations of keys and the
-// decisions of an [AccessReport] are undone too, unless you restore the backup as a [BackupSource.File].
+// What the old cluster granted after the backup is lost: its ids are unknown, and its fencing tokens are lower than all new ones.
+// What it ended since is valid again: cancelled and used tickets, withdrawn vouchers. Each event gets a new epoch. Later
+// erasures, revocations of keys and the decisions of an [AccessReport] are undone too, unless the backup is restored as a
+// [BackupSource.File].
 //
-// The whole backup is verified before anything is written. Evicted events, which are no longer kept in memory, are verified only by
-// their checksums. Errors: ErrBadBackup, ErrFolderInUse, *DirInUseError, *InvalidError.
+// The whole backup is verified before anything is written, evicted events only by their checksums. Errors: ErrBadBackup,
+// ErrFolderInUse, *DirInUseError, *InvalidError.
 func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOptions) (*BackupReport, error) {
 	switch {
 	case ctx == nil:
@@ -133,8 +130,7 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 	return report, o.explain(err)
 }
 
-// explain turns the refusal to end a permanent isolation into an *InvalidError about the option that has asked for it. It returns any
-// other error unchanged.
+// explain turns the refusal to end a permanent isolation into an *InvalidError about the option that asked for it.
 func (o RestoreOptions) explain(err error) error {
 	switch {
 	case !errors.Is(err, backup.ErrIsolatedData):
@@ -166,7 +162,6 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 		return nil, err
 	}
 
-	// Before the new directory is written, apply the later erasures and decisions about access to the recovered state.
 	var reapplied erasures.Reapplied
 	var access AccessReport
 	var facts restoredFacts
@@ -194,7 +189,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	}, o.explain(ownError(err))
 }
 
-// restoreFolder validates the options, and describes the data directory to create. It writes nothing yet.
+// restoreFolder validates the options, and writes nothing yet.
 func restoreFolder(o RestoreOptions, dir string) (folder backup.NewFolder, err error) {
 	if dir == "" {
 		return folder, input.Invalid("Dir", "is required")
@@ -218,7 +213,6 @@ func restoreFolder(o RestoreOptions, dir string) (folder backup.NewFolder, err e
 
 	rand.Read(folder.Seed[:])
 
-	// The last step of the restore saves the node's identity in the data directory.
 	name := folder.NodeID
 	folder.Finish = func(groups int, kind store.Kind) error {
 		id := &replicas.Identity{NodeIDs: []string{name}, Groups: groups, LogStore: kind}
@@ -270,14 +264,14 @@ type RestoreReport struct {
 	Isolated bool `json:"isolated,omitempty"`
 }
 
-// RestoreFrom creates the data directory dir from a continuous backup, with the latest cut at or before from.At. A cut has a prefix of
-// each group's log, and nothing in it depends on an entry outside it. The result is like that of [Restore], which says what is lost and what is
-// valid again. Personal data that [Admin.Erase] has removed after the cut is erased again, keys are revoked again, and the decisions of an
-// [AccessReport] are repeated, as far as the stores know of them.
+// RestoreFrom creates the data directory dir from a continuous backup, with the latest cut at or before from.At. A cut has a
+// prefix of each group's log, and nothing in it depends on an entry outside it. The result is like that of [Restore], but later
+// erasures by [Admin.Erase], revocations of keys and the decisions of an [AccessReport] are repeated, as far as the stores know
+// of them.
 //
-// All groups are verified before anything is written. Meanwhile their current events are in memory, and the evicted ones in a file in
-// [os.TempDir]. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup, ErrFolderInUse, *DirInUseError, *InvalidError, and those of the
-// store, whose calls are retried for half a minute.
+// All groups are verified before anything is written. Meanwhile their current events are in memory, and the evicted ones in a
+// file in [os.TempDir]. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup, ErrFolderInUse, *DirInUseError, *InvalidError, and
+// those of the store, whose calls are retried for half a minute.
 func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOptions) (*RestoreReport, error) {
 	folder, err := restoreFolder(o, dir)
 	if err == nil {
@@ -291,21 +285,19 @@ func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOp
 	})
 }
 
-// VerifyFrom rehearses RestoreFrom: it does all that does, except write the data directory. It also parses and verifies every evicted
-// event, which a restore only copies.
+// VerifyFrom rehearses RestoreFrom without writing the data directory. It also parses and verifies every evicted event, which a
+// restore only copies.
 func VerifyFrom(ctx context.Context, from BackupSource) (*RestoreReport, error) {
 	return from.load(ctx, func(s *continuous.State) error {
 		if err := s.Check(); err != nil {
 			return err
 		}
 
-		// A restore begins a new era, with epochs, ids and fencing tokens that differ from the old cluster's. Rehearse that in
-		// memory.
+		// Rehearse the new epochs, ids and fencing tokens in memory.
 		return backup.NewFolder{At: time.Now(), Live: !s.Directory().IsIsolated()}.BeginEras(s.Machines)
 	})
 }
 
-// load reads the cut, applies the later erasures and decisions about access to it, and calls use with the result.
 func (from BackupSource) load(ctx context.Context, use func(*continuous.State) error) (*RestoreReport, error) {
 	switch {
 	case ctx == nil:
@@ -323,7 +315,6 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 		return nil, err
 	}
 
-	// Apply again what must not be undone.
 	reapplied, err := from.reapply(ctx, state)
 	if err != nil {
 		return nil, err
@@ -353,13 +344,12 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 	return report, nil
 }
 
-// stores returns Store, unless it is nil, and then ErasuresFrom.
 func (from BackupSource) stores() []objectstore.Store {
 	all := append([]objectstore.Store{from.Store}, from.ErasuresFrom...)
 	return slices.DeleteFunc(all, func(s objectstore.Store) bool { return s == nil })
 }
 
-// reapply applies the erasures and revocations of all stores to state. The warnings include those of state.
+// reapply applies the stores' erasures and revocations to state. The warnings include those of state.
 func (from BackupSource) reapply(ctx context.Context, state *continuous.State) (reapplied erasures.Reapplied, err error) {
 	for _, store := range from.stores() {
 		if err := state.LoadRecords(ctx, continuous.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {

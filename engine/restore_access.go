@@ -12,9 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// A restore must not give access back to somebody who has lost it since the restored moment, the cut. Each store holds a continuous
-// backup, of the restored cluster or of one that has succeeded it. The directory (group 0) at the end of that backup is compared with
-// an earlier one, and the differences in access are repeated on the restored state.
+// A restore must not give access back to somebody who has lost it since the cut. The directory at the end of each store is
+// compared with an earlier one, and the differences in access are repeated on the restored state.
 
 // AccessReport says which later decisions about access a restore has repeated: changes of staff, rotations of the guest secret,
 // changes and deletions of the venues' webhooks, and removals of their origins. The texts are for operators.
@@ -24,16 +23,14 @@ type AccessReport struct {
 	Unknown []string `json:"unknown,omitempty"`
 }
 
-// laterAccess is what one store knows about the time after the restored cut.
 type laterAccess struct {
 	erasures.AccessHistory
-	ends time.Time // the last moment that the store has
-	own  bool      // the store belongs to the cluster whose data is restored
+	ends time.Time
+	own  bool // the store is of the cluster whose data is restored
 }
 
-// compare gives the order in which the stores' decisions are repeated, so that the last one wins. The restored cluster's own stores
-// come first, and the stores of the clusters that have succeeded it come later. So a successor's decision wins, even if the old
-// cluster kept running for longer than the successor. Otherwise the store that ends earlier comes first.
+// compare orders the stores so that the last one wins. The restored cluster's own come first, so a successor's decision wins even
+// if the old cluster ran for longer.
 func (a laterAccess) compare(b laterAccess) int {
 	switch {
 	case a.own == b.own:
@@ -44,10 +41,8 @@ func (a laterAccess) compare(b laterAccess) int {
 	return 1
 }
 
-// repeatAccess applies the later decisions of the stores to state. A store whose end is unreadable only gives a warning, because that
-// may be the very reason for restoring an earlier moment.
+// repeatAccess only warns of a store whose end is unreadable, because that may be the very reason for restoring an earlier moment.
 func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.State, stores []objectstore.Store) (report AccessReport, _ error) {
-	// Load what each store knows about the time after the cut.
 	var all []laterAccess
 	for _, store := range stores {
 		src := continuous.Source{Store: store, Decrypt: from.Decrypt}
@@ -62,7 +57,7 @@ func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.Sta
 		if end.Partial {
 			report.noteCorruptAfter(end.Cut)
 		}
-		if end.Now() < state.Directory().Now() { // the store ends before the cut
+		if end.Now() < state.Directory().Now() {
 			continue
 		}
 		later, err := loadLaterAccess(ctx, src, state, end)
@@ -72,7 +67,6 @@ func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.Sta
 		all = append(all, later)
 	}
 
-	// Repeat the decisions, so that the last store wins.
 	slices.SortStableFunc(all, laterAccess.compare)
 	for _, later := range all {
 		repeated, unknown := erasures.RepeatAccess(state.Machines, later.AccessHistory)
@@ -82,15 +76,12 @@ func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.Sta
 	return report, ctx.Err()
 }
 
-// loadLaterAccess loads two states of access for a store. The differences between them are the decisions that the store has recorded
-// since the cut. The field After is the state at the store's end. The field Before is the restored state if the store is the cluster's
-// own, and otherwise the store's state at the restored time. If that cannot be read, Before equals After, so there is no difference
-// between them.
+// loadLaterAccess loads the access at a store's end (After) and at the cut (Before). If the latter cannot be read, the two are equal.
 func loadLaterAccess(ctx context.Context, src continuous.Source, state *continuous.State, end *continuous.DirectoryCut) (later laterAccess, _ error) {
 	restored := state.Directory()
 	later.After = end.Access()
 	later.ends = end.Cut
-	later.own = restored.Names().Overlap(end.Names()) // both directories name the same cluster
+	later.own = restored.Names().Overlap(end.Names())
 	if later.own {
 		later.Before = restored.Access()
 		return later, nil

@@ -19,7 +19,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A room has a general line, and may have one more line for each channel. In the code each line is a room of its own.
+// Each line of a waiting room is a room of its own in the code.
 
 // Rooms has the calls of those who run a waiting room: its state and pace, its invitations, and the proofs of its admissions and its draw.
 // Buyers need none of them; they begin with [Engine.Join]. Its methods are safe for concurrent use.
@@ -56,9 +56,9 @@ type Room struct {
 	SessionSeconds  int    `json:"session_seconds"` // this and FirstUseSeconds are as in WaitingRoom
 	FirstUseSeconds int    `json:"first_use_seconds"`
 
-	// LimitedBy says what holds the line back: max_active, new_per_minute or guarantee. A room with the automatic pace has four more
-	// values. With usher, payments or shop, that system is slow and keeps the pace down. With ramp_up, nothing is slow and the pace is
-	// still rising. LimitedBy is empty if nothing holds the line back, or if the room admits nobody.
+	// LimitedBy says what holds the line back: max_active, new_per_minute or guarantee. With the automatic pace, it can also name
+	// a slow system (usher, payments or shop), or be ramp_up while the pace is still rising. It is empty if nothing holds the
+	// line back, or the room admits nobody.
 	LimitedBy string `json:"limited_by,omitempty"`
 	// HealthReports says whether the shop still sends its HealthReport: "arriving" or "stopped". It is set only in a room with the
 	// automatic pace, after the first report. While it is "stopped", the pace does not rise.
@@ -124,12 +124,11 @@ func (rooms *Rooms) Room(ctx context.Context, eventID string) (Room, error) {
 		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Message: info.Message,
 		Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
 
-		// The settings. The log stores durations in milliseconds.
+		// The log stores durations in milliseconds.
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
 		LimitedBy: queue.LimitedBy(&info), HealthReports: queue.ReportsNames[info.Pacing.Reports],
 
-		// The counts.
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting + info.Deferred), Deferred: int(info.Deferred), Possible: int(info.Possible),
 		Admitted: int(info.Admitted), InShop: int(info.InShop), Over: int(info.Over),
 		AdmittedMinute: int(info.AdmittedMinute), GaveUpMinute: int(info.GaveUpMinute), RatePerMinute: queue.PerMinute(&info),
@@ -146,7 +145,6 @@ func (rooms *Rooms) Room(ctx context.Context, eventID string) (Room, error) {
 		out.Invitations = &InvitationCounts{Total: int(info.Invitations), Used: int(info.Invited)}
 	}
 
-	// List the room's events, without the deleted ones.
 	for _, no := range info.Events {
 		id, deleted, err := e.catalog.IDOf(ctx, room.Group, no)
 		if err != nil {
@@ -178,7 +176,7 @@ func (rooms *Rooms) SetRoom(ctx context.Context, eventID string, c RoomChange) (
 	switch {
 	case err != nil:
 		return Room{}, err
-	case set.Mask == 0 && !set.Announce: // the change is empty
+	case set.Mask == 0 && !set.Announce:
 		return rooms.eng.Rooms().Room(ctx, eventID)
 	}
 	return commit(ctx, txn.Op[Room]{
@@ -187,16 +185,14 @@ func (rooms *Rooms) SetRoom(ctx context.Context, eventID string, c RoomChange) (
 	})
 }
 
-// command checks a change and turns it into the log's command. info is the room's current state.
 func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Set, error) {
 	set := &waitroom.Set{Room: room}
 
-	// The three numeric settings are handled alike. Mask tells the log which fields of the command are set.
 	for _, setting := range []struct {
 		name    string
-		value   *int // in the change; nil leaves the setting as it is
+		value   *int
 		maskBit uint8
-		target  *uint32 // in the command
+		target  *uint32
 	}{
 		{"max_active", c.MaxActive, waitroom.SetMaxActive, &set.MaxActive},
 		{"new_per_minute", c.NewPerMinute, waitroom.SetNewPerMinute, &set.NewPerMinute},
@@ -214,7 +210,6 @@ func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Se
 	return set, c.checkRest(set, info)
 }
 
-// checkRest validates the other fields of the change, and the pace against the room's limit, and completes set.
 func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error {
 	maxPace := info.Config.NewPerMinute
 	if c.NewPerMinute != nil {
@@ -271,7 +266,6 @@ func (rooms *Rooms) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, er
 		return nil, err
 	}
 
-	// Only the current key and the one before it are valid.
 	var keys []RoomKey
 	for no := info.KeyNo; no > 0 && len(keys) < 2; no-- {
 		keys = append(keys, RoomKey{No: int(no), Key: room.Key(no)})
@@ -279,7 +273,7 @@ func (rooms *Rooms) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, er
 	return keys, nil
 }
 
-// eventRoom returns the event with this id, and the general line of its waiting room.
+// eventRoom returns an event and its general line.
 func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
@@ -288,8 +282,7 @@ func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Even
 	return e.confirmedRoom(ctx, ref)
 }
 
-// confirmedRoom returns an event's waiting room, and the version of the event that has it. If this replica knows no room, it
-// catches up first, since the room may just have been added.
+// confirmedRoom catches up before it reports that an event has no waiting room, since one may just have been added.
 func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*catalog.Event, *catalog.Room, error) {
 	room := ref.Room.Load()
 	if room != nil {
@@ -303,7 +296,6 @@ func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*cata
 	return ref, room, err
 }
 
-// findTicket returns the line of a queue ticket, and the ticket's number there. A malformed or forged id gives ErrUnknownTicket.
 func (e *instance) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, 0, err

@@ -15,8 +15,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// An invitation is a code, chosen by the organizer or generated here. The first holder who joins with a code owns it.
-
 // Limits of invitations.
 const (
 	MaxInvitations     = waitroom.MaxInvitations // 500,000 in a waiting room
@@ -76,7 +74,6 @@ func (rooms *Rooms) Invite(ctx context.Context, r InviteRequest) (Invited, error
 	return Invited{Added: added, Changed: len(list) - added, Made: made}, err
 }
 
-// invitedRoom returns the event's waiting room, which must be for invited people only.
 func (e *instance) invitedRoom(ctx context.Context, eventID string) (*catalog.Room, error) {
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err == nil && !room.Invited {
@@ -85,10 +82,8 @@ func (e *instance) invitedRoom(ctx context.Context, eventID string) (*catalog.Ro
 	return room, err
 }
 
-// newInvitations checks the request's list, and gives a code to each invitation that has none. It returns the whole list for the
-// log, and the invitations whose codes it has made.
 func newInvitations(ctx context.Context, room *catalog.Room, request *InviteRequest) (list []waitroom.Invitation, made []Invitation, err error) {
-	// Generate the missing codes. With an idempotency key they are derived from it, so that a retry gets the same codes.
+	// Codes are derived from the idempotency key, if any, so that a retry gets the same ones.
 	missing := 0
 	for i := range request.List {
 		missing += countIf(request.List[i].Code == "")
@@ -99,7 +94,6 @@ func newInvitations(ctx context.Context, room *catalog.Room, request *InviteRequ
 	}
 	codes := room.MakeCodes(seed, missing)
 
-	// Validate each invitation, and reject a code that is there twice.
 	list = make([]waitroom.Invitation, len(request.List))
 	made = make([]Invitation, 0, missing)
 	seen := make(map[string]bool, len(request.List))
@@ -163,7 +157,7 @@ func (rooms *Rooms) Invitations(ctx context.Context, q InvitationQuery) (Invitat
 		return InvitationPage{}, err
 	}
 
-	// The cursor is the number of the page's first invitation. Invitations are numbered from 1.
+	// The cursor is the number of the page's first invitation, from 1.
 	from, err := strconv.ParseUint(cmp.Or(q.After, "1"), 10, 32)
 	if err != nil {
 		return InvitationPage{}, input.ErrCursor
@@ -175,8 +169,6 @@ func (rooms *Rooms) Invitations(ctx context.Context, q InvitationQuery) (Invitat
 		return InvitationPage{}, err
 	}
 
-	// Read the page from the waiting room. next is the cursor of the following page, or 0 after the last. A room may serve several
-	// events, and room.Night is the index of the requested event among them.
 	page := InvitationPage{Items: []Invitation{}}
 	next := uint32(0)
 	event := uint32(0)
@@ -192,7 +184,6 @@ func (rooms *Rooms) Invitations(ctx context.Context, q InvitationQuery) (Invitat
 		page.Next = strconv.Itoa(int(next))
 	}
 
-	// Add how many seats each holder has in the event.
 	return page, txn.Group(e.replicas, room.Group, func(s *shard.State) {
 		for i := range page.Items {
 			if v := &page.Items[i]; v.HolderID != "" {

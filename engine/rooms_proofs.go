@@ -25,12 +25,11 @@ type VerifyRequest struct {
 	HolderID string // as in JoinRequest; empty: do not check the holder
 	Token    string // Place.AdmissionToken
 	Start    bool   // also begin the session, if it has not begun
-	// Session is the shop's id for one browser, of up to 128 bytes. The first call with a Session begins the buyer's session, and
-	// binds the admission to that browser. A later call with a different Session gets ErrAdmissionInUse. Empty: do not check it.
+	// Session is the shop's id for one browser, of up to 128 bytes. The first call with one begins the session and binds the
+	// admission to that browser: another Session then gets ErrAdmissionInUse. Empty: not checked.
 	Session string
-	// Idle is a timeout for inactivity, 1 s…24 h. A call with Idle begins the session if necessary. The session then ends after this
-	// time, unless another call with Idle extends it. It never lasts longer than WaitingRoom.SessionSeconds. With 0, the session's end
-	// does not change.
+	// Idle, 1 s…24 h, begins the session if necessary, and ends it after this time unless another call with Idle extends it, at
+	// most to WaitingRoom.SessionSeconds. With 0, the session's end does not change.
 	Idle time.Duration
 }
 
@@ -68,7 +67,6 @@ func (rooms *Rooms) VerifyAdmission(ctx context.Context, r VerifyRequest) (Verif
 	return v, err
 }
 
-// verifyAdmission does the work of VerifyAdmission, apart from its first checks and its metric.
 func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (none VerifiedAdmission, err error) {
 	ref, general, err := e.eventRoom(ctx, r.EventID)
 	switch {
@@ -84,7 +82,6 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (none 
 		}
 	}
 
-	// Find the line that has issued the token, and check the token against the ticket's state there.
 	line, err := general.Issuer(ctx, r.Token)
 	if err != nil {
 		return none, err
@@ -100,9 +97,7 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (none 
 		return none, err
 	}
 
-	// Begin or extend the session if the request asks for that. Visit also binds the admission to the browser and applies the idle
-	// time, while Enter only begins the session. Otherwise only check the deadline: a token whose session is over counts as
-	// replayed, and a token that was never used as expired.
+	// Visit binds the admission to the browser and applies the idle time. Enter only begins the session.
 	deadline := admission.Deadline
 	started := admission.State == waitroom.InShop
 	var sessionEnd time.Time
@@ -132,9 +127,8 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (none 
 	}, nil
 }
 
-// checkPresaleAdmission accepts an admission from a channel's line only if the ticket wants the event ref, and the channel's
-// presale is running there. night is the event's index in the room. A shop with its own inventory cannot limit a buyer to a
-// channel's seats, so a channel's line would otherwise be a way to skip the general line.
+// checkPresaleAdmission accepts an admission from a channel's line only for a wanted event whose presale is running. A shop with
+// its own inventory cannot limit a buyer to a channel's seats, so the line would otherwise be a way to skip the general one.
 func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.Room, night int, ticket uint32) error {
 	view, err := room.ReadTicket(ctx, ticket)
 	if err != nil {
@@ -146,7 +140,7 @@ func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.
 		ended := reachedOwnEnd || view.Now >= ref.Settings.Onsale() // the general sale ends every presale
 		return p.Channel == room.Channel && begun && !ended
 	}
-	wantsNight := view.Ticket.Wanted.Set()>>night&1 != 0 // the set has one bit for each of the room's events
+	wantsNight := view.Ticket.Wanted.Set()>>night&1 != 0
 	if !wantsNight || !slices.ContainsFunc(ref.Settings.StoredPresales(), running) {
 		return fmt.Errorf("%w: it is from the line of a channel, and not for a presale of %s that is running", ErrAdmissionForeign, ref.ID)
 	}
@@ -192,7 +186,6 @@ func (rooms *Rooms) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	return draw, nil
 }
 
-// entrantsAtOnce is how many tickets are read under one lock of the room.
 const entrantsAtOnce = 4096
 
 // WriteEntrants writes the participants of the draw as CSV with a header line: entrant (hex of its 16
@@ -218,7 +211,7 @@ func (rooms *Rooms) WriteEntrants(ctx context.Context, eventID string, w io.Writ
 		return err
 	}
 
-	// Copy the entrants in batches, so that the room is not locked while w is written. Entrants returns 0 after the last batch.
+	// Copy in batches, so that the room is not locked while w is written.
 	out := csv.NewWriter(w)
 	if err := out.Write([]string{"entrant", "tier", "place"}); err != nil {
 		return err

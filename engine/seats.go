@@ -14,10 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An event's version counts the changes of its seats within an epoch, which changes with a restore or a new chart.
-//
-// The log knows a seat by a number that never changes, and callers by its position in the current chart, ref.Chart.Shown(). Chart.Place and
-// Chart.AreaPlace convert a number to a position, or to chart.NoSeat if the current chart lacks it; Chart.Number converts back.
+// An event's epoch changes with a restore or a new chart. The log knows a seat by a number that never changes, and callers by its
+// position in the current chart, ref.Chart.Shown(), which may lack it (chart.NoSeat).
 
 // SeatStatus is a seat's status, in the two-bit code of SeatMap.Packed.
 type SeatStatus uint8
@@ -115,7 +113,6 @@ func (eng *Engine) SeatVersions(ctx context.Context, eventID string, minVersion 
 	})
 }
 
-// seatMap reads the seat map. readMore can read other data of the event at the same moment.
 func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint64, readMore func(*catalog.Event, *SeatMap, *inventory.Event)) (*SeatMap, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err == nil && minVersion > 0 {
@@ -125,7 +122,7 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 		return nil, err
 	}
 
-	// Copy the statuses while the group is locked, and put them in chart order afterwards.
+	// The statuses are put in chart order outside the lock.
 	var result *SeatMap
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
@@ -145,7 +142,6 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 	return result, nil
 }
 
-// AwaitVersion waits until the seats of an event have reached a version on this replica.
 func (e *instance) AwaitVersion(ctx context.Context, ref *catalog.Event, version uint64) error {
 	watcher := e.watch(ref, 0)
 	defer watcher.close()
@@ -178,7 +174,6 @@ func (eng *Engine) Changes(ctx context.Context, eventID string, since ...uint64)
 	return changes, err
 }
 
-// changesSince returns the changes since each version, and the event with the chart that they refer to.
 func changesSince(ctx context.Context, ref *catalog.Event, reader txn.Reader, since ...uint64) (*catalog.Event, Changes, error) {
 	out := Changes{Deltas: make([]Delta, len(since))}
 	raw := make([][]inventory.Change, len(since))
@@ -204,7 +199,6 @@ func changesSince(ctx context.Context, ref *catalog.Event, reader txn.Reader, si
 	return ref, out, nil
 }
 
-// areaCounts returns the current counts of all areas.
 func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	if ev.Areas() == 0 {
 		return nil
@@ -224,7 +218,6 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	return out
 }
 
-// areasSince returns the free places of each area that has changed since a version, in chart order.
 func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaFree {
 	var out []AreaFree
 	for _, no := range ev.AreasChangedSince(version, nil) {
@@ -236,7 +229,6 @@ func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaF
 	return out
 }
 
-// seatChanges converts the log's seat numbers to indexes in chart order. They differ once an event has moved to another chart.
 func seatChanges(ref *catalog.Event, raw []inventory.Change) []SeatChange {
 	out := make([]SeatChange, 0, len(raw))
 	for _, c := range raw {
@@ -263,7 +255,6 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 		return nil, err
 	}
 
-	// Find the wanted seats, and read the seat map.
 	var wanted []uint32
 	if err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
 		ref = current
@@ -277,8 +268,6 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 		return nil, err
 	}
 
-	// Search around the wanted seats' positions in the chart. Shown is the event's current chart, and Apart marks the aisles and
-	// other breaks in its rows. Each result of Neighbours is the first seat of a group.
 	var out [][]string
 	wanted = ref.Chart.Places(wanted) // from numbers to positions
 	if len(wanted) < len(seatIDs) || ref.Chart.Shown() != seatMap.Chart {

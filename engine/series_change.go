@@ -19,14 +19,13 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// A change of a series runs the ordinary operation on each night in turn, and is not atomic. Once a night has been changed, the outcome
-// of a failed call is unknown, and replicas.AfterSteps marks the error accordingly.
+// A change of a series is not atomic: once a night has been changed, the outcome of a failed call is unknown.
 
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
 	MaxChangedNights = 20_000
-	// MaxSeriesChange bounds the size of a result. If a SeriesChange selects up to this many events, each reports up to 50 differences
-	// and 50 warnings. It may select more events, but each then reports fewer.
+	// MaxSeriesChange bounds the size of a result. Up to this many events each report up to 50 differences and 50 warnings. If
+	// more are selected, each reports fewer.
 	MaxSeriesChange = 1000
 )
 
@@ -39,8 +38,8 @@ type SeriesChange struct {
 	WithdrawVouchers *VoucherWithdrawal // with the same limit
 
 	Nights NightFilter // the zero value selects all that are to come
-	// ShiftUntil moves the end of a block with each night's start. For example, if Block.Until is two hours before the start of the
-	// event Block.EventID, each night's block ends two hours before that night starts.
+	// ShiftUntil moves the end of a block with each night's start, so that it is as far from that start as Block.Until is from
+	// the start of Block.EventID.
 	ShiftUntil bool
 	DryRun     bool // changes nothing, and returns what would happen. It does not check quotas
 }
@@ -90,7 +89,6 @@ type NightResult struct {
 	Warnings []chart.Problem      `json:"warnings,omitempty"` // the first 50
 }
 
-// maxPerNight bounds the lists in a NightResult.
 const maxPerNight = 50
 
 // ChangeSeries changes the selected nights one after the other, each as the operation on a single event does. A night that rejects
@@ -110,7 +108,6 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 		return SeriesResult{}, err
 	}
 
-	// Select the nights, and bound the work and the size of the result.
 	out := SeriesResult{Series: ref.Settings.Series, DryRun: r.DryRun}
 	out.Items, err = e.selectNights(ctx, ref, &r.Nights)
 	if err != nil {
@@ -124,11 +121,9 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 		return SeriesResult{}, fmt.Errorf("%w: %d codes on %d nights are more than %d in one request", ErrTooManyVouchers, codes, nights, MaxVouchers)
 	}
 
-	// Each night may list maxPerNight differences and warnings. Beyond MaxSeriesChange nights, all nights share the same total.
 	listLimit := maxPerNight * MaxSeriesChange / max(nights, MaxSeriesChange)
 
-	// Run the step on each night. A rejection is recorded in that night's result, and any other error ends the call. So does an
-	// idempotency key that belongs to another request, if no night has been changed yet.
+	// A rejection is recorded in its night's result, and any other error ends the call.
 	step, err := stepOfSeries(ctx, eng, ref, &r, &out)
 	if err != nil {
 		return SeriesResult{}, err
@@ -146,7 +141,7 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 		if night.Status == ChangeSkipped {
 			continue
 		}
-		replicas.Pause(ctx) // Pause and Resume let other requests take their turn between two nights
+		replicas.Pause(ctx) // let other requests take their turn between two nights
 		if err := cmp.Or(replicas.Resume(ctx), ctx.Err()); err != nil {
 			return SeriesResult{}, replicas.AfterSteps(applied, err)
 		}
@@ -169,7 +164,6 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	return out, nil
 }
 
-// check validates the request. It returns the event that names the series, and the number of voucher codes to add or withdraw.
 func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	var ids []string
 	if s := r.Settings; s != nil {
@@ -201,13 +195,13 @@ func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	return ids[0], codes, err
 }
 
-// selectNights returns an empty result for each night that the filter selects. Only the nights to skip have a status.
+// selectNights returns a result for each selected night. Only those to skip have a status.
 func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter *NightFilter) (selected []NightResult, _ error) {
 	if ref.Settings.Series == "" {
 		return nil, input.Invalid("event_id", "%s is not in a series", ref.ID)
 	}
-	// Read the leader's current list, because a night may just have been created through another node. If the filter names nights,
-	// list all dates, so that a named night outside the period is not reported as unknown.
+	// Read the leader's list, because a night may just have been created through another node. If the filter names nights, list
+	// all dates, so that one outside the period is not reported as unknown.
 	period := catalog.Period{From: filter.From, To: filter.To, WithoutPast: filter.From == ""}
 	if len(filter.EventIDs) > 0 {
 		period = catalog.Period{}
@@ -217,7 +211,6 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 		return nil, err
 	}
 
-	// Every night that the filter names must exist, and be in the caller's scope: the venues and events that its API key allows.
 	caller := identityFrom(ctx)
 	inSeries := make(map[string]bool)
 	for _, night := range all {
@@ -242,7 +235,6 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 	return selected, nil
 }
 
-// selectsNight reports whether a night matches all fields of the filter. named is the set of f.EventIDs.
 func selectsNight(f *NightFilter, night catalog.DatedNight, named map[string]bool) bool {
 	if len(named) > 0 && !named[night.ID] {
 		return false
@@ -257,7 +249,6 @@ func selectsNight(f *NightFilter, night catalog.DatedNight, named map[string]boo
 	return night.Between(f.From, f.To) && rightDay && rightTime
 }
 
-// newNightResult returns the empty result of a selected night. It has a status only if the night must be skipped.
 func newNightResult(night catalog.DatedNight, inScope bool) NightResult {
 	result := NightResult{EventID: night.ID, EventDate: night.EventDate, ShowTime: night.ShowTime}
 	switch {
@@ -274,7 +265,6 @@ func newNightResult(night catalog.DatedNight, inScope bool) NightResult {
 	return result
 }
 
-// nightsToChange returns the ids of the selected nights that are not skipped.
 func nightsToChange(selected []NightResult) (ids []string) {
 	for _, n := range selected {
 		if n.Status != ChangeSkipped {
@@ -284,7 +274,6 @@ func nightsToChange(selected []NightResult) (ids []string) {
 	return ids
 }
 
-// changeOneNight runs the step on one night, and sets the night's status. listLimit is how many differences and warnings it keeps.
 func (e *instance) changeOneNight(ctx context.Context, night *NightResult, step seriesStep, dryRun bool, listLimit int) error {
 	ref, err := e.catalog.Event(ctx, night.EventID)
 	if err == nil {
@@ -305,7 +294,6 @@ func (e *instance) changeOneNight(ctx context.Context, night *NightResult, step 
 	return err
 }
 
-// reject records that a night has rejected the change. listLimit is how many seats the error may name.
 func (n *NightResult) reject(err error, listLimit int) {
 	if taken, ok := errors.AsType[*SeatsUnavailableError](err); ok {
 		taken.Conflicts = firstOf(taken.Conflicts, listLimit)
@@ -319,5 +307,5 @@ func (n *NightResult) reject(err error, listLimit int) {
 	n.Warnings = nil
 }
 
-// firstOf returns a copy of up to n elements, so that the rest of the list is freed.
+// firstOf copies, so that the rest of the list is freed.
 func firstOf[T any](list []T, n int) []T { return slices.Clone(list[:min(len(list), n)]) }

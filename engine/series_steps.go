@@ -18,14 +18,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Each operation of a SeriesChange becomes a step, which is called once for each night. A dry run previews the night's change on this
-// node's replica, and reports the rejection that the log would give in a shard.Result.
-
-// seriesStep applies the operation of a SeriesChange to one night, or previews it, and records the effect in the night's result.
-// All nights get the caller's idempotency key. They do not collide, because each event keeps its own keys.
+// seriesStep applies or previews the operation on one night. All nights get the caller's idempotency key, since each event keeps
+// its own keys.
 type seriesStep func(*catalog.Event, *NightResult) error
 
-// stepOfSeries returns the step for a request that names the event ref. It sets out.Made.
 func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange, out *SeriesResult) (seriesStep, error) {
 	switch {
 	case r.Settings != nil:
@@ -38,7 +34,7 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 		return withdrawalStep(ctx, eng, *r.WithdrawVouchers, r.DryRun), nil
 	}
 
-	// What remains is the addition of vouchers. Their codes are generated once, so that all nights get the same.
+	// The codes to add are generated once, so that all nights get the same.
 	key := r.AddVouchers.IdempotencyKey
 	given := slices.Clone(r.AddVouchers.List)
 	for i := range given {
@@ -61,8 +57,8 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 	}, err
 }
 
-// sharedByDefault makes the limits of a voucher without a Scope count for all nights together. Otherwise a code for a single use
-// could be used once on each night.
+// sharedByDefault makes the limits of a voucher without a Scope count for all nights together, or a single-use code could be used
+// once on each.
 func sharedByDefault(v Voucher, series string) Voucher {
 	hasLimits := v.Uses > 0 || v.Tickets > 0
 	if v.Scope == "" && hasLimits && series != "" {
@@ -71,7 +67,6 @@ func sharedByDefault(v Voucher, series string) Voucher {
 	return v
 }
 
-// sharingNewVouchers applies sharedByDefault to the vouchers that change adds to a night. It returns nil for nil.
 func sharingNewVouchers(change func(*EventSpec) error) func(*EventSpec) error {
 	if change == nil {
 		return nil
@@ -92,7 +87,6 @@ func sharingNewVouchers(change func(*EventSpec) error) func(*EventSpec) error {
 	}
 }
 
-// withdrawalStep returns the step that withdraws vouchers.
 func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRun bool) seriesStep {
 	return func(night *catalog.Event, result *NightResult) (err error) {
 		r.EventID = night.ID
@@ -105,7 +99,6 @@ func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRu
 	}
 }
 
-// settingsStep returns the step that changes a night's settings. selected are the results of all selected nights.
 func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []NightResult, dryRun bool) seriesStep {
 	nights := nightsToChange(selected)
 	return func(night *catalog.Event, result *NightResult) (err error) {
@@ -127,7 +120,6 @@ func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []Ni
 	}
 }
 
-// blockStep returns the step that blocks or unblocks seats. ref is the event for which the block's end was given.
 func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange) (seriesStep, error) {
 	end, err := blockEnd(r.Block, ref)
 	return func(night *catalog.Event, result *NightResult) error {
@@ -148,7 +140,6 @@ func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesCh
 	}, err
 }
 
-// previewBlock records in result what a block would change on a night, or returns the error with which the log would reject it.
 func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, result *NightResult) error {
 	cmd, err := restriction(r, night)
 	if err != nil {
@@ -166,9 +157,8 @@ func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, re
 	return err
 }
 
-// movedWithStart shifts a time from one event to another: if t is two hours before the start of `from`, the result is two hours
-// before the start of `to`. It goes by the venues' wall clocks, so noon of the day before stays noon across a change of daylight
-// saving time.
+// movedWithStart keeps t's distance from an event's start. It goes by the venues' wall clocks, so noon stays noon across a change
+// of daylight saving time.
 func movedWithStart(t time.Time, from, to *settings.Spec) time.Time {
 	startMinute := func(s *settings.Spec) int64 {
 		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event's date and time are valid

@@ -13,8 +13,7 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// servingNode implements serving.Node, which documents its methods. It has only a pointer, so that it fits into an interface without
-// an allocation.
+// servingNode has only a pointer, so that it fits into an interface without an allocation.
 type servingNode struct{ e *instance }
 
 var _ serving.Node[Place] = servingNode{}

@@ -18,7 +18,6 @@ func (s servingNode) Line(ctx context.Context, ticket string) (serving.Line[Plac
 	return servingLine{s.e.lineOf(room)}, n, nil
 }
 
-// existingTicket is findTicket for a ticket that the line must have.
 func (s servingNode) existingTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
 	room, n, err := s.e.findTicket(ctx, ticket)
 	if err == nil {
@@ -35,8 +34,7 @@ func (s servingNode) LineOf(ctx context.Context, eventID string) (serving.LocalL
 	return servingLine{s.e.lineOf(room.Room)}, nil
 }
 
-// updateMaxAge is the age at which LineUpdate replaces a document: just under half a second, so that polls at that interval
-// always get a new one.
+// updateMaxAge is just under half a second, so that polls at that interval always get a new document.
 const updateMaxAge = 450 * time.Millisecond
 
 func (s servingNode) LineUpdate(ctx context.Context, ticket string, since uint64) (serving.LineUpdate, error) {
@@ -67,7 +65,7 @@ func (s servingNode) DrawChunk(ctx context.Context, eventID, drawID string, chun
 	return general.DrawChunk(ctx, ref.No, drawID, chunk)
 }
 
-// servingLine implements serving.LocalLine. Values for the same line are equal, because lineOf returns the same pointer.
+// servingLine values for the same line are equal, because lineOf returns the same pointer.
 type servingLine struct{ *roomLine }
 
 func (l servingLine) View(fn func(serving.LineView)) error {
@@ -93,7 +91,7 @@ func (l servingLine) InspectReplica(i int, fn func(serving.LineDetails)) error {
 	return l.room.ViewIn(g, func(room *waitroom.Room, now int64) { fn(lineDetails{lineView{room}, now}) })
 }
 
-// lineView implements serving.LineView. It has only a pointer, so that View allocates nothing.
+// lineView has only a pointer, so that View allocates nothing.
 type lineView struct{ room *waitroom.Room }
 
 func (v lineView) Version() uint64 { return v.room.Version() }
@@ -111,7 +109,6 @@ func (v lineView) Stamp(n uint32) uint64 { return v.room.Stamp(n) }
 
 func (v lineView) Admitted(fn func(n uint32, deadline int64, started bool)) { v.room.EachAdmission(fn) }
 
-// lineDetails implements serving.LineDetails.
 type lineDetails struct {
 	lineView
 	now int64 // the log's time, in unix ms

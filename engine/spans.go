@@ -13,18 +13,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Most seats cost what their category does, so a span prices each category once, and only the exceptions seat by seat. The nights may have
-// different charts, so seats are numbered as on the first.
+// A span prices each category once, and only the exceptions seat by seat. Its seats are numbered as on the first night.
 
-// Spans reads spans. A span is the consecutive events of a series from a first one through a last one, up to 64: the nights of a stay,
-// or the legs of a journey. To sell or change a span, set Through in the request of [Engine.Hold], [Engine.Quote] or
-// [Engine.MoveBooking].
+// Spans reads spans. A span has up to 64 consecutive events of a series, such as the nights of a stay. To sell or change a span,
+// set Through in the request of [Engine.Hold], [Engine.Quote] or [Engine.MoveBooking].
 //
-// All methods have these errors: ErrUnknownEvent, *InvalidError about "through" if the two events make no span, ErrNotOnSale if an event
-// between them is unpublished and the caller is not its staff, and read errors.
+// All methods have these errors: ErrUnknownEvent, *InvalidError about "through" if the two events make no span, ErrNotOnSale if
+// an event between them is unpublished and the caller is not its staff, and read errors.
 type Spans struct{ eng *Engine }
 
-// Spans returns the reads of stays and journeys. [Engine.Hold], [Engine.Quote] and [Engine.MoveBooking] take a span as Through.
+// Spans returns the reads of stays and journeys.
 //
 //go:noinline
 func (eng *Engine) Spans() *Spans { return &Spans{eng} }
@@ -64,7 +62,6 @@ func (s *Spans) Seats(ctx context.Context, q SpanSeatsQuery) (*SeatMap, error) {
 	return e.nightsSeatMap(ctx, find, channelChoice{q.ChannelKey, q.Channels}, q.VersionOnly)
 }
 
-// findSpan checks the arguments of a read, and returns its span.
 func (e *instance) findSpan(ctx context.Context, span SpanQuery) (*catalog.Package, error) {
 	if err := cmp.Or(e.check(ctx), requireID("event_id", span.EventID), requireID("through", span.Through)); err != nil {
 		return nil, err
@@ -103,7 +100,6 @@ type SpanOffer struct {
 	MaxAmount Money `json:"max_amount,omitzero"`
 }
 
-// add counts some places that each cost amount, and widens the offer's range of prices to include that amount.
 func (o *SpanOffer) add(places int, amount Money) {
 	highest := cmp.Or(o.MaxAmount, o.Amount)
 	switch {
@@ -132,7 +128,6 @@ func (s *Spans) Availability(ctx context.Context, span SpanQuery) (a Availabilit
 	return a, err
 }
 
-// spanAvailability works out the availability of a span from this replica.
 func spanAvailability(ctx context.Context, span *catalog.Package) (Availability, error) {
 	pricer, err := newSpanPricer(span)
 	if err != nil {
@@ -148,7 +143,6 @@ func spanAvailability(ctx context.Context, span *catalog.Package) (Availability,
 		return Availability{}, ErrNoPlan
 	}
 
-	// Nothing is offered until the sale of every night has begun.
 	availability := emptyAvailability(span)
 	var onsale int64
 	for _, night := range span.Nights {
@@ -160,7 +154,6 @@ func spanAvailability(ctx context.Context, span *catalog.Package) (Availability,
 		return availability, nil
 	}
 
-	// Offer the seats with prices of their own, then the other seats by category, and then the areas.
 	offer := func(offers map[string]SpanOffer, name string, places int, amount Money) {
 		o := offers[name]
 		o.add(places, amount)
@@ -187,7 +180,6 @@ func spanAvailability(ctx context.Context, span *catalog.Package) (Availability,
 	return availability, nil
 }
 
-// emptyAvailability lists the categories and areas of a span, with nothing left.
 func emptyAvailability(span *catalog.Package) Availability {
 	first := span.Nights[0]
 	availability := Availability{
@@ -205,8 +197,7 @@ func emptyAvailability(span *catalog.Package) Availability {
 	return availability
 }
 
-// takeIrregularSeats removes from free, and returns, the seats that may not cost what their category does, because on some night
-// they have a price of their own or another category.
+// takeIrregularSeats removes from free, and returns, the seats that have a price of their own or another category on some night.
 func takeIrregularSeats(span *catalog.Package, free seating.SeatSet) (irregular []uint32) {
 	first := span.Nights[0]
 	take := func(seat uint32) {
@@ -220,7 +211,7 @@ func takeIrregularSeats(span *catalog.Package, free seating.SeatSet) (irregular 
 			}
 		}
 
-		// Categories can differ only on another chart, and each such chart is scanned once.
+		// Categories can differ only on another chart.
 		if i == 0 || slices.ContainsFunc(span.Nights[:i], night.NumbersSeatsLike) {
 			continue
 		}
@@ -233,7 +224,6 @@ func takeIrregularSeats(span *catalog.Package, free seating.SeatSet) (irregular 
 	return irregular
 }
 
-// categoryOfSeat returns the category of a seat that the event has.
 func categoryOfSeat(ref *catalog.Event, seatID string) string {
 	seat, _ := ref.Chart.Find(seatID)
 	return ref.Chart.Category(seat)
@@ -242,12 +232,11 @@ func categoryOfSeat(ref *catalog.Event, seatID string) string {
 // spanPricer prices one place at a time on all nights of a span.
 type spanPricer struct {
 	nights   []*catalog.Event
-	lists    []*pricing.List // by night
+	lists    []*pricing.List
 	places   []pricing.Place // by night: the place that is being priced
 	currency string
 }
 
-// newSpanPricer returns a pricer for a span. It fails if the nights have different currencies.
 func newSpanPricer(span *catalog.Package) (*spanPricer, error) {
 	s := &spanPricer{nights: span.Nights, lists: make([]*pricing.List, len(span.Nights)), places: make([]pricing.Place, len(span.Nights))}
 	for i, night := range span.Nights {
@@ -261,7 +250,6 @@ func newSpanPricer(span *catalog.Package) (*spanPricer, error) {
 	return s, nil
 }
 
-// category prices a seat that has the same category on all nights, and no price of its own.
 func (s *spanPricer) category(name string) Money {
 	for i := range s.nights {
 		s.places[i] = pricing.Place{Category: name}
@@ -269,7 +257,6 @@ func (s *spanPricer) category(name string) Money {
 	return s.total()
 }
 
-// seat prices a seat that all nights have, by its number on the first night.
 func (s *spanPricer) seat(seat uint32) Money {
 	id := s.nights[0].Chart.ID(seat)
 	for i, ref := range s.nights {
@@ -278,7 +265,6 @@ func (s *spanPricer) seat(seat uint32) Money {
 	return s.total()
 }
 
-// area prices a place in an area that all nights have.
 func (s *spanPricer) area(id string) Money {
 	for i, ref := range s.nights {
 		no, _ := ref.Chart.FindArea(id)
@@ -287,7 +273,6 @@ func (s *spanPricer) area(id string) Money {
 	return s.total()
 }
 
-// total returns what the place in s.places costs for the whole span.
 func (s *spanPricer) total() Money {
 	return Money{Amount: pricing.SpanAmount(s.lists, s.places), Currency: s.currency}
 }

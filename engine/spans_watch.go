@@ -11,11 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/watch"
 )
 
-// A watcher of several nights is signalled when the seats of any night change, and by a timer. It then reads the combined map again,
-// whose Epoch or Version changes whenever the map does.
-
-// recheckNightsEvery is how often a SpanWatcher reads again without a change of seats. A night may have been added, or a sale may have
-// ended, and neither signals the watcher.
+// recheckNightsEvery bounds how late a watcher sees an added night or an ended sale, neither of which signals it.
 const recheckNightsEvery = 2 * time.Second
 
 // SpanWatcher follows the map of a span or a package on the local replica. It has no queue: a slow reader skips maps. It notices a
@@ -25,23 +21,22 @@ type SpanWatcher struct {
 	impl any // *nightsWatcher, hidden to keep builds fast: see instance.go
 }
 
-// nightsWatcher is the state behind a SpanWatcher.
 type nightsWatcher struct {
 	e       *instance
-	find    func(context.Context) (*catalog.Package, error) // returns the current nights
-	channel channelChoice                                   // the reserved seats that the caller may have, if any
-	signal  chan struct{}                                   // gets a value when the map may have changed
-	closed  chan struct{}                                   // is closed with the watcher
+	find    func(context.Context) (*catalog.Package, error)
+	channel channelChoice
+	signal  chan struct{}
+	closed  chan struct{}
 
 	// Only the reader uses these fields.
-	nights   *catalog.Package // of the last read
-	read     *SeatMap         // the result of the last read
-	returned *SeatMap         // the last result of Next
+	nights   *catalog.Package
+	read     *SeatMap
+	returned *SeatMap // the last result of Next
 
 	// mu guards the rest, which Close also uses.
 	mu       sync.Mutex
-	followed []*watch.One // one subscription for each night
-	recheck  *time.Timer  // signals after recheckNightsEvery
+	followed []*watch.One
+	recheck  *time.Timer
 	isClosed bool
 }
 
@@ -61,7 +56,7 @@ func (s *Spans) WatchPackage(ctx context.Context, q PackageSeatsQuery) (*SpanWat
 	return e.watchNights(ctx, find, channelChoice{q.ChannelKey, q.Channels})
 }
 
-// watchNights returns a watcher of the nights that find returns. It reads their map once, to report errors at once.
+// watchNights reads the map once, to report errors at once.
 func (e *instance) watchNights(ctx context.Context, find func(context.Context) (*catalog.Package, error), channel channelChoice) (*SpanWatcher, error) {
 	w := &nightsWatcher{e: e, find: find, channel: channel, signal: make(chan struct{}, 1), closed: make(chan struct{})}
 	w.recheck = time.AfterFunc(recheckNightsEvery, w.wake)
@@ -91,7 +86,6 @@ func (watcher *SpanWatcher) Next(ctx context.Context) (*SeatMap, error) {
 	}
 }
 
-// showSameSeats reports whether two maps have the same epoch, seats and areas. Their versions may differ.
 func showSameSeats(a, b *SeatMap) bool {
 	return a.Epoch == b.Epoch && bytes.Equal(a.Packed, b.Packed) && slices.Equal(a.Areas, b.Areas)
 }
@@ -113,7 +107,6 @@ func (watcher *SpanWatcher) Poll(ctx context.Context) (*SeatMap, error) {
 //go:noinline
 func (watcher *SpanWatcher) Close() { watcher.impl.(*nightsWatcher).close() }
 
-// poll returns the current map.
 func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 	if err := w.e.check(ctx); err != nil {
 		return nil, err
@@ -124,7 +117,7 @@ func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 
 	const onlyVersion, wholeMap = true, false
 
-	// Compare the versions first, which is much cheaper than reading the map.
+	// Comparing versions is much cheaper than reading the map.
 	find := func() (*catalog.Package, error) { return w.findAndFollow(ctx) }
 	if last := w.read; last != nil {
 		current, err := w.e.nightsSeatMap(ctx, find, w.channel, onlyVersion)
@@ -142,14 +135,14 @@ func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 	return m, err
 }
 
-// findAndFollow finds the nights, and follows them before their seats are read, so that no change is missed.
+// findAndFollow follows the nights before their seats are read, so that no change is missed.
 func (w *nightsWatcher) findAndFollow(ctx context.Context) (*catalog.Package, error) {
 	p, err := w.find(ctx)
 	if err != nil || p.Closed != nil { // a night sells no more, which the read will report
 		return p, err
 	}
 	if w.nights != nil && slices.Equal(p.Nights, w.nights.Nights) {
-		// The nights have not changed. Keep the old Package, which has already worked out which seats of their charts correspond.
+		// Keep the old Package, which has already matched the seats of the nights' charts.
 		return w.nights, nil
 	}
 	w.mu.Lock()
@@ -165,7 +158,6 @@ func (w *nightsWatcher) findAndFollow(ctx context.Context) (*catalog.Package, er
 	return p, nil
 }
 
-// scheduleRecheck restarts the timer. It returns false if the watcher is closed.
 func (w *nightsWatcher) scheduleRecheck() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -175,7 +167,6 @@ func (w *nightsWatcher) scheduleRecheck() bool {
 	return !w.isClosed
 }
 
-// wake signals the reader, unless a signal is already pending.
 func (w *nightsWatcher) wake() {
 	select {
 	case w.signal <- struct{}{}:
@@ -183,7 +174,7 @@ func (w *nightsWatcher) wake() {
 	}
 }
 
-// unfollow stops following all nights. The caller holds mu.
+// unfollow requires mu.
 func (w *nightsWatcher) unfollow() {
 	for _, one := range w.followed {
 		w.e.watchers.Drop(one)

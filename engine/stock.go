@@ -94,7 +94,6 @@ func readLevels(ctx context.Context, ref *catalog.Event, reader txn.Reader) (lev
 	return levels, err
 }
 
-// addLevel reads the level of an item into l, if the event has it.
 func addLevel(l Levels, v txn.View, item string) {
 	if no, found := v.Chart.FindArea(item); found {
 		a := v.Head().Area(no)
@@ -149,7 +148,7 @@ func (s *Stock) Adjustments(ctx context.Context, q AdjustmentQuery) (AdjustmentP
 	}, invalid)
 }
 
-// check fills in Limit, and returns the number of the last record of the previous page, or 0.
+// check fills in Limit, and returns the cursor's record number, or 0.
 func (q *AdjustmentQuery) check() (before uint32, _ error) {
 	if err := input.PageLimit(&q.Limit); err != nil || q.After == "" {
 		return 0, err

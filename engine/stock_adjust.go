@@ -43,7 +43,7 @@ type Adjustment struct {
 	Override bool `json:"override,omitempty"`
 }
 
-// maxAdjustTries is how often an adjustment starts over because other nodes have added items first.
+// maxAdjustTries limits the retries after other nodes have added items first.
 const maxAdjustTries = 256
 
 // Adjust adds deltas to the counts of items. key is the idempotency key. It is the short form of [Stock.Apply].
@@ -92,12 +92,10 @@ func (s *Stock) Apply(ctx context.Context, a Adjustment) (Levels, error) {
 	})
 }
 
-// items returns the sorted names of the items that the adjustment changes.
 func (a *Adjustment) items() []string {
 	return slices.Sorted(slices.Values(slices.AppendSeq(input.SortedKeys(a.Counts), maps.Keys(a.Set))))
 }
 
-// delta returns by how much an item's count changes.
 func (a *Adjustment) delta(item string) int {
 	if onHand, isSet := a.Set[item]; isSet {
 		return onHand - a.IfOnHand[item]
@@ -105,7 +103,6 @@ func (a *Adjustment) delta(item string) int {
 	return a.Counts[item]
 }
 
-// check rejects an adjustment that no stock with this id could take.
 func (a *Adjustment) check(id string) error {
 	size := len(a.Counts) + len(a.Set)
 	switch {
@@ -128,7 +125,6 @@ func (a *Adjustment) check(id string) error {
 		return err
 	}
 
-	// The maps must agree on their items.
 	for _, item := range input.SortedKeys(a.Set) {
 		if _, twice := a.Counts[item]; twice {
 			return input.Invalid("set."+item, "is in counts too")
@@ -150,7 +146,6 @@ func checkCounts(field string, counts Counts, least int) error {
 	return nil
 }
 
-// checkAmong rejects a key of a field that is not among the sorted items.
 func checkAmong(field string, keys, items []string) error {
 	for _, key := range keys {
 		if _, found := slices.BinarySearch(items, key); !found {
@@ -160,16 +155,15 @@ func checkAmong(field string, keys, items []string) error {
 	return nil
 }
 
-// adjuster is one call of Stock.Apply. A new stock and new items take commands of their own before the one that changes the counts. They
-// add nothing that can be sold, so a retry completes an interrupted call.
+// adjuster is one call of Stock.Apply. A new stock and new items take commands of their own first. Those add nothing that can be
+// sold, so a retry completes an interrupted call.
 type adjuster struct {
 	Adjustment
 	e      *instance
-	items  []string         // sorted
-	nights []*catalog.Event // the stock or event alone, or the nights of its span
+	items  []string
+	nights []*catalog.Event
 }
 
-// findOrCreate returns the stock or event to adjust.
 func (a *adjuster) findOrCreate(ctx context.Context, s *Stock) (*catalog.Event, error) {
 	ref, _, err := a.e.find(ctx, catalog.EventID(s.id))
 	if !errors.Is(err, ErrUnknownEvent) || !settings.IsStockID(s.id) {
@@ -195,7 +189,6 @@ func (a *adjuster) findOrCreate(ctx context.Context, s *Stock) (*catalog.Event, 
 	return ref, err
 }
 
-// checkNew rejects an adjustment that expects one of these items, which do not exist, to have units.
 func (a *adjuster) checkNew(stockID string, items []string) error {
 	for _, item := range items {
 		switch {
@@ -208,7 +201,6 @@ func (a *adjuster) checkNew(stockID string, items []string) error {
 	return nil
 }
 
-// findNights sets a.nights, and gives a stock the items that it lacks.
 func (a *adjuster) findNights(ctx context.Context, ref *catalog.Event) error {
 	a.nights = []*catalog.Event{ref}
 	if ref.Settings.IsStock() {
@@ -228,8 +220,8 @@ func (a *adjuster) findNights(ctx context.Context, ref *catalog.Event) error {
 	return span.CheckScope(ctx)
 }
 
-// findItems makes sure that a stock has all items of the adjustment. The callers of one node add theirs in turn, because each change of
-// the chart would make the others start over.
+// findItems adds the items that a stock lacks. A node's callers take turns, because each change of the chart would make the
+// others start over.
 func (a *adjuster) findItems(ctx context.Context, ref *catalog.Event) error {
 	if _, missing, err := a.divideItems(ref); err != nil || len(missing) == 0 {
 		return err
@@ -247,7 +239,6 @@ func (a *adjuster) findItems(ctx context.Context, ref *catalog.Event) error {
 	return a.addItems(ctx, ref)
 }
 
-// divideItems returns the adjustment's items that a stock has, and those that it lacks.
 func (a *adjuster) divideItems(ref *catalog.Event) (known, missing []string, _ error) {
 	for _, item := range a.items {
 		_, found := ref.Chart.FindArea(item)
@@ -264,7 +255,6 @@ func (a *adjuster) divideItems(ref *catalog.Event) (known, missing []string, _ e
 	return known, missing, nil
 }
 
-// addItems moves a stock to a chart that has the items that it lacks.
 func (a *adjuster) addItems(ctx context.Context, ref *catalog.Event) error {
 	known, missing, err := a.divideItems(ref)
 	if err != nil || len(missing) == 0 {
@@ -293,7 +283,7 @@ func (a *adjuster) addItems(ctx context.Context, ref *catalog.Event) error {
 	return notAdjusted(err)
 }
 
-// notAdjusted returns the error of a step before the adjustment, which must not say that the call has taken effect.
+// notAdjusted keeps the error of an earlier step from saying that the call has taken effect.
 func notAdjusted(err error) error {
 	if err != nil && OutcomeOf(err) == OutcomeApplied {
 		return replicas.MaybeApplied(err)
@@ -301,7 +291,6 @@ func notAdjusted(err error) error {
 	return err
 }
 
-// preview returns the error with which the log would now reject the adjustment of some items.
 func (a *adjuster) preview(ctx context.Context, ref *catalog.Event, items []string) error {
 	if len(items) == 0 {
 		return nil
@@ -334,7 +323,6 @@ func (a *adjuster) command(ctx context.Context, key inventory.Key) (*boxoffice.A
 	return cmd, nil
 }
 
-// night converts the adjustment of some items in one event to the log's numbers.
 func (a *adjuster) night(ref *catalog.Event, items []string) (boxoffice.AdjustNight, error) {
 	night := boxoffice.AdjustNight{Event: ref.No}
 	if !ref.Settings.IsStock() { // only an event can lose an area to a concurrent change of its chart
@@ -353,7 +341,6 @@ func (a *adjuster) night(ref *catalog.Event, items []string) (boxoffice.AdjustNi
 	return night, nil
 }
 
-// rejection returns the error for a result of boxoffice.Adjust, or nil if it has none.
 func (a *adjuster) rejection(res *shard.Result) error {
 	ref := a.nights[max(slices.IndexFunc(a.nights, func(night *catalog.Event) bool { return night.No == res.Event }), 0)]
 	inTheWay := func(count func(c inventory.Conflict, quantity uint32) int) Counts {

@@ -25,7 +25,7 @@ func (s *Stock) Return(ctx context.Context, key, bookingID string, counts Counts
 	return s.eng.CancelBooking(ctx, CancelRequest{BookingID: bookingID, Counts: counts, EventIDs: []string{s.id}, IdempotencyKey: key})
 }
 
-// requireReturnKey rejects a return without an idempotency key. Units have no identity, so its retry would return more of them.
+// requireReturnKey insists on a key because units have no identity, so a retry would return more of them.
 func requireReturnKey(key string) error {
 	if key == "" {
 		return input.Invalid("Idempotency-Key", "is required to return a part of a booking, so that a retry does not return more")
@@ -33,7 +33,7 @@ func requireReturnKey(key string) error {
 	return nil
 }
 
-// checkCounts rejects a cancellation whose Counts name no unit, because without them it would mean the whole booking.
+// checkCounts rejects empty Counts, which would mean the whole booking.
 func (r *CancelRequest) checkCounts() error {
 	if r.Counts != nil && len(r.Counts) == 0 {
 		return input.Invalid("counts", "must not be empty; omit it to cancel the whole booking")
@@ -41,7 +41,6 @@ func (r *CancelRequest) checkCounts() error {
 	return checkCounts("counts", r.Counts, 1)
 }
 
-// withWriteOff returns the command that commits a planned change: cmd itself, unless the change writes its places off.
 func withWriteOff(ctx context.Context, ref *catalog.Event, change *bookings.Change, cmd command.Command) (command.Command, error) {
 	if !change.WriteOff {
 		return cmd, nil
@@ -54,7 +53,6 @@ func withWriteOff(ctx context.Context, ref *catalog.Event, change *bookings.Chan
 	return writeOff, cmp.Or(err, checkWriteOff(ctx, ref, change))
 }
 
-// checkWriteOff returns an error if a change writes off places that one command cannot take out of their areas.
 func checkWriteOff(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
 	if !change.WriteOff {
 		return nil

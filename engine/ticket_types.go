@@ -40,13 +40,11 @@ type TicketTypeState struct {
 	Left   *int             `json:"left,omitempty"` // of TicketTypeInfo.Tickets; nil: the type has no cap
 }
 
-// typeStates returns the state of each limited type of the event in v that is also in visible. It returns nil if there is no such
-// type.
 func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[string]TicketTypeState) {
 	if len(visible) == 0 {
 		return nil
 	}
-	issued := v.Office.TicketsIssued(v.No) // by type, in the order of TypeLimits
+	issued := v.Office.TicketsIssued(v.No)
 	for i, limit := range v.Head().TypeLimits() {
 		if _, ok := visible[limit.Name]; !ok {
 			continue
@@ -117,10 +115,8 @@ func (e *TicketTypeError) Unwrap() error {
 	return ErrTicketTypeNotOnSale
 }
 
-// ticketTypeError builds the error for a command that was rejected because of a ticket type. In the command's result, res.Number
-// is the type's index among the event's limits, and res.Count is how many tickets are left. The index normally refers to the
-// settings that ref has. Only a payment that arrives after its hold has ended may have been checked against other settings, so the
-// index can be out of range.
+// ticketTypeError converts a rejection whose Number is the type's index among the event's limits. The index can be out of range
+// for a late payment, which may have been checked against other settings.
 func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
 	if int(res.Number) >= len(ref.Prices.TypeLimits) {
 		return res.Err
@@ -141,18 +137,17 @@ func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
 	return e
 }
 
-// termsBuilder makes the terms of one item, which is what a request asks of one event.
 type termsBuilder struct {
-	ref      *catalog.Event        // this node's copy of the event, with its chart and prices
-	in       ItemRequest           // the item, as the caller sent it
-	path     string                // the prefix of field names in errors, such as "items[2]."
-	terms    *boxoffice.EventTerms // the result
-	offered  *pricing.Settings     // lists the ticket types that the caller may buy, and their rules
-	oldBill  *pricing.Bill         // the bill of the hold that is being changed, or nil
-	anyPlace bool                  // that hold's ticket types may move to other seats, as in the renewal of a season ticket
+	ref      *catalog.Event
+	in       ItemRequest
+	path     string
+	terms    *boxoffice.EventTerms
+	offered  *pricing.Settings // the ticket types that the caller may buy
+	oldBill  *pricing.Bill     // of the hold that is being changed, or nil
+	anyPlace bool              // that hold's ticket types may move to other seats, as in a renewal
 }
 
-// build adds the ticket types and the voucher to b.terms, which must not have any yet. people is the item's number of places.
+// build adds the ticket types and the voucher to b.terms, which must not have any yet.
 func (b *termsBuilder) build(people int) error {
 	for _, ticket := range b.in.Tickets {
 		ticket.Type = strings.TrimSpace(ticket.Type)
@@ -162,16 +157,15 @@ func (b *termsBuilder) build(people int) error {
 		}
 	}
 
-	// Check rules such as "a child's ticket needs an adult's".
 	prices := b.ref.Prices
 	if len(prices.TicketRules) > 0 {
 		const untyped = ""
-		count := map[string]int{untyped: people} // by ticket type
+		count := map[string]int{untyped: people}
 		for _, typed := range b.terms.Types {
 			count[typed.Name] += int(typed.Count)
 			count[untyped] -= int(typed.Count)
 		}
-		if missing := prices.Company(count); missing != nil { // Company returns the first type that lacks its accompanying tickets.
+		if missing := prices.Company(count); missing != nil {
 			return &TicketsMissingError{b.ref.ID, missing.Type, b.offered.TicketRules[missing.Type]}
 		}
 	}
@@ -186,13 +180,11 @@ func (b *termsBuilder) build(people int) error {
 	return nil
 }
 
-// add checks one request for a ticket type, and appends it to b.terms.Types.
 func (b *termsBuilder) add(t *TicketRequest) error {
 	in := &b.in
 	resolved := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
 
-	// Find what the type applies to, and how many places that has. An index is -1 unless the type applies to a seat or an area.
-	// In the log's form, OfSeat says that Seat is set, and Seat is either a seat's number or the code of an area.
+	// In the log's form, Seat is a seat's number or an area's code, if OfSeat is set.
 	seatIndex := -1
 	areaIndex := t.areaOf(in)
 	places := 1
@@ -217,7 +209,6 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 		return b.invalid("ticket_types", "must name a seat or an area")
 	}
 
-	// Accept the type if the caller may have it, and enough of those places are still without a type.
 	untyped := places
 	for _, other := range b.terms.Types {
 		if other.OfSeat == resolved.OfSeat && other.Seat == resolved.Seat {
@@ -233,7 +224,7 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 		return nil
 	}
 
-	// Report the error under the field's name in the HTTP API.
+	// Errors use the field names of the HTTP API.
 	field := "best.ticket_types." + t.Type
 	if seatIndex >= 0 {
 		field = fmt.Sprintf("seats[%d].ticket_type", seatIndex)
@@ -246,8 +237,8 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 	return b.invalid(field, "more tickets have a type than there are places: %d", places)
 }
 
-// alreadyHeld reports whether the hold that is being changed already has these tickets, and the event still has their type. The
-// tickets then stay, even if the type is reserved for others. areaIndex is their index in the request's areas, or -1 for a seat.
+// alreadyHeld reports whether the hold that is being changed has these tickets. They may then stay, even if their type is
+// reserved for others. areaIndex is -1 for a seat.
 func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *boxoffice.TicketType) bool {
 	if b.oldBill == nil || b.ref.Prices.CheckType("", t.Type) != nil {
 		return false
@@ -257,7 +248,6 @@ func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *bo
 		areaID = b.in.Areas[areaIndex].AreaID
 	}
 
-	// Count the hold's matching tickets, less those that the new terms have taken over already.
 	spare := 0
 	for _, held := range b.oldBill.Places {
 		samePlace := held.SeatID == t.SeatID && held.AreaID == areaID
@@ -275,9 +265,7 @@ func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *bo
 	return t.Count <= spare
 }
 
-// hideReserved limits b.offered to the ticket types that the caller may buy. An event can reserve a type for certain channels, which
-// are sales to a closed audience, such as a presale. Staff may buy all types. Others may buy a reserved type only through such a
-// channel: one of their own channels, or the one that key opens. key is the hash of the request's channel key, or zero.
+// hideReserved limits b.offered to the types that the caller may buy. key is the hash of the request's channel key, or zero.
 func (b *termsBuilder) hideReserved(caller *access.Identity, channels []string, key [16]byte) error {
 	if caller.IsStaffOf(b.ref.ID) {
 		return nil
@@ -299,13 +287,11 @@ func (b *termsBuilder) hideReserved(caller *access.Identity, channels []string, 
 	return nil
 }
 
-// invalid returns an *InvalidError for a field of the item.
 func (b *termsBuilder) invalid(field, format string, args ...any) error {
 	return input.Invalid(b.path+field, format, args...)
 }
 
-// areaOf returns the index in in.Areas of the area that the ticket is for, or -1 if there is none. If the item consists of a single
-// area, the ticket need not name it.
+// areaOf returns the index of the ticket's area in in.Areas, or -1. A ticket need not name an item's only area.
 func (t *TicketRequest) areaOf(in *ItemRequest) int {
 	namesNoPlace := t.AreaID == "" && t.SeatID == ""
 	onlyOneArea := len(in.Areas) == 1 && len(in.SeatIDs) == 0 && in.Best == nil
