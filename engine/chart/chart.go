@@ -4,10 +4,10 @@ import "slices"
 
 // Limits of a valid chart.
 const (
-	MaxSeats    = 1_000_000 // seats in one chart: far more than any stadium has, and a seat number still fits in four bytes
-	MaxAreas    = 2_048     // standing areas in one chart: the log has 11 bits for an area's number
+	MaxSeats    = 1_000_000 // in one chart: more than any stadium has
+	MaxAreas    = 2_048     // in one chart: the log has 11 bits for an area's number
 	MaxGroups   = 65_535    // sections in one chart, and categories: the log has 16 bits for their numbers
-	MaxUnits    = 10_000    // units in one chart
+	MaxUnits    = 10_000    // in one chart
 	MaxCapacity = 1_000_000 // people in one standing area
 	MaxWhole    = 1_000     // seats in a row that is sold as a whole: the maximum size of a claim
 	MaxID       = 64        // bytes of a seat_id or area_id
@@ -70,7 +70,7 @@ const (
 
 var rowKinds = []string{RowOrdinary: "", RowTable: "table", RowBooth: "booth", RowBox: "box"}
 
-// String returns the kind's name in Usher's JSON format, which is "" for an ordinary row.
+// String returns the kind's name in Usher's JSON format, "" for an ordinary row.
 func (k RowKind) String() string {
 	if int(k) >= len(rowKinds) {
 		return ""

@@ -2,8 +2,8 @@ package chart
 
 import "strings"
 
-// hexColor converts a CSS colour name to "#rrggbb" and returns anything else unchanged. Authors write names, but the
-// seat map needs numeric colours to compute shades.
+// hexColor converts a CSS colour name to "#rrggbb", because the seat map needs numbers to compute shades. It returns anything
+// else unchanged.
 func hexColor(color string) string {
 	words := strings.Fields(namedColors)
 	for i := 0; i < len(words); i += 2 {
@@ -14,7 +14,7 @@ func hexColor(color string) string {
 	return color
 }
 
-// namedColors is the table of CSS Color 4, section 6.1: each name and its colour.
+// namedColors is the table of CSS Color 4, section 6.1.
 const namedColors = `
 	aliceblue f0f8ff antiquewhite faebd7 aqua 00ffff aquamarine 7fffd4 azure f0ffff beige f5f5dc bisque ffe4c4 black 000000 blanchedalmond ffebcd
 	blue 0000ff blueviolet 8a2be2 brown a52a2a burlywood deb887 cadetblue 5f9ea0 chartreuse 7fff00 chocolate d2691e coral ff7f50 cornflowerblue 6495ed

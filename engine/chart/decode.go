@@ -7,22 +7,12 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file parses Usher's own JSON format for charts; Decode is the entry point. Each kind of object has a table of its fields, in
-// which jsonread.Need is a required field and jsonread.May an optional one. The reader does not stop at an error: it notes a "structural"
-// problem and goes on. Besides Text, Number and Bool, the tables use these methods of the reader:
-//
-//   - Name reads a string, or a number that was written without quotes.
-//   - Shared reads a string, and reuses the previous string's memory if the two are equal.
-//   - Whole reads an integer.
-//   - Numbered reads a string and returns its number in the list Texts. A View is such a number: it stands for the URL of a
-//     picture of the view from a seat.
-
 // Decode parses Usher's JSON format. If the document is well formed, it returns the chart as written, without
 // validating it. Otherwise it returns a *BadChart that lists the structural errors (unknown, duplicate or missing
 // fields, and wrong types) and whatever Validate finds in the rest. Invalid JSON, or data after the chart, is reported
 // as one problem with its line and column. Decode does not retain data.
 func Decode(data []byte) (*Chart, error) {
-	const lenient = false // unknown fields and numbers in quotes are errors
+	const lenient = false
 	r, malformed := jsonread.New(data, lenient)
 	if malformed != nil {
 		return nil, bad([]Problem{Problem(*malformed)})
@@ -31,7 +21,7 @@ func Decode(data []byte) (*Chart, error) {
 	jsonread.Object(r, chartFields, c)
 	c.Views = r.Texts()
 
-	// A reader stops if the document exceeds a limit. Only the beginning of the chart was then read, so it is not validated.
+	// A stopped reader has read only the beginning of the chart, which is not validated.
 	structural := problemsOf(r.Problems())
 	if r.Stopped() {
 		return nil, bad(structural)
@@ -42,8 +32,7 @@ func Decode(data []byte) (*Chart, error) {
 	return c, nil
 }
 
-// The fields of Usher's JSON format, by object. Categories, sections and areas are optional: a hall may have no
-// standing room, and a festival field no seats.
+// Categories, sections and areas are optional: a hall may have no standing room, and a festival field no seats.
 var (
 	chartFields = []jsonread.Field[Chart]{
 		jsonread.May("name", func(r *jsonread.Reader, c *Chart) { c.Name = r.Text() }),
@@ -110,7 +99,6 @@ func readArea(r *jsonread.Reader, a *Area)         { jsonread.Object(r, areaFiel
 func readUnit(r *jsonread.Reader, name *string)    { *name = r.Name() }
 func readPoint(r *jsonread.Reader, p *Point)       { jsonread.Object(r, pointFields, p) }
 
-// readRowKind reads the name of a kind of row. It notes an unknown name as a problem, and then returns RowOrdinary.
 func readRowKind(r *jsonread.Reader) RowKind {
 	name := r.Shared()
 	i := slices.Index(rowKinds, name)
@@ -121,7 +109,7 @@ func readRowKind(r *jsonread.Reader) RowKind {
 	return RowKind(i)
 }
 
-// orZero returns 0 for a coordinate that could not be read. The reader has already recorded the problem.
+// orZero ignores a missing coordinate, which the reader has already reported.
 func orZero(v *float64) float64 {
 	if v == nil {
 		return 0
@@ -129,7 +117,6 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// problemsOf converts a reader's problems to a chart's.
 func problemsOf(noted []jsonread.Problem) []Problem {
 	problems := make([]Problem, len(noted))
 	for i, p := range noted {
@@ -138,11 +125,9 @@ func problemsOf(noted []jsonread.Problem) []Problem {
 	return problems
 }
 
-// ValidateBeyond validates a chart whose parsing has already found the problems in structural, and returns only the further problems.
-// name must describe locations in the same way as structural does.
-//
-// It omits problems at or inside the location of a structural problem, and problems that merely follow from one: if the list of
-// categories could not be read, every seat would lack its category.
+// ValidateBeyond validates a chart whose parsing has found the problems in structural, and returns only further ones. name must
+// describe locations as structural does. It omits problems at or inside the location of a structural problem, and those that
+// merely follow from one, such as unknown categories after an unreadable list of categories.
 func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []Problem {
 	reported := map[string]bool{}
 	categoriesRead := true
@@ -150,7 +135,7 @@ func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []
 		reported[p.Where] = true
 		categoriesRead = categoriesRead && !strings.HasPrefix(p.Where, "categories")
 	}
-	if reported["chart"] { // the document as a whole is wrong, and every other location is inside it
+	if reported["chart"] { // every other location is inside it
 		return nil
 	}
 
@@ -162,13 +147,12 @@ func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []
 	})
 }
 
-// inside reports whether named contains path or one of its ancestors.
 func inside(path string, named map[string]bool) bool {
 	for path != "" {
 		if named[path] {
 			return true
 		}
-		path = path[:max(0, strings.LastIndexAny(path, ".["))] // drop the last field or index
+		path = path[:max(0, strings.LastIndexAny(path, ".["))]
 	}
 	return false
 }

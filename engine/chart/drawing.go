@@ -71,8 +71,7 @@ const (
 	RoleArea    Role = "area"    // the shape of the standing area AreaID
 )
 
-// Icons lists the names of the icons that the seat map can draw. A new icon needs a new cluster version, which is the level
-// of features that all nodes support.
+// Icons lists the icons that the seat map can draw. A new icon needs a new cluster version.
 var Icons = []string{
 	"stage", "entrance", "exit", "stairs", "elevator", "restrooms", "restrooms-men", "restrooms-women", "wheelchair",
 	"food", "bar", "cafe", "cloakroom", "first-aid", "info", "warning",
@@ -116,7 +115,7 @@ func (c *Chart) Plain() *Chart {
 func LongColor(color string) (long string, ok bool) {
 	hex := color
 	if !strings.HasPrefix(hex, "#") {
-		hex = hexColor(color) // looks up a CSS name
+		hex = hexColor(color)
 	}
 	if hex == "" || !isColor(hex) {
 		return color, false

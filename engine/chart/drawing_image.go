@@ -16,7 +16,6 @@ import (
 func CheckImage(address string) error {
 	rest, inline := strings.CutPrefix(address, "data:")
 	if !inline {
-		// The rules for the URL of a seat's view apply to an image too.
 		if err := CheckView(address); err != nil {
 			return err
 		}
@@ -26,7 +25,6 @@ func CheckImage(address string) error {
 		return nil
 	}
 
-	// The picture is embedded. Its declared type must be allowed, and must be the type of the decoded file.
 	mediaType, encoded, _ := strings.Cut(rest, ";base64,")
 	if !slices.Contains([]string{"image/png", "image/jpeg", "image/webp"}, mediaType) {
 		return errors.New("must begin with data:image/png;base64, or the same with jpeg or webp: convert other pictures, such as SVG, to one of these")

@@ -2,11 +2,7 @@ package chart
 
 import "github.com/usherhq/usher/internal/jsonread"
 
-// This file reads and writes a chart's drawings, such as a stage or a wall, in Usher's JSON format.
-
-// drawingFields lists how each field is read. jsonread.Need is a required field, and jsonread.May an optional one. Text, Shared and Name
-// all return a string: Shared saves memory if the value repeats, and Name also accepts a number without quotes. LongColor converts a
-// colour to "#rrggbb". Its failure is ignored here, because it leaves an invalid colour as it is, for validation to report.
+// drawingFields ignores failures of LongColor, which leaves an invalid colour for validation to report.
 var drawingFields = []jsonread.Field[Drawing]{
 	jsonread.Need("kind", func(r *jsonread.Reader, d *Drawing) { d.Kind = DrawingKind(r.Shared()) }),
 	jsonread.May("role", func(r *jsonread.Reader, d *Drawing) { d.Role = Role(r.Text()) }),
@@ -32,19 +28,17 @@ var drawingFields = []jsonread.Field[Drawing]{
 	jsonread.May("url", func(r *jsonread.Reader, d *Drawing) { d.URL = r.Text() }),
 }
 
-// readDrawing reads one drawing. Count stops the reader if the chart has too many.
 func readDrawing(r *jsonread.Reader, d *Drawing) {
 	r.Count("drawings", MaxDrawings)
 	jsonread.Object(r, drawingFields, d)
 }
 
-// readCorner reads one point of a polygon or a line. The limit applies to all drawings together.
 func readCorner(r *jsonread.Reader, p *Point) {
 	r.Count("points in its drawings", MaxPoints)
 	readPoint(r, p)
 }
 
-// MarshalJSON returns the drawing as it is in a chart's canonical form, the exact bytes that Chart.Encode writes.
+// MarshalJSON returns the drawing exactly as Chart.Encode writes it.
 func (d Drawing) MarshalJSON() ([]byte, error) {
 	e := encoder("{")
 	e.drawing(&d)
@@ -52,7 +46,6 @@ func (d Drawing) MarshalJSON() ([]byte, error) {
 	return e, nil
 }
 
-// drawing writes the fields of a drawing, without braces. Empty fields are omitted, and so is the default opacity of 1.
 func (e *encoder) drawing(d *Drawing) {
 	e.text("kind", string(d.Kind))
 	e.optional("role", string(d.Role))
@@ -80,7 +73,6 @@ func (e *encoder) drawing(d *Drawing) {
 	e.optional("url", d.URL)
 }
 
-// nonZero writes a number, unless it is 0 when rounded to two decimals.
 func (e *encoder) nonZero(key string, v float64) {
 	if Round(v) != 0 {
 		e.coordinate(key, &v)

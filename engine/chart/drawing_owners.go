@@ -1,10 +1,6 @@
 package chart
 
-// A drawing, such as an outline or the top of a table, can stand for a section, a table or a standing area. The section or area that
-// the drawing names is its "owner"; a table is a row, so its section is the owner. This file finds owners, because a drawing belongs
-// on the same floor as its owner.
-
-// owners indexes a chart's sections by name, and its standing areas by id.
+// owners indexes the sections and areas that drawings can stand for. A drawing belongs on its owner's floor.
 type owners struct {
 	sections map[string]*Section
 	areas    map[string]*Area
@@ -21,7 +17,7 @@ func (c *Chart) owners() owners {
 	return o
 }
 
-// floor returns the floor of a drawing's owner. It returns false if the drawing has no owner in the chart.
+// floor returns the floor of a drawing's owner, or false if it has none.
 func (o owners) floor(d *Drawing) (string, bool) {
 	ownedBySection := d.Role == RoleSection || d.Role == RoleTable
 	if s := o.sections[d.Section]; s != nil && ownedBySection {
@@ -33,7 +29,6 @@ func (o owners) floor(d *Drawing) (string, bool) {
 	return "", false
 }
 
-// arrangeDrawings gives each drawing that names no floor the floor of its owner, if it has an owner.
 func (c *Chart) arrangeDrawings() {
 	if len(c.Drawings) == 0 {
 		return

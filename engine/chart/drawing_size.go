@@ -7,14 +7,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/picture"
 )
 
-// This file limits the total size of a chart's drawings, such as stages, walls and images, because every buyer downloads and paints
-// all of them. An image is either fetched from a server, or embedded in the chart as a data: URL.
-
 // DrawingsSize counts a chart's drawings against the limits. The zero value has counted none.
 type DrawingsSize struct {
 	drawings int
-	points   int // of all polygons and lines
-	images   int // drawings of the kind image
+	points   int
+	images   int
 	bytes    int // of all data: URLs
 	pixels   int // of all pictures in data: URLs
 }

@@ -7,12 +7,7 @@ import (
 	"strings"
 )
 
-// This file validates a chart's drawings, such as a stage or a wall: their fields, their total size, and the sections, rows and areas
-// that they refer to. A checker collects each problem with its Place, the location in the chart: v.note records a problem, and
-// p.of(field) is the location of one field of the element at p.
-
-// kindFields lists, for each kind of drawing, its required fields and its optional ones. Every drawing may also have kind, floor and
-// opacity.
+// kindFields leaves out kind, floor and opacity, which every drawing may have.
 var kindFields = map[DrawingKind]struct{ required, optional []string }{
 	DrawRect:    {boxFields, slices.Concat(shapeFields, []string{"rotation", "corner_radius"})},
 	DrawEllipse: {boxFields, slices.Concat(shapeFields, []string{"rotation"})},
@@ -24,9 +19,7 @@ var kindFields = map[DrawingKind]struct{ required, optional []string }{
 }
 
 var (
-	// boxFields give the position and size of a drawing.
-	boxFields = []string{"x", "y", "width", "height"}
-	// shapeFields are optional for all closed shapes.
+	boxFields   = []string{"x", "y", "width", "height"}
 	shapeFields = []string{"role", "section", "row", "area_id", "fill", "stroke", "stroke_width", "text", "text_size", "text_color"}
 )
 
@@ -40,13 +33,11 @@ func (d *Drawing) Check() error {
 	return nil
 }
 
-// drawings checks all drawings of a chart. It stops at the first drawing that takes their total size over a limit.
 func (v *checker) drawings(c *Chart) {
 	if len(c.Drawings) == 0 {
 		return
 	}
 
-	// Index the names that drawings may use. The empty floor is always valid: it means every floor.
 	refs := references{owners: c.owners(), floors: map[string]bool{"": true}, rows: map[*Section]map[string]bool{}}
 	for _, floor := range c.Floors() {
 		refs.floors[floor] = true
@@ -65,13 +56,11 @@ func (v *checker) drawings(c *Chart) {
 	}
 }
 
-// drawing checks the fields of one drawing, apart from what they refer to.
 func (v *checker) drawing(p Place, d *Drawing) {
 	if !v.drawingFields(p, d) {
 		return
 	}
 
-	// Check that the numbers are within their ranges.
 	if d.X != nil && d.Y != nil {
 		v.position(p, d.X, d.Y)
 	}
@@ -85,12 +74,10 @@ func (v *checker) drawing(p Place, d *Drawing) {
 		v.between(p.of("opacity"), *d.Opacity, 0.01, 1)
 	}
 
-	// Check the colours.
 	v.drawingColor(p.of("fill"), d.Fill)
 	v.drawingColor(p.of("stroke"), d.Stroke)
 	v.drawingColor(p.of("text_color"), d.TextColor)
 
-	// Check the content: points, text, icon and image.
 	v.points(p.of("points"), d)
 	v.text(p.of("text"), d.Text)
 	if d.Icon != "" && !slices.Contains(Icons, d.Icon) {
@@ -103,8 +90,8 @@ func (v *checker) drawing(p Place, d *Drawing) {
 	}
 }
 
-// drawingFields checks that a drawing has the fields of its kind, and no others. It returns false if the kind is unknown. A
-// number counts as absent if it rounds to 0 at two decimals, because Chart.Encode then omits it. Only x and y may be 0.
+// drawingFields returns false if the kind is unknown. A number other than x and y counts as absent if it rounds to 0, because
+// Chart.Encode then omits it.
 func (v *checker) drawingFields(p Place, d *Drawing) bool {
 	kind, known := kindFields[d.Kind]
 	if !known {
@@ -131,7 +118,6 @@ func (v *checker) drawingFields(p Place, d *Drawing) bool {
 	return true
 }
 
-// drawingColor checks that a colour is absent, or is already in the form that LongColor returns: "#rrggbb", in lower case.
 func (v *checker) drawingColor(p Place, color string) {
 	if color == "" {
 		return
@@ -141,14 +127,12 @@ func (v *checker) drawingColor(p Place, color string) {
 	}
 }
 
-// between checks that from ≤ value ≤ to.
 func (v *checker) between(p Place, value, from, to float64) {
 	if math.IsNaN(value) || value < from || value > to {
 		v.note(p, "%s %v is not between %v and %.0f", p.Field, value, from, to)
 	}
 }
 
-// points checks that a polygon or a line has enough points, and reports the first point that is out of range.
 func (v *checker) points(p Place, d *Drawing) {
 	least := 2
 	if d.Kind == DrawPolygon {
@@ -162,11 +146,10 @@ func (v *checker) points(p Place, d *Drawing) {
 	}
 }
 
-// references holds the names by which drawings refer to the rest of the chart.
 type references struct {
-	owners                              // the sections by name, and the standing areas by id
-	floors map[string]bool              // the names of the floors
-	rows   map[*Section]map[string]bool // the names of each section's rows; hasRow fills it when first needed
+	owners
+	floors map[string]bool
+	rows   map[*Section]map[string]bool // filled lazily by hasRow
 }
 
 func (r references) hasRow(s *Section, name string) bool {
@@ -179,14 +162,12 @@ func (r references) hasRow(s *Section, name string) bool {
 	return r.rows[s][name]
 }
 
-// references checks that a drawing names the section, row or area that its role needs, and nothing else, and that its floor fits.
 func (v *checker) references(p Place, d *Drawing, r references) {
 	if !slices.Contains([]Role{"", RoleStage, RolePitch, RoleTable, RoleSection, RoleArea}, d.Role) {
 		v.note(p.of("role"), "%s is not a role: use stage, pitch, table, section or area", quoteShort(string(d.Role)))
 		return
 	}
 
-	// A section, a row and an area must each exist if the role needs it, and must not be named otherwise.
 	section := r.sections[d.Section]
 	ofSection := d.Role == RoleSection || d.Role == RoleTable
 	switch {
@@ -208,7 +189,6 @@ func (v *checker) references(p Place, d *Drawing, r references) {
 		v.note(p.of("area_id"), "area_id needs the role area")
 	}
 
-	// The floor must exist. If the drawing stands for a section, table or area, it must not name a floor other than theirs.
 	if !r.floors[d.Floor] {
 		v.note(p.of("floor"), "%s is not the floor of any section or area", quoteShort(d.Floor))
 		return

@@ -13,7 +13,7 @@ import (
 // again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is not finite is
 // omitted, and invalid UTF-8 becomes U+FFFD.
 func (c *Chart) Encode() []byte {
-	const baseBytes, bytesPerSeat = 256, 96 // an estimate, for the buffer's capacity
+	const baseBytes, bytesPerSeat = 256, 96
 	e := encoder(make([]byte, 0, baseBytes+bytesPerSeat*c.Seats()))
 	e.open('{')
 	e.text("name", c.Name)
@@ -34,10 +34,8 @@ func Sum(canonical []byte) [32]byte { return sha256.Sum256(canonical) }
 // Round rounds v as the canonical form does: to two decimals, with −0 as 0.
 func Round(v float64) float64 { return math.Round(v*100)/100 + 0 } // adding 0 turns −0 into 0
 
-// An encoder appends JSON to itself. It does not use encoding/json, which may write numbers and escapes differently in a later release, while a
-// chart's sha256 must stay the same.
-//
-// The methods category, section, seat and area write only the fields of an object; list writes the braces around them.
+// An encoder appends JSON to itself. It avoids encoding/json, which may write numbers and escapes differently in a later release,
+// while a chart's sha256 must stay the same.
 type encoder []byte
 
 func (e *encoder) category(c *Category) {
@@ -46,7 +44,6 @@ func (e *encoder) category(c *Category) {
 	e.text("color", c.Color)
 }
 
-// section writes a section with its rows and seats. A View is the number of a picture in c, and is written as that picture's URL.
 func (e *encoder) section(c *Chart, s *Section) {
 	e.text("name", s.Name)
 	e.optional("display_name", s.DisplayName)
@@ -98,7 +95,6 @@ func (e *encoder) area(a *Area) {
 	e.close(']')
 }
 
-// points writes a list of points, or nothing if the list is empty.
 func (e *encoder) points(key string, points []Point) {
 	if len(points) > 0 {
 		e.list(key, len(points), func(i int) {
@@ -108,7 +104,6 @@ func (e *encoder) points(key string, points []Point) {
 	}
 }
 
-// list writes n objects. It calls object with each index, to write the fields of that object.
 func (e *encoder) list(key string, n int, object func(i int)) {
 	e.key(key)
 	e.open('[')
@@ -121,20 +116,17 @@ func (e *encoder) list(key string, n int, object func(i int)) {
 	e.close(']')
 }
 
-// text writes a string field, even if it is empty.
 func (e *encoder) text(key, value string) {
 	e.key(key)
 	e.quote(value)
 }
 
-// optional writes a string field, unless it is empty.
 func (e *encoder) optional(key, value string) {
 	if value != "" {
 		e.text(key, value)
 	}
 }
 
-// flag writes a boolean field, unless it is false.
 func (e *encoder) flag(key string, on bool) {
 	if on {
 		e.key(key)
@@ -142,7 +134,6 @@ func (e *encoder) flag(key string, on bool) {
 	}
 }
 
-// coordinate writes a number rounded to two decimals, unless it is nil or not finite.
 func (e *encoder) coordinate(key string, v *float64) {
 	if v == nil || math.IsNaN(*v) || math.IsInf(*v, 0) {
 		return
@@ -151,7 +142,7 @@ func (e *encoder) coordinate(key string, v *float64) {
 	*e = strconv.AppendFloat(*e, Round(*v), 'f', -1, 64)
 }
 
-// key begins a field. The key is not escaped.
+// key does not escape the key.
 func (e *encoder) key(key string) {
 	e.comma()
 	*e = append(*e, '"')
@@ -159,7 +150,6 @@ func (e *encoder) key(key string) {
 	*e = append(*e, `":`...)
 }
 
-// comma writes a comma unless this is the first member of its object or list.
 func (e *encoder) comma() {
 	if last := (*e)[len(*e)-1]; last != '{' && last != '[' {
 		*e = append(*e, ',')
@@ -169,7 +159,7 @@ func (e *encoder) comma() {
 func (e *encoder) open(bracket byte)  { *e = append(*e, bracket) }
 func (e *encoder) close(bracket byte) { *e = append(*e, bracket) }
 
-// quote writes s as a JSON string. It escapes only what JSON requires: quotes, backslashes and control characters.
+// quote escapes only what JSON requires.
 func (e *encoder) quote(s string) {
 	const hex = "0123456789abcdef"
 	*e = append(*e, '"')
@@ -182,7 +172,7 @@ func (e *encoder) quote(s string) {
 			*e = append(*e, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
 		case c < utf8.RuneSelf:
 			*e = append(*e, c)
-		default: // a rune of several bytes, or an invalid byte, which becomes U+FFFD
+		default: // an invalid byte becomes U+FFFD
 			r, size := utf8.DecodeRuneInString(s[i:])
 			*e = utf8.AppendRune(*e, r)
 			i += size - 1

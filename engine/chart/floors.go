@@ -1,11 +1,9 @@
 package chart
 
-// This file handles the floors of a chart, such as stalls and a balcony. Each section and each standing area may name its floor.
-
 // Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name
 // them. It returns nil for a chart without floors. Floors may overlap, so positions on different floors can be equal.
 func (c *Chart) Floors() (floors []string) {
-	seen := map[string]bool{"": true} // the empty name is no floor
+	seen := map[string]bool{"": true}
 	c.eachFloor(func(_ Place, floor string) {
 		if !seen[floor] {
 			seen[floor] = true
@@ -15,8 +13,6 @@ func (c *Chart) Floors() (floors []string) {
 	return floors
 }
 
-// eachFloor calls visit for each section and then for each area. p is the location of the floor's field in the chart, and p.I is the
-// index of the section or area.
 func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	for i := range c.Sections {
 		visit(Place{Kind: ASection, I: i, Field: "floor"}, c.Sections[i].Floor)
@@ -26,12 +22,11 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. i is the seat's position in chart order. After an event
-// has moved to another chart, its Index numbers the seats differently, so call Floor on the result of [Index.Shown].
+// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it must be called on the result of
+// [Index.Shown].
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
-// floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name. v.text checks that a name
-// is printable and not too long, and v.note records a problem.
+// floors requires all sections and areas to name a floor, or none, because buyers choose a floor by its name.
 func (v *checker) floors(c *Chart) {
 	named := len(c.Floors()) > 0
 	c.eachFloor(func(p Place, floor string) {
@@ -42,7 +37,6 @@ func (v *checker) floors(c *Chart) {
 	})
 }
 
-// byFloor groups sections by their floors, in the order in which these first appear.
 func byFloor(sections []*Section) (floors [][]*Section) {
 	at := map[string]int{}
 	for _, s := range sections {
@@ -57,8 +51,7 @@ func byFloor(sections []*Section) (floors [][]*Section) {
 	return floors
 }
 
-// floorBounds returns a function that gives the bounding box of everything positioned on a floor. For a floor with no
-// positions, it gives the bounding box of the whole chart.
+// floorBounds returns each floor's bounding box, or the whole chart's for a floor without positions.
 func (c *Chart) floorBounds() func(floor string) box {
 	all := c.bounds()
 	boxes := map[string]*box{}
@@ -67,7 +60,6 @@ func (c *Chart) floorBounds() func(floor string) box {
 			boxes[floor] = new(emptyBox())
 		}
 
-		// Extend the floor's box to include this section's seats, or this area.
 		if p.Kind == ASection {
 			boxes[floor].section(&c.Sections[p.I])
 		} else {

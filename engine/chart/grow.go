@@ -9,16 +9,11 @@ import (
 	"slices"
 )
 
-// This file keeps the numbers of seats stable when an event moves to another chart. An item's "position" is its index in chart order,
-// and its "number" is what bookings refer to. An Index looks up a chart's seats and standing areas by id. Grown.Index returns an Index
-// by number, and every other Index is by position.
-
-// Grown is the chart of an event that is on sale, together with stable numbers for its seats, areas, categories and
-// sections. Initially, the numbers are their positions in the chart. When the event moves to another chart, existing
-// items keep their numbers and new ones are appended. A number therefore always identifies the same seat, even after
-// the seat is removed, because cancelled bookings still refer to it.
+// Grown is the chart of an event that is on sale, with stable numbers for its seats, areas, categories and sections. Initially,
+// an item's number is its position, its index in chart order. When the event moves to another chart, existing items keep their
+// numbers and new ones are appended. A removed seat keeps its number too, because cancelled bookings still refer to it.
 type Grown struct {
-	shown *Index   // the chart as displayed
+	shown *Index
 	seats []uint32 // the number of each seat, in chart order
 	areas []uint32 // the number of each area
 	memory
@@ -35,7 +30,6 @@ type memory struct {
 	GoneAreas  []goneArea `json:"gone_areas,omitempty"` // sorted by number
 }
 
-// goneSeat is a removed seat, as it was when it was removed.
 type goneSeat struct {
 	Number   uint32 `json:"n"`
 	SeatID   string `json:"id"`
@@ -45,7 +39,6 @@ type goneSeat struct {
 	Row      string `json:"row"`
 }
 
-// goneArea is a removed standing area, as it was when it was removed.
 type goneArea struct {
 	Number   uint32 `json:"n"`
 	AreaID   string `json:"id"`
@@ -67,7 +60,6 @@ func NewGrown(x *Index) *Grown {
 	return g
 }
 
-// sequence returns the numbers 0 to n-1.
 func sequence(n uint32) []uint32 {
 	all := make([]uint32, n)
 	for i := range all {
@@ -95,13 +87,11 @@ func (g *Grown) Grow(x *Index, renamed, categories map[string]string) (*Grown, e
 		Categories: withNew(withRenamed(g.Categories, categories), byPosition.Categories),
 	}}
 
-	// Map each id of the new chart that the event already knows to its number.
 	seats, areas := g.known(old)
 	if err := rename(old, x, renamed, seats, areas); err != nil {
 		return nil, err
 	}
 
-	// Number the new chart's seats. A known seat keeps its number, and a new seat gets the next unused number.
 	taken := make([]bool, g.Seats)
 	for position := range uint32(x.Len()) {
 		number, ok := seats[x.ID(position)]
@@ -117,7 +107,6 @@ func (g *Grown) Grow(x *Index, renamed, categories map[string]string) (*Grown, e
 		return nil, fmt.Errorf("%w: including previously removed seats, the event would have %d; the maximum is %d", ErrTooMany, next.Seats, MaxSeats)
 	}
 
-	// Remember the seats that the new chart lacks, and then treat the areas in the same way.
 	for number, stays := range taken {
 		if !stays {
 			next.GoneSeats = append(next.GoneSeats, old.goneSeat(uint32(number)))
@@ -125,7 +114,6 @@ func (g *Grown) Grow(x *Index, renamed, categories map[string]string) (*Grown, e
 	}
 	next.growAreas(old, areas)
 
-	// Removed seats and areas follow the renaming of their categories too.
 	for i := range next.GoneSeats {
 		s := &next.GoneSeats[i]
 		s.Category = cmp.Or(categories[s.Category], s.Category)
@@ -137,24 +125,22 @@ func (g *Grown) Grow(x *Index, renamed, categories map[string]string) (*Grown, e
 	return next, nil
 }
 
-// withRenamed returns a copy of names in which each name is replaced as renamed says. A name is left as it is if its replacement would
-// be a duplicate.
+// withRenamed returns a renamed copy of names. A name stays if its replacement would be a duplicate.
 func withRenamed(names []string, renamed map[string]string) []string {
 	formerly := make(map[string]string, len(renamed))
 	for oldName, newName := range renamed {
 		formerly[newName] = oldName
 	}
 
-	// Find the names that stay. Suppose that A is renamed to B, and B to C, but C exists and is not renamed. Then B must keep its
-	// name, and so must A. formerly leads back along such a chain, from a new name to the name that was to be replaced by it.
+	// If A is renamed to B and B to C, but C exists and is not renamed, then B must keep its name, and so must A.
 	stays := make(map[string]bool, len(names))
 	for _, name := range names {
-		if renamed[name] != "" { // a chain starts at a name that is not renamed
+		if renamed[name] != "" {
 			continue
 		}
 		for !stays[name] {
 			stays[name] = true
-			blocked, found := formerly[name] // the name that was to become this one, and now cannot
+			blocked, found := formerly[name]
 			if !found {
 				break
 			}
@@ -170,7 +156,6 @@ func withRenamed(names []string, renamed map[string]string) []string {
 	return names
 }
 
-// growAreas numbers the areas of the new chart, and records the removed areas. known maps ids to existing numbers.
 func (next *Grown) growAreas(old *Index, known map[string]uint32) {
 	taken := make([]bool, next.Areas)
 	for _, a := range next.shown.Areas() {
@@ -190,7 +175,7 @@ func (next *Grown) growAreas(old *Index, known map[string]uint32) {
 	}
 }
 
-// withNew returns a copy of names, followed by the elements of more that are not in names. It modifies more.
+// withNew appends to a copy of names the elements of more that it lacks. It modifies more.
 func withNew(names, more []string) []string {
 	known := make(map[string]bool, len(names))
 	for _, name := range names {
@@ -199,7 +184,7 @@ func withNew(names, more []string) []string {
 	return append(slices.Clone(names), slices.DeleteFunc(more, func(name string) bool { return known[name] })...)
 }
 
-// known returns the numbers of g's seats and areas by id, including the removed seats and areas. x must be the result of g.Index.
+// known includes removed seats and areas. x must be the result of g.Index.
 func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	seats = make(map[string]uint32, g.Seats)
 	areas = make(map[string]uint32, g.Areas)
@@ -218,8 +203,6 @@ func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	return seats, areas
 }
 
-// rename moves the entries of seats and areas, which map ids to numbers, from their former ids to their new ids. It returns an error
-// if a renaming does not fit the old chart and the new chart.
 func rename(old, to *Index, renamed map[string]string, seats, areas map[string]uint32) error {
 	newSeats := make(map[string]uint32)
 	newAreas := make(map[string]uint32)
@@ -247,7 +230,7 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 			newAreas[newID] = uint32(area)
 		}
 	}
-	// Forget the former ids. If the new chart uses one of them for another seat or area, that one counts as new.
+	// If the new chart reuses a former id for another seat or area, that one counts as new.
 	for oldID := range renamed {
 		delete(seats, oldID)
 		delete(areas, oldID)
@@ -286,8 +269,6 @@ func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	return g, nil
 }
 
-// matchesChart reports whether every seat and area of the chart has a number, and each number belongs to exactly one item, which is
-// either in the chart or removed.
 func (g *Grown) matchesChart() bool {
 	if len(g.seats) != g.shown.Len() || len(g.areas) != len(g.shown.Areas()) {
 		return false
@@ -302,7 +283,6 @@ func (g *Grown) matchesChart() bool {
 	return usesEachOnce(g.Seats, g.seats, goneSeats) && usesEachOnce(g.Areas, g.areas, goneAreas)
 }
 
-// usesEachOnce reports whether the two lists together contain each of the numbers 0 to count-1 exactly once.
 func usesEachOnce(count uint32, present, gone []uint32) bool {
 	if len(present)+len(gone) != int(count) {
 		return false

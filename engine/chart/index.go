@@ -11,26 +11,24 @@ import (
 // use. It points into the chart, which must not change afterwards.
 type Index struct {
 	chart    *Chart
-	find     *seatTable      // maps a seat's id to its number
-	seats    []*Seat         // by number
-	rows     []rowSpan       // ascending; empty rows are left out
-	sections map[string]span // the seats of each section, by name
-	areas    map[string]int  // the index of each standing area, by id
+	find     *seatTable
+	seats    []*Seat   // by number
+	rows     []rowSpan // ascending; empty rows are left out
+	sections map[string]span
+	areas    map[string]int
 
 	categoryEnds []uint32 // where each run of CategoryRuns ends; ascending
 
 	extentsOnce sync.Once
 	extents     []RowExtent // made by the first call of RowExtents
 
-	// numbered is usually nil. Grown.Index sets it for an event that has moved to another chart, whose seats keep their old numbers
-	// instead of being numbered in chart order. rows and sections are then empty, and Shown returns the index in chart order.
+	// numbered is set only by Grown.Index, whose seats are not numbered in chart order. rows and sections are then empty.
 	numbered *numbering
 }
 
 // span is the range of seats from ≤ i < to.
 type span struct{ from, to uint32 }
 
-// rowSpan is the range of seats in one row, with the indexes of the row and its section in the chart.
 type rowSpan struct {
 	span
 	section, row int
@@ -220,7 +218,7 @@ func (x *Index) FindArea(areaID string) (int, bool) {
 // Chart returns the chart that was indexed. The caller must not change it.
 func (x *Index) Chart() *Chart { return x.chart }
 
-// rowOf finds the row of seat i by binary search, in about a dozen steps. This saves four bytes per seat and is not on the hot path.
+// rowOf uses binary search, which saves four bytes per seat and is not on the hot path.
 func (x *Index) rowOf(i uint32) rowSpan {
 	_ = x.seats[i] // panics with the seat's number if i is out of range
 	return x.rows[sort.Search(len(x.rows), func(r int) bool { return x.rows[r].to > i })]

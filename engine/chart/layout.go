@@ -27,7 +27,6 @@ const (
 // a position.
 // All new coordinates have two decimals.
 func (c *Chart) Layout() {
-	// Find the sections without coordinates, and the bounding box of everything that has coordinates.
 	var unplaced []*Section
 	drawn := emptyBox()
 	for i := range c.Sections {
@@ -41,7 +40,7 @@ func (c *Chart) Layout() {
 	switch {
 	case len(unplaced) > 0 && drawn.empty():
 		c.layoutFromScratch(unplaced)
-	case len(unplaced) > 0: // draw them below what their floor already has
+	case len(unplaced) > 0:
 		boundsOf := c.floorBounds()
 		for _, floor := range byFloor(unplaced) {
 			p := drawHall(floor)
@@ -54,9 +53,7 @@ func (c *Chart) Layout() {
 	c.arrangeDrawings()
 }
 
-// layoutFromScratch draws a chart whose seats and areas have no coordinates. It works on a plan, a layout that can still be moved
-// before writePositions copies it to the seats. A plan's focus is the point that its rows face, and inner is its pitch, if it has
-// one. If the chart has a focal point, the plan is moved so that its focus lies there.
+// layoutFromScratch draws a chart without any coordinates, facing its focal point if it has one.
 func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	p := draw(unplaced)
 	if len(c.FocalPoints) > 0 {
@@ -71,8 +68,6 @@ func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	}
 }
 
-// draw draws the sections as a stadium or as a hall. Sections that fit no side of a stadium form a hall below it. sides sorts the
-// sections into those around the pitch and those beside it, and drawBowl draws the stadium.
 func draw(sections []*Section) *plan {
 	if around, beside := sides(sections); around != nil {
 		p := drawBowl(around)
@@ -87,7 +82,6 @@ func draw(sections []*Section) *plan {
 	return drawHall(sections)
 }
 
-// arrangeOnPitch spreads the areas without coordinates over the pitch, side by side.
 func (c *Chart) arrangeOnPitch(pitch box) {
 	var unplaced []*Area
 	for i := range c.Areas {
@@ -101,9 +95,8 @@ func (c *Chart) arrangeOnPitch(pitch box) {
 	}
 }
 
-// arrangeAreas puts the areas that still have no coordinates side by side, below everything else on their floor.
 func (c *Chart) arrangeAreas() {
-	const step = 200.0 // the width that each area gets
+	const step = 200.0
 	boundsOf := c.floorBounds()
 	next := map[string]float64{} // for each floor, the left edge of its next area
 	for i := range c.Areas {
@@ -122,7 +115,6 @@ func (c *Chart) arrangeAreas() {
 	}
 }
 
-// arrangeLabels fills in missing label positions of sections and a missing focal point.
 func (c *Chart) arrangeLabels() {
 	for i := range c.Sections {
 		if s := &c.Sections[i]; s.X == nil && s.Y == nil {
@@ -134,7 +126,6 @@ func (c *Chart) arrangeLabels() {
 	}
 }
 
-// middle returns the mean position of the section's seats, or nil for a section without seats.
 func (s *Section) middle() (x, y *float64) {
 	var sumX, sumY, n float64
 	for j := range s.Rows {
@@ -152,7 +143,6 @@ func (s *Section) middle() (x, y *float64) {
 	return coordinates(sumX/n, sumY/n)
 }
 
-// bounds returns the bounding box of all seats and areas that have coordinates.
 func (c *Chart) bounds() box {
 	b := emptyBox()
 	for i := range c.Sections {
@@ -162,23 +152,20 @@ func (c *Chart) bounds() box {
 	return b
 }
 
-// coordinates rounds a position, and returns it in the form in which a chart stores it.
 func coordinates(x, y float64) (*float64, *float64) {
 	x, y = Round(x), Round(y)
 	return &x, &y
 }
 
-// box is the axis-aligned bounding box of some points.
 type box struct{ left, top, right, bottom float64 }
 
-// emptyBox returns a box without points. Its edges are infinite and inverted, so that the first point sets all of them.
+// emptyBox has infinite, inverted edges, so that the first point sets all of them.
 func emptyBox() box {
 	return box{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
 }
 
 func (b *box) empty() bool { return b.left > b.right }
 
-// point extends the box to include a point.
 func (b *box) point(x, y float64) {
 	b.left = min(b.left, x)
 	b.right = max(b.right, x)
@@ -186,7 +173,6 @@ func (b *box) point(x, y float64) {
 	b.bottom = max(b.bottom, y)
 }
 
-// section extends the box to include a section's seats.
 func (b *box) section(s *Section) {
 	for j := range s.Rows {
 		for k := range s.Rows[j].Seats {
@@ -197,7 +183,6 @@ func (b *box) section(s *Section) {
 	}
 }
 
-// areas extends the box to include some areas.
 func (b *box) areas(areas []Area) {
 	for i := range areas {
 		if a := &areas[i]; a.X != nil && a.Y != nil {

@@ -4,9 +4,7 @@ import (
 	"strconv"
 )
 
-// This file measures a section for Layout: it turns row names and seat numbers into positions on a grid.
-
-// A block is a section measured in seats: the width of each row, and its distance from the front.
+// A block is a section measured in seats and rows.
 type block struct {
 	section *Section
 	strips  []strip // the rows that have seats
@@ -15,21 +13,20 @@ type block struct {
 	numbers bool    // the row names are numbers that rise or fall throughout
 	lowest  int     // the lowest row number
 
-	// These fields are set only in a stadium. Its front line is the curve on which the first rows stand.
-	from, to float64 // where the block begins and ends, as lengths along the front line
-	front    float64 // distance from the stadium's front line to the block's first row
+	// These fields are set only in a stadium: see curve.
+	from, to float64 // positions along the front line
+	front    float64 // from the front line to the block's first row
 }
 
 // strip is one row of a block.
 type strip struct {
 	row    *Row
-	slots  []int // the position of each seat, counted from 0 at the first seat
+	slots  []int // each seat's position, from 0
 	width  int   // in seats, including gaps
 	depth  int   // in rows from the front of the block
 	number int   // the row's name as a number, if block.numbers is set
 }
 
-// measure turns a section into a block, with a strip for each row that has seats.
 func measure(s *Section) *block {
 	b := &block{section: s}
 	for j := range s.Rows {
@@ -46,7 +43,7 @@ func measure(s *Section) *block {
 	return b
 }
 
-// readNumbers reads the row names as numbers. If they fall, the chart lists the last row first, and the row with the lowest number is the front.
+// readNumbers reads the row names as numbers. The lowest is the front row, even if the chart lists it last.
 func (b *block) readNumbers() {
 	numbers := make([]int, len(b.strips))
 	for i := range b.strips {
@@ -70,8 +67,7 @@ func (b *block) readNumbers() {
 	}
 }
 
-// byNumber sets the depth of each row to its number minus first, so that missing rows leave gaps. It does nothing if the rows have no
-// numbers, or if that would make the block more than about three times as deep.
+// byNumber makes missing rows leave gaps, unless the block would become more than about three times as deep.
 func (b *block) byNumber(first int) {
 	last := 0
 	for i := range b.strips {
@@ -86,9 +82,8 @@ func (b *block) byNumber(first int) {
 	b.depth = last + 1
 }
 
-// slots returns the position of each seat in its row, counted from 0. If the numbers rise or fall throughout, missing numbers leave
-// gaps. If the numbers advance by a common step, such as 1, 3, 5, each step counts as one position. With any other numbering, or with
-// more gaps than seats, the seats are placed without gaps.
+// slots returns each seat's position in its row. If the numbers rise or fall throughout, missing ones leave gaps, and a common
+// step, as in 1, 3, 5, counts as one position. With any other numbering, or with more gaps than seats, there are no gaps.
 func slots(seats []Seat) []int {
 	numbers := make([]int, len(seats))
 	dense := make([]int, len(seats))
@@ -105,7 +100,6 @@ func slots(seats []Seat) []int {
 		return dense
 	}
 
-	// Divide the distances between the numbers by their common step.
 	step := 0
 	for i := range numbers[1:] {
 		step = gcd(step, difference(numbers[i], numbers[i+1]))
@@ -115,7 +109,7 @@ func slots(seats []Seat) []int {
 	for i, n := range numbers {
 		columns[i] = difference(n, first) / step
 	}
-	if columns[len(columns)-1] >= 2*len(seats)+4 { // there would be more gaps than seats
+	if columns[len(columns)-1] >= 2*len(seats)+4 {
 		return dense
 	}
 	return columns
@@ -138,7 +132,6 @@ func direction(numbers []int) int {
 	return 0
 }
 
-// difference returns the absolute difference of two numbers.
 func difference(a, b int) int { return max(a-b, b-a) }
 
 func gcd(a, b int) int {
@@ -148,10 +141,8 @@ func gcd(a, b int) int {
 	return a
 }
 
-// align lines up the rows of neighbouring sections by their numbers. For example, a corner section begins with row 6, and the section
-// beside it with row 1. Both rows 6 then get the same depth, and the corner stays empty where rows 1 to 5 would be. It does so only if
-// all sections have row numbers and at least half of them begin with the same, lowest number. Otherwise each section has its own
-// numbering, and all stay as they are.
+// align gives rows with the same number the same depth, so that a corner section that begins with row 6 leaves room for rows 1 to
+// 5. Unless all sections have row numbers, and at least half begin with the lowest, each is taken to have its own numbering.
 func align(blocks []*block) {
 	lowest := 0
 	beginAtLowest := 0

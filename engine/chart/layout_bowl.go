@@ -1,18 +1,10 @@
 package chart
 
-// This file gives coordinates to the seats of a stadium whose chart has none. Each side follows a curve: a straight piece between two
-// rounded corners (layout_curve.go). Positions are lengths along that curve from the middle of the side, and distances behind it.
-//
-// A "block" is a section whose width and depth have been measured in seats and rows, and a "strip" is one of its rows. A "tier" is a
-// series of blocks side by side, and a "stand" holds the tiers of one side. The "front line" is the curve of the first row.
-// c.limit() is the position at which a side ends. A curve's field half is half the length of its straight piece, and across is the
-// same for the neighbouring sides.
-
-// drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another.
+// drawBowl draws a stadium: four sides around a pitch. A tier is a series of blocks side by side, and a side's tiers stand one
+// behind another.
 func drawBowl(around *stadium) *plan {
 	for i := range around {
 		for _, tier := range around[i].tiers {
-			// Line up the rows of the tier's sections by their numbers.
 			align(tier)
 		}
 	}
@@ -38,7 +30,7 @@ func drawBowl(around *stadium) *plan {
 	return drawn
 }
 
-// cornerRadius returns a radius that grows with the sides, so that small and large stadiums look alike.
+// cornerRadius grows with the sides, so that small and large stadiums look alike.
 func cornerRadius(around *stadium) float64 {
 	widest := 0.0
 	for i := range around {
@@ -49,7 +41,7 @@ func cornerRadius(around *stadium) float64 {
 	return max(150, widest/6)
 }
 
-// runLength returns the length of a tier whose sections stand side by side on a straight line, with one aisle for each.
+// runLength is the width of a straight tier, with one aisle for each section.
 func runLength(tier []*block) float64 {
 	sum := Aisle * float64(len(tier))
 	for _, b := range tier {
@@ -58,7 +50,7 @@ func runLength(tier []*block) float64 {
 	return sum
 }
 
-// halfLength returns half the length of the shortest straight piece on which every tier of two opposite sides fits.
+// halfLength returns half the shortest straight piece on which every tier of the sides fits.
 func halfLength(radius float64, sides ...stand) float64 {
 	const shortest = 100.0
 	longest := shortest
@@ -80,8 +72,7 @@ func halfLength(radius float64, sides ...stand) float64 {
 	})
 }
 
-// bisect returns the smallest value in lo…hi, to within 0.01, for which fits returns true. fits must be true for hi, and for every
-// value above one for which it is true.
+// bisect returns the smallest value in lo…hi that fits, to within 0.01. fits must be monotonic, and true for hi.
 func bisect(lo, hi float64, fits func(float64) bool) float64 {
 	for hi-lo > 0.01 {
 		if mid := (lo + hi) / 2; fits(mid) {
@@ -93,9 +84,8 @@ func bisect(lo, hi float64, fits func(float64) bool) float64 {
 	return hi
 }
 
-// arrange gives each section its piece of the side and its distance from the front. The first tier takes the whole side, with wider
-// aisles if there is room. Each further tier is centred and stands directly behind the sections in front of it. For example, if a
-// section with few rows stands between two deeper ones, a tier of VIP boxes can fill the recess behind it.
+// arrange spreads the first tier over the whole side. Each further tier is centred directly behind the sections in front of it,
+// so it can fill the recess behind a shallow section.
 func (s *stand) arrange(c curve) {
 	var before []*block
 	for i, tier := range s.tiers {
@@ -104,7 +94,7 @@ func (s *stand) arrange(c curve) {
 			aisle = c.widestAisle(tier)
 		}
 
-		// Move the tier back until it clears the tiers in front. Moving it changes its extent, so this may take several rounds.
+		// Moving a tier back changes its extent, so clearing the tiers in front may take several rounds.
 		front := 0.0
 		for {
 			c.center(tier, front, aisle)
@@ -118,7 +108,7 @@ func (s *stand) arrange(c curve) {
 	}
 }
 
-// widestAisle returns the widest aisle with which the tier still fits, at most 2 × Aisle. Sections farther apart would look like separate stands.
+// widestAisle returns at most 2 × Aisle, because sections farther apart would look like separate stands.
 func (c curve) widestAisle(tier []*block) float64 {
 	// bisect finds a smallest value, so search for the amount by which the aisle is less than 3 × Aisle.
 	return 3*Aisle - bisect(Aisle, 2*Aisle, func(less float64) bool {
@@ -126,23 +116,20 @@ func (c curve) widestAisle(tier []*block) float64 {
 	})
 }
 
-// fits reports whether a tier on the front line fits within the side, with this aisle between its sections and half of it at each end.
+// fits leaves half an aisle at each end of the side.
 func (c curve) fits(tier []*block, aisle float64) bool {
 	start := -c.limit() + aisle/2
 	end := c.run(tier, 0, start, aisle)
 	return end <= c.limit()-aisle/2
 }
 
-// center places a tier so that both ends of the side have the same free length. In the corners the size of a section depends on its position, so the
-// start is found by search.
+// center must search for the tier's start, because in the corners the size of a section depends on its position.
 func (c curve) center(tier []*block, front, aisle float64) {
-	// Find the least reach for which a tier that starts at -reach ends by +reach.
 	reach := bisect(0, c.limit(), func(reach float64) bool { return c.run(tier, front, -reach, aisle) <= reach })
 	c.run(tier, front, -reach, aisle)
 }
 
-// skyline looks at the blocks that stand between the positions from and to. It returns how far behind the front line the deepest of
-// them ends, plus an aisle. It returns 0 if there are none.
+// skyline returns how far behind the front line the blocks between from and to end, plus an aisle, or 0 if there are none.
 func skyline(blocks []*block, from, to float64) float64 {
 	behind := 0.0
 	for _, b := range blocks {
@@ -153,8 +140,7 @@ func skyline(blocks []*block, from, to float64) float64 {
 	return behind
 }
 
-// draw places the seats, with each row in the middle of its section's piece. A row is longer than the front line in the corners, so
-// c.along(s, d) converts position s on the front line to the length along the parallel curve d behind it.
+// draw centres each row in its section's piece of the side.
 func (s *stand) draw(p *plan, c curve) {
 	for _, tier := range s.tiers {
 		for _, section := range tier {
@@ -170,8 +156,7 @@ func (s *stand) draw(p *plan, c curve) {
 	}
 }
 
-// run places sections side by side, with their first rows at distance front from the stadium's front line. start, and the end that
-// it returns, are positions along that line: see curve.
+// run places sections side by side at distance front from the front line. start and the result are positions along that line.
 func (c curve) run(tier []*block, front, start, aisle float64) float64 {
 	position := start
 	for i, section := range tier {
@@ -184,8 +169,7 @@ func (c curve) run(tier []*block, front, start, aisle float64) float64 {
 		for _, strip := range section.strips {
 			behind := front + RowPitch*float64(strip.depth)
 
-			// Measure the row along its own curve, and let c.back convert its end to a position on the front line. The section ends
-			// with the row that reaches farthest.
+			// Each row is measured along its own curve, and the one that reaches farthest ends the section.
 			section.to = max(section.to, c.back(c.along(position, behind)+SeatPitch*float64(strip.width), behind))
 		}
 		position = section.to

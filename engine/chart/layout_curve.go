@@ -2,9 +2,9 @@ package chart
 
 import "math"
 
-// A curve is one side of a stadium's front line: a straight piece with an eighth of a circle at either end, where the next side begins. Positions on
-// it are given as s, the length along the front line from the middle of the side, clockwise. A row at distance d behind the front line runs parallel
-// to it and is longer by d × the angle that the line turns. Each section owns a piece s…s' of its side at every distance, so sections never overlap.
+// A curve is one side of a stadium's front line, on which the first rows stand: a straight piece with an eighth of a circle at
+// either end. A position s is the length along it from the middle of the side, clockwise. A row at distance d behind it is longer
+// by d × the angle that the line turns. Each section owns a piece s…s' at every distance, so sections never overlap.
 type curve struct {
 	half   float64 // half the straight piece
 	across float64 // half the straight piece of the neighbouring sides
@@ -21,7 +21,7 @@ func (c curve) along(s, d float64) float64 {
 	return straight + (s-straight)*(c.radius+d)/c.radius
 }
 
-// back converts t, the length along the row at distance d, to s.
+// back is the inverse of along.
 func (c curve) back(t, d float64) float64 {
 	straight := max(-c.half, min(c.half, t))
 	return straight + (t-straight)*c.radius/(c.radius+d)

@@ -6,14 +6,8 @@ import (
 	"unicode"
 )
 
-// This file gives coordinates to the seats of a theatre whose chart has none. A "block" is a section whose width and depth have been
-// measured in seats and rows, and a "strip" is one of its rows. SeatPitch and RowPitch are the distances between seats and between
-// rows. The resulting plan has a focus, the point that the seats face.
-
-// drawHall draws sections as a theatre: the stage at the top, and all rows facing it, each section's first row in front. Sections
-// whose names differ only after the last "-", "_" or space ("stalls-left", "stalls-right") stand side by side, and other sections one
-// behind another. If that gives more than four groups, the names are ignored. The sections are then placed side by side in their
-// order, and a new line of sections begins whenever the hall's width is filled. The focus is the middle of the stage's edge.
+// drawHall draws a theatre with the stage at the top. Sections with one sharedName stand side by side, and others one behind
+// another. If that gives more than four groups, the sections instead fill the hall's width line by line.
 func drawHall(sections []*Section) *plan {
 	drawn := newPlan()
 	y := 0.0
@@ -22,8 +16,6 @@ func drawHall(sections []*Section) *plan {
 		groups = append(groups, groupSideBySide(floor)...)
 	}
 
-	// Draw each group centred on x = 0, behind the group before it. align lines up the rows of a group's sections by their numbers,
-	// and runLength is the group's width, with one aisle for each section.
 	for _, sideBySide := range groups {
 		align(sideBySide)
 		x := -(runLength(sideBySide) - Aisle) / 2
@@ -36,14 +28,12 @@ func drawHall(sections []*Section) *plan {
 		y += RowPitch*float64(deepest) + Aisle
 	}
 
-	// Put the stage in front of the first row, and extend the plan's bounds to include it.
 	const toStage = 60.0
 	drawn.focus = Point{0, -toStage}
 	drawn.box.point(0, -toStage)
 	return drawn
 }
 
-// arrangeSeats arranges a section's seats, with its left end at x, its front at y, and each row in the middle.
 func (b *block) arrangeSeats(p *plan, x, y float64) {
 	middle := x + SeatPitch*float64(b.width)/2
 	for _, strip := range b.strips {
@@ -54,15 +44,13 @@ func (b *block) arrangeSeats(p *plan, x, y float64) {
 	}
 }
 
-// groupSideBySide groups the sections that stand side by side, from front to back.
 func groupSideBySide(sections []*Section) [][]*block {
-	const maxFamilies = 4         // at most this many families stand one behind another
-	families := map[string]bool{} // a family is the sections with one sharedName
+	const maxFamilies = 4
+	families := map[string]bool{}
 	for _, s := range sections {
 		families[sharedName(s.Name)] = true
 	}
 
-	// Measure the sections, and derive the hall's breadth from their total area.
 	blocks := make([]*block, len(sections))
 	area := 0.0
 	widest := 0.0
@@ -76,7 +64,6 @@ func groupSideBySide(sections []*Section) [][]*block {
 	}
 	breadth := max(widest, math.Sqrt(1.6*area)) // makes the hall about 1.6 times as wide as deep
 
-	// With few families, each family is a group. With many, a group ends when it fills the hall's breadth.
 	var all [][]*block
 	for i, b := range blocks {
 		var startsGroup bool
@@ -97,7 +84,7 @@ func groupSideBySide(sections []*Section) [][]*block {
 	return all
 }
 
-// sideways lists the words for sections that stand side by side, in English, German, French and Spanish.
+// sideways lists the words for sections that stand side by side.
 var sideways = map[string]bool{
 	"left": true, "right": true, "center": true, "centre": true, "middle": true,
 	"links": true, "rechts": true, "mitte": true,
@@ -105,11 +92,10 @@ var sideways = map[string]bool{
 	"izquierda": true, "derecha": true, "centro": true,
 }
 
-// sharedName returns the part of a section's name that it shares with the sections beside it: "stalls" for "stalls-left" and for "Left stalls", "" for
-// "Left". For other names this is the part before the last "-", "_" or space.
+// sharedName returns the part of a section's name that it shares with the sections beside it: "stalls" for "stalls-left" and for
+// "Left stalls", "" for "Left".
 func sharedName(name string) string {
-	// A name that begins with a word such as "left" shares what follows, if that is nothing or one word of at least three letters.
-	// In "Left A" and "Left 12", the rest names the section itself, so the general rule below applies.
+	// In "Left A" and "Left 12" the rest names the section itself, and is not shared.
 	if first, rest := firstWord(name); sideways[first] {
 		rest = strings.TrimLeft(rest, "-_ ./")
 		isOneWord := len(rest) > 2 && !strings.ContainsFunc(rest, func(r rune) bool { return !unicode.IsLetter(r) })

@@ -6,21 +6,19 @@ import (
 	"slices"
 )
 
-// This file finds which seats of a row are neighbours, from their coordinates alone. Arrange uses that to order a row, and Index.Apart
-// to find its aisles. A seat is identified by its index in the row.
-
 // maxGap is the largest distance, as a multiple of the usual one, at which two seats sit beside each other. A missing seat doubles the distance, and
 // an aisle adds more.
 const maxGap = 1.5
 
-// neighbourhood finds which seats of one row sit beside each other. It uses only their coordinates, not their order. Its memory is reused for the next row.
+// neighbourhood finds which seats of one row sit beside each other, from their coordinates alone. A seat is its index in the row.
+// The memory is reused for the next row.
 type neighbourhood struct {
-	at        []Point         // the coordinates of each seat
-	medianGap float64         // the median distance from a seat to its closest one; 0 if all are at one point
-	closest   []float64       // scratch space for measure
-	pairs     []pair          // all pairs of neighbours, the closest first
-	around    []pair          // the pairs of the seat being examined
-	isPair    map[[2]int]bool // the same pairs as a set, keyed by {a, b}
+	at        []Point
+	medianGap float64 // the median distance from a seat to its closest one; 0 if all are at one point
+	closest   []float64
+	pairs     []pair // all pairs of neighbours, the closest first
+	around    []pair // the pairs of the seat being examined
+	isPair    map[[2]int]bool
 }
 
 // pair is two seats that sit beside each other, a < b.
@@ -42,7 +40,6 @@ func (h *neighbourhood) locate(seats []Seat) bool {
 	return true
 }
 
-// findPairs finds all pairs of neighbours in the row.
 func (h *neighbourhood) findPairs() {
 	h.measure()
 	h.pairs = h.pairs[:0]
@@ -62,7 +59,7 @@ func (h *neighbourhood) findPairs() {
 	}
 }
 
-// measure sets medianGap. It compares squared distances, and ignores seats at the same point.
+// measure sets medianGap, ignoring seats at the same point.
 func (h *neighbourhood) measure() {
 	h.closest = h.closest[:0]
 	for range h.at {
@@ -82,14 +79,12 @@ func (h *neighbourhood) measure() {
 	}
 }
 
-// addPairsOf adds the pairs of seat i. If a row is drawn as several strips, some seats are behind others. Of two seats at about a right angle as seen from i,
-// only the clearly closer one is beside i. At the corner of a horseshoe the farther one is a neighbour too: its own call of addPairsOf adds the pair.
+// addPairsOf allows for rows that are drawn as several strips: of two seats at about a right angle from i, only the clearly
+// closer one is beside i. At the corner of a horseshoe the farther one is a neighbour too, and its own call adds the pair.
 func (h *neighbourhood) addPairsOf(i int) {
 	h.collectAround(i)
 
-	// Keep each seat around i unless a clearly closer seat lies at about a right angle to it.
 	for _, p := range h.around {
-		// "Clearly closer" means less than 90% of the distance.
 		rulesOut := func(q pair) bool { return 10*q.distance < 9*p.distance && h.across(i, p.other(i), q.other(i)) }
 		if !slices.ContainsFunc(h.around, rulesOut) {
 			h.pairs = append(h.pairs, p)
@@ -97,7 +92,6 @@ func (h *neighbourhood) addPairsOf(i int) {
 	}
 }
 
-// collectAround sets h.around to the pairs that seat i forms with the closest seats within reach, in sorted order.
 func (h *neighbourhood) collectAround(i int) {
 	h.around = h.around[:0]
 	reach := maxGap * h.medianGap
@@ -112,24 +106,21 @@ func (h *neighbourhood) collectAround(i int) {
 	}
 }
 
-// insertAround inserts a pair into the sorted list h.around, which keeps only the closest pairs. Sorting all pairs instead would be
-// slow if many seats share a position.
+// insertAround keeps only the closest pairs, because sorting all would be slow if many seats share a position.
 func (h *neighbourhood) insertAround(p pair) {
 	const maxAround = 8 // a seat in a grid has eight others around it
 	if len(h.around) == maxAround {
 		if p.compare(h.around[maxAround-1]) >= 0 {
 			return
 		}
-		h.around = h.around[:maxAround-1] // the farthest pair makes room
+		h.around = h.around[:maxAround-1]
 	}
 	at, _ := slices.BinarySearchFunc(h.around, p, pair.compare)
 	h.around = slices.Insert(h.around, at, p)
 }
 
-// other returns the seat of the pair that is not i.
 func (p pair) other(i int) int { return p.a + p.b - i }
 
-// compare orders the closest pairs first, then those drawn side by side, then those closest to each other in the row's order.
 func (p pair) compare(q pair) int {
 	return cmp.Or(cmp.Compare(p.distance, q.distance), cmp.Compare(p.slant, q.slant), cmp.Compare(p.b-p.a, q.b-q.a), cmp.Compare(p.a, q.a))
 }
@@ -140,7 +131,6 @@ func (h *neighbourhood) across(i, j, k int) bool {
 	return math.Abs(p.dot(q)) < 0.5*math.Sqrt(p.dot(p)*q.dot(q))
 }
 
-// touch reports whether two seats sit beside each other.
 func (h *neighbourhood) touch(i, j int) bool { return h.isPair[[2]int{min(i, j), max(i, j)}] }
 
 // straight reports whether every step advances within 45° of the direction from the path's first point to its last.
@@ -163,7 +153,6 @@ func (p Point) dot(q Point) float64      { return float64(p.X*q.X) + float64(p.Y
 func (p Point) cross(q Point) float64    { return float64(p.X*q.Y) - float64(p.Y*q.X) }
 func (p Point) distance(q Point) float64 { return math.Sqrt(p.square(q)) }
 
-// square returns the square of the distance.
 func (p Point) square(q Point) float64 {
 	dx := q.X - p.X
 	dy := q.Y - p.Y

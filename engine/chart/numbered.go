@@ -2,17 +2,13 @@ package chart
 
 import "slices"
 
-// An event can move to another chart while it is on sale. Its seats then keep the numbers that bookings refer to, so a seat's stable
-// number is no longer its position in the chart. This file builds an Index by stable number, and converts between the two.
-
-// numbering maps between seats' stable numbers and their positions in the chart. The two differ once an event has moved to another
-// chart: see Grown.
+// numbering maps between seats' stable numbers and their positions: see Grown.
 type numbering struct {
-	shown         *Index     // the chart as displayed, indexed by position
-	positions     []uint32   // the position of each number; NoSeat if the seat was removed
-	areaPositions []uint32   // the position of each area number; NoSeat if the area was removed
-	numbers       []uint32   // the number at each position
-	gone          []goneSeat // the removed seats, sorted by number
+	shown         *Index
+	positions     []uint32   // by number; NoSeat if the seat was removed
+	areaPositions []uint32   // by number; NoSeat if the area was removed
+	numbers       []uint32   // by position
+	gone          []goneSeat // sorted by number
 }
 
 // Index returns an index of the chart by stable number. It includes removed seats and areas, but does not find them by
@@ -25,7 +21,7 @@ func (g *Grown) Index() *Index {
 		numbered: &numbering{shown: g.shown, positions: noSeats(g.Seats), areaPositions: noSeats(g.Areas), numbers: g.seats, gone: g.GoneSeats},
 	}
 
-	// Index the seats. Removed seats are added after the table of ids is built, so that they cannot be found by id.
+	// Removed seats are added after the table is built, so that they cannot be found by id.
 	for position, number := range g.seats {
 		x.seats[number] = x.numbered.shown.seats[position]
 		x.numbered.positions[number] = uint32(position)
@@ -37,7 +33,6 @@ func (g *Grown) Index() *Index {
 	}
 	x.categoryEnds = categoryEnds(x.seats)
 
-	// Build a chart whose categories, sections and areas are in the order of their numbers.
 	x.chart = &Chart{
 		Name: shown.Name, FocalPoints: shown.FocalPoints, Views: shown.Views,
 		Categories: make([]Category, len(g.Categories)), Sections: make([]Section, len(g.Sections)), Areas: make([]Area, g.Areas),
@@ -111,7 +106,6 @@ func (x *Index) AreaPlace(number uint32) uint32 {
 	return x.numbered.areaPositions[number]
 }
 
-// names returns the names of the section and row of seat i.
 func (m *numbering) names(i uint32) (section, row string) {
 	if position := m.positions[i]; position != NoSeat {
 		r := m.shown.rowOf(position)
@@ -119,12 +113,10 @@ func (m *numbering) names(i uint32) (section, row string) {
 		return s.Name, s.Rows[r.row].Name
 	}
 
-	// The seat was removed, so use the names that it had then.
 	at, _ := slices.BinarySearchFunc(m.gone, i, func(s goneSeat, n uint32) int { return int(s.Number) - int(n) })
 	return m.gone[at].Section, m.gone[at].Row
 }
 
-// goneSeat returns the data to keep about a removed seat.
 func (x *Index) goneSeat(i uint32) goneSeat {
 	s := x.seats[i]
 	return goneSeat{Number: i, SeatID: s.SeatID, Label: s.Number, Category: s.Category, Section: x.Section(i), Row: x.Row(i)}

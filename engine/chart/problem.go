@@ -32,7 +32,6 @@ func (b *BadChart) Error() string {
 	}
 }
 
-// bad returns a list of problems as an error, or nil for an empty list.
 func bad(problems []Problem) error {
 	if len(problems) == 0 {
 		return nil
@@ -43,7 +42,7 @@ func bad(problems []Problem) error {
 // Kind is the kind of element that a Place points at. It determines which of the indexes I, J and K are used.
 type Kind uint8
 
-// The kinds of elements. Each comment names the indexes that the kind uses.
+// The kinds of elements, with the indexes that each uses.
 const (
 	TheChart    Kind = iota // no index
 	ACategory               // I
@@ -98,11 +97,9 @@ func (p Place) elementPath() string {
 	return ""
 }
 
-// of returns the place of one field of the same element.
 func (p Place) of(field string) Place {
 	p.Field = field
 	return p
 }
 
-// at returns the path of a list's element, such as "rows[3]".
 func at(list string, i int) string { return list + "[" + strconv.Itoa(i) + "]" }

@@ -8,8 +8,6 @@ import (
 	"unicode/utf8"
 )
 
-// This file holds the rules for single values in a chart, such as ids, colours, names and coordinates, and small helpers of validation.
-
 // IsID reports whether s is a valid seat_id or area_id: 1–64 of the characters A-Z a-z 0-9 . _ -
 func IsID(s string) bool {
 	if len(s) == 0 || len(s) > MaxID {
@@ -31,7 +29,6 @@ func isIDByte(c byte) bool {
 	return c == '.' || c == '_' || c == '-'
 }
 
-// isColor reports whether s is #rgb, #rrggbb or empty.
 func isColor(s string) bool {
 	if s == "" {
 		return true
@@ -44,7 +41,7 @@ func isColor(s string) bool {
 	return err == nil && s[1] != '+' && s[1] != '-'
 }
 
-// textProblem returns why s is unsuitable as a name on pages, in logs and on tickets, or "" if it is fine.
+// textProblem returns why s is unsuitable as a name on pages, in logs and on tickets, or "".
 func textProblem(s string) string {
 	if !utf8.ValidString(s) {
 		return "is not valid UTF-8"
@@ -62,7 +59,6 @@ func textProblem(s string) string {
 
 func isCoordinate(v float64) bool { return math.Abs(v) <= MaxCoordinate } // false for NaN too
 
-// hasPositions reports whether any seat of the section has a coordinate.
 func (s *Section) hasPositions() bool {
 	for j := range s.Rows {
 		for k := range s.Rows[j].Seats {
@@ -74,7 +70,6 @@ func (s *Section) hasPositions() bool {
 	return false
 }
 
-// quoteShort quotes untrusted text, truncated to fit in a problem message.
 func quoteShort(s string) string {
 	const slack = 16 // an id that is only a little too long is still shown in full
 	if len(s) > MaxID+slack {
