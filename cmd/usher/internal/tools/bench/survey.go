@@ -17,8 +17,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// SurveyCmd is usher bench survey. It measures the CPU time of each of [operations] in a small shop and in a large one, which shows
-// the calls whose cost grows with the shop although their result does not.
+// SurveyCmd measures the CPU time of each of [operations] in a small shop and in a large one, to find calls whose cost grows with
+// the shop although their result does not.
 type SurveyCmd struct {
 	Only         string        `json:"-" placeholder:"REGEXP" help:"Measure only the operations whose names match. Default: all."`
 	Over         []string      `json:"over" enum:"http,websocket,go" default:"http,websocket,go" placeholder:"WAY" help:"How to call: http, websocket, go (the library). Default: all."`
@@ -29,7 +29,6 @@ type SurveyCmd struct {
 	cli.JSONFlag `json:"-"`
 }
 
-// Help is the detailed help.
 func (*SurveyCmd) Help() string {
 	return `The small shop has 6,000 seats an event, 2,000 bookings, 200 small events, a hotel with 50 rooms and 36 nights, and 2,000 people in a queue. It has one node.
 
@@ -55,7 +54,6 @@ type surveyCost struct {
 	Growth float64 `json:"growth"` // Large ÷ Small; 0 if the clock was too coarse for Small
 }
 
-// Run measures and reports. It fails if a call does.
 func (c *SurveyCmd) Run(ctx context.Context, t *cli.Term) error {
 	only, err := regexp.Compile(c.Only)
 	if err != nil {
@@ -102,7 +100,6 @@ func (c *SurveyCmd) Run(ctx context.Context, t *cli.Term) error {
 	return Conclude(t, c.JSON, r)
 }
 
-// survey builds a shop, and returns the CPU time of a call for each operation and way.
 func (c *SurveyCmd) survey(ctx context.Context, dir string, size shopSize, ops []operation, profile string) (costs []map[string]time.Duration, err error) {
 	e, err := engine.Open(ctx, engine.Config{Dir: dir, Payments: shopPayments()})
 	if err != nil {
@@ -147,7 +144,7 @@ const (
 	roundsPerSecond = 200
 )
 
-// measure returns the CPU time of one call: the median of several rounds, which together take about budget.
+// measure returns the median CPU time of a call over rounds that together take about budget.
 func (s *shop) measure(op operation, send sender, budget time.Duration) (time.Duration, error) {
 	// The first call fills the caches, and the second shows how many calls fit into a round.
 	if _, err := s.round(op, send, 1); err != nil {
@@ -176,7 +173,7 @@ func (s *shop) measure(op operation, send sender, budget time.Duration) (time.Du
 	return rounds[len(rounds)/2], nil
 }
 
-// round prepares n calls, sends them, and frees what they took. It returns the CPU time of the sending alone.
+// round returns the CPU time of sending n calls, without their preparation and cleanup.
 func (s *shop) round(op operation, send sender, n int) (time.Duration, error) {
 	calls := make([]call, n)
 	for i := range calls {
@@ -193,7 +190,6 @@ func (s *shop) round(op operation, send sender, n int) (time.Duration, error) {
 	return spent, cmp.Or(err, s.failure())
 }
 
-// Print writes the report as text.
 func (r *surveyReport) Print(t *cli.Term) {
 	t.Printf("CPU time of a call in µs, in a small shop and in one %d times as large. *: the result grows too\n%-30s", r.Factor, "")
 	for _, way := range r.Over {

@@ -18,7 +18,6 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// operation is a row of the survey.
 type operation struct {
 	name string
 	traits
@@ -32,15 +31,14 @@ const (
 	alone                      // a round has one call, because a second would find it cached, or conflict with it
 	file                       // the route can take or return a file, which a websocket cannot carry
 	notInGo                    // the library has no such call
-	gzipped                    // the client accepts gzip
-	refused                    // the expected outcome is that the seats are unavailable
+	gzipped
+	refused // the expected outcome is that the seats are unavailable
 
 	export = growing | file | notInGo
 )
 
 func (t traits) is(trait traits) bool { return t&trait != 0 }
 
-// isOffered reports whether the operation exists in a way of --over.
 func (t traits) isOffered(way string) bool {
 	return !(way == "websocket" && t.is(file) || way == "go" && t.is(notInGo))
 }
@@ -390,7 +388,7 @@ func (s *shop) seatMap(event, query string) call {
 	return newCall(func(ctx context.Context) error { return errOf(s.SeatMap(ctx, event, 0)) }, "GET /v1/events/%s/seats%s", event, query)
 }
 
-// claim completes a request with the round's holder. desk is "/counter" for a sale at the counter, and otherwise "".
+// claim takes "/counter" as desk for a sale at the counter, and otherwise "".
 func (s *shop) claim(desk string, r engine.HoldRequest) call {
 	r.HolderID = s.visitor()
 	fields := wantedSeats(r.SeatIDs, r.Best)
@@ -400,7 +398,6 @@ func (s *shop) claim(desk string, r engine.HoldRequest) call {
 	return newCall(with(s.Hold, r), `POST /v1%s/reservations {"event_id":%q,"holder_id":%q,%s}`, desk, r.EventID, r.HolderID, fields)
 }
 
-// adjust delivers one unit, through the route of "stocks" or of "events".
 func (s *shop) adjust(collection string) call {
 	r := engine.Adjustment{IdempotencyKey: s.unique("delivery"), Counts: engine.Counts{"item-0": 1}}
 	c := newCall(with(s.Stock(stockID).Apply, r), `POST /v1/%s/%s/adjustments {"counts":%s}`, collection, stockID, asJSON(r.Counts))
@@ -419,7 +416,6 @@ func (s *shop) changeHold(desk string) call {
 	return newCall(with(s.ChangeHold, r), `PATCH /v1%s/reservations/%s {"seat_ids":%s}`, desk, h.HoldID, asJSON(r.SeatIDs))
 }
 
-// wantedSeats returns the field of a claim or a quote that chooses its seats.
 func wantedSeats(seats []string, best *engine.BestRequest) string {
 	if best != nil {
 		return fmt.Sprintf(`"best":{"quantity":%d}`, best.Quantity)
@@ -442,7 +438,6 @@ func move[Result any](s *shop, method func(context.Context, engine.MoveRequest) 
 	return newCall(with(method, r), `POST /v1/bookings/%s/move%s {"seats":%s}`, b.BookingID, suffix, asJSON(r.Seats))
 }
 
-// ofBooking reads something about the next booking.
 func ofBooking[Result any](s *shop, method func(context.Context, string) (Result, error), suffix string) call {
 	id := s.bookings.next().BookingID
 	return newCall(with(method, id), "GET /v1/bookings/%s%s", id, suffix)
@@ -452,7 +447,6 @@ func (s *shop) findBookings(q engine.BookingQuery, parameter, value string) call
 	return newCall(with(s.Bookings, q), "GET /v1/bookings?%s=%s", parameter, value)
 }
 
-// surname returns the surname of the next booking's buyer.
 func (s *shop) surname() string {
 	_, name, _ := strings.Cut(s.bookings.next().BuyerName, " ")
 	return name

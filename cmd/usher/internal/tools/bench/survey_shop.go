@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// shopSize says how large the survey's shop is.
 type shopSize struct {
 	seats         int // of the hall; a third of them are sold, in pairs
 	events        int // of the club
@@ -31,8 +30,8 @@ func (z shopSize) times(n int) shopSize {
 	return shopSize{n * z.seats, n * z.events, n * z.rooms, n * z.nights, n * z.waiting}
 }
 
-// shop is what the survey's operations work on: a hall, a club with many small events, and an inn that is half full. Its helpers return
-// no errors, so that an operation fits into a few lines. They record the first one for failure, and return zero values.
+// shop is a hall, a club with many small events, and an inn that is half full. To keep operations short, its helpers record the
+// first error for failure, and return zero values.
 type shop struct {
 	*engine.Engine
 	office *boxoffice.Office
@@ -52,14 +51,13 @@ type shop struct {
 	lodgers  ring[string]         // the bookings of the lodge
 	tickets  ring[string]         // of people in the queue
 
-	serial atomic.Int64 // the last number that unique has returned
-	days   int          // how many dates newDate has returned
-	holder string       // of the current round's holds and bookings, which tidy ends
-	dirty  bool         // the current round has used holder
-	undo   []func()     // what else tidy has to do
+	serial atomic.Int64
+	days   int
+	holder string   // of the current round's holds and bookings, which tidy ends
+	dirty  bool     // the current round has used holder
+	undo   []func() // what else tidy has to do
 }
 
-// ring hands out its items in turn, and begins again after the last.
 type ring[T any] struct {
 	items []T
 	taken int
@@ -78,7 +76,6 @@ func shopPayments() map[string]payment.Provider {
 	return map[string]payment.Provider{"external": external}
 }
 
-// newShop fills an empty engine.
 func newShop(ctx context.Context, e *engine.Engine, size shopSize) (*shop, error) {
 	s := &shop{Engine: e, office: boxoffice.Of(e), hall: Stadium(size.seats), holder: "visitor"}
 	s.ctx, s.stop = context.WithCancelCause(ctx)
@@ -154,8 +151,6 @@ func (s *shop) fillLodge(rooms int) {
 	})
 }
 
-// fillQueue creates an event whose waiting room admits almost nobody, with n people and vouchers, and another with n
-// invitations.
 func (s *shop) fillQueue(n int) {
 	spec := eventSpec("hall", s.newDate())
 	spec.WaitingRoom = &engine.WaitingRoom{Scope: "event", MaxActive: 1, NewPerMinute: 1}
@@ -175,7 +170,6 @@ func (s *shop) fillQueue(n int) {
 
 const stockID = "merch"
 
-// fillStock creates a stock of n items, and then adjusts it n times.
 func (s *shop) fillStock(n int) {
 	counts := engine.Counts{}
 	for item := range n {
@@ -200,10 +194,9 @@ func (s *shop) note(err error) {
 	}
 }
 
-// failure returns the first error of the shop's helpers, or why the run was interrupted.
 func (s *shop) failure() error { return context.Cause(s.ctx) }
 
-// concurrently calls f for 0 to n−1, with enough calls in flight to share their syncs.
+// concurrently keeps enough calls in flight to share their syncs.
 func concurrently(n int, f func(i int)) {
 	var group errgroup.Group
 	group.SetLimit(256)
@@ -234,7 +227,6 @@ func (s *shop) tidy() {
 	s.undo = nil
 }
 
-// later makes tidy call undo.
 func (s *shop) later(undo func(context.Context) error) {
 	s.undo = append(s.undo, func() { s.note(undo(s.ctx)) })
 }
@@ -245,7 +237,7 @@ func (s *shop) visitor() string {
 	return s.holder
 }
 
-// unique returns a name that it has not returned before. It is safe for concurrent use.
+// unique is safe for concurrent use.
 func (s *shop) unique(prefix string) string { return fmt.Sprint(prefix, "-", s.serial.Add(1)) }
 
 // firstDate keeps dateOf steady if a run passes midnight.
@@ -259,7 +251,6 @@ func (s *shop) newDate() string {
 	return dateOf(s.days)
 }
 
-// eventSpec describes an event on its venue's own chart.
 func eventSpec(venue, date string) engine.EventSpec {
 	return engine.EventSpec{VenueID: venue, ChartID: venue, EventDate: date, HoldSeconds: 3600, Prices: map[string]engine.Money{"seat": inEuros(5000)}}
 }
@@ -301,7 +292,7 @@ func (st stay) claim(holder string) engine.HoldRequest {
 	return engine.HoldRequest{EventID: st.first, Through: st.last, SeatIDs: []string{st.room}, HolderID: holder}
 }
 
-// order returns the request that books a hold as paid. One of 50 first names is followed by a surname that nobody else has.
+// order gives each buyer one of 50 first names, and a surname that nobody else has.
 func (s *shop) order(h engine.Hold) engine.BookRequest {
 	n := s.serial.Add(1)
 	return engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "external", Receipt: engine.Receipt{Reference: fmt.Sprint("pay-", n)}, OrderDetails: engine.OrderDetails{
@@ -333,7 +324,6 @@ func (s *shop) changed() string {
 	return s.sold
 }
 
-// ticketOf returns the signed text of a booking's first ticket.
 func (s *shop) ticketOf(b engine.Booking) string {
 	for _, ticket := range do(s, s.SignedTickets, b.BookingID) {
 		return ticket.Signed
@@ -345,7 +335,6 @@ func (s *shop) checkedIn() engine.Checkin {
 	return do(s, s.CheckIn, engine.CheckinRequest{Ticket: s.ticketOf(s.bought(s.work)), EventID: s.work, Door: "north"})
 }
 
-// join returns a new queue ticket.
 func (s *shop) join() string {
 	return do(s, s.Join, engine.JoinRequest{EventID: s.queue, HolderID: s.unique("fan")}).Ticket
 }

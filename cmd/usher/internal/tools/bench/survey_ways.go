@@ -17,15 +17,14 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// call is one use of an operation, in the forms that the ways need.
 type call struct {
 	method, target, body string
-	key                  string // for a call that needs an idempotency key
+	key                  string
 	inGo                 func(context.Context) error
 	traits
 }
 
-// newCall returns a call whose request is formatted as "METHOD TARGET", followed by a space and the JSON body if it has one.
+// newCall takes a format of the form "METHOD TARGET [BODY]".
 func newCall(inGo func(context.Context) error, format string, args ...any) call {
 	c := call{inGo: inGo}
 	method, rest, _ := strings.Cut(fmt.Sprintf(format, args...), " ")
@@ -34,22 +33,18 @@ func newCall(inGo func(context.Context) error, format string, args ...any) call 
 	return c
 }
 
-// with binds a method of the library to its request.
 func with[Request, Result any](method func(context.Context, Request) (Result, error), r Request) func(context.Context) error {
 	return func(ctx context.Context) error { return errOf(method(ctx, r)) }
 }
 
-// withOnly is like with, for a method without a result.
 func withOnly[Request any](method func(context.Context, Request) error, r Request) func(context.Context) error {
 	return func(ctx context.Context) error { return method(ctx, r) }
 }
 
 func errOf[T any](_ T, err error) error { return err }
 
-// shownBytes is how much of a response is kept for an error message.
 const shownBytes = 500
 
-// check returns an error unless a response has the expected status. text is the beginning of the response.
 func (c *call) check(status int, text []byte) error {
 	expected := status/100 == 2
 	if c.is(refused) {
@@ -61,7 +56,6 @@ func (c *call) check(status int, text []byte) error {
 // sender makes a round's calls in one way, and checks their outcomes.
 type sender func(context.Context, []call) error
 
-// shopServer serves an engine on loopback, and has a client with an admin's key for each way.
 type shopServer struct {
 	address string
 	header  http.Header
@@ -106,7 +100,6 @@ func (s *shopServer) close() error {
 	return s.stop()
 }
 
-// sender returns the sender of a value of --over.
 func (s *shopServer) sender(way string) sender {
 	switch way {
 	case "http":

@@ -16,9 +16,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
-// YearsCmd is usher bench years. It builds a node that has sold for ten years, and measures what that history costs in memory,
-// starts, snapshots, backups and restores. Past events are evicted: moved out of memory to disk. The node also gets stadiums that
-// are still on sale, and many small cinema screenings.
+// YearsCmd builds a node that has sold for ten years, and measures what that history costs in memory, starts, snapshots, backups
+// and restores.
 type YearsCmd struct {
 	Evicted      int    `json:"evicted" default:"1000000" placeholder:"N" help:"Bookings of past events, in stadiums of 25000."`
 	Current      int    `json:"current" default:"200000" placeholder:"N" help:"Bookings of events that are still to come."`
@@ -54,7 +53,6 @@ type yearsReport struct {
 	Problems []string `json:"problems"` // what the check has found, and bookings that are missing
 }
 
-// Run builds the node, measures and reports. It fails on any error, and if a check or a restore lacks a booking.
 func (c *YearsCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := cmp.Or(
 		InRange("--evicted", c.Evicted, 2, 1_000_000_000),
@@ -78,14 +76,12 @@ func (c *YearsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return Conclude(t, c.JSON, r)
 }
 
-// measurePast builds the history, and measures a node that has nothing else. y is the benchmark's node, which embeds its engine.
-// measureCost runs a function, and returns the time and memory that it took.
 func (y *years) measurePast(ctx context.Context, r *yearsReport) (err error) {
 	if err := y.sellPast(ctx); err != nil {
 		return err
 	}
 	y.term.Notef("measuring the history")
-	// Restart the node to evict the past events now. A node evicts when it starts, and after that only once a minute.
+	// A node evicts past events when it starts, and after that only once a minute.
 	if err := y.reopen(ctx); err != nil {
 		return err
 	}
@@ -104,7 +100,6 @@ func (y *years) measurePast(ctx context.Context, r *yearsReport) (err error) {
 	return err
 }
 
-// measurePresent adds the current events, and measures the running node.
 func (y *years) measurePresent(ctx context.Context, r *yearsReport) (err error) {
 	if err := y.sellCurrent(ctx); err != nil {
 		return err
@@ -129,8 +124,6 @@ func (y *years) measurePresent(ctx context.Context, r *yearsReport) (err error) 
 	return err
 }
 
-// measureBackups restarts the node with a continuous backup to a local directory, and then writes a backup file. It measures the
-// start and the writing of the file.
 func (y *years) measureBackups(ctx context.Context, r *yearsReport) (err error) {
 	y.term.Notef("measuring a start and a backup")
 	if err := y.close(); err != nil {
@@ -148,7 +141,6 @@ func (y *years) measureBackups(ctx context.Context, r *yearsReport) (err error) 
 		return err
 	}
 
-	// Write the backup file, and close the node for the offline commands.
 	file, err := os.Create(y.path("backup"))
 	if err != nil {
 		return err
@@ -177,7 +169,6 @@ func (y *years) measureOffline(ctx context.Context, r *yearsReport) error {
 		{"restore --from", &r.RestoreFrom, func() (uint64, error) { return y.restoreFrom(ctx, restored) }},
 	}
 
-	// Measure each command. Each must find every booking that was sold.
 	for _, step := range steps {
 		y.term.Notef("measuring %s", step.name)
 		var bookings uint64
@@ -196,7 +187,6 @@ func (y *years) measureOffline(ctx context.Context, r *yearsReport) error {
 	return errors.Join(os.RemoveAll(y.path("store")), os.Remove(y.path("backup")))
 }
 
-// check does what usher check does. It adds the problems that it finds to the report, and returns the number of bookings.
 func (y *years) check(ctx context.Context, r *yearsReport) (bookings uint64, _ error) {
 	found, err := inspect.Folders(ctx, y.config.Dir)
 	if err != nil {
@@ -250,12 +240,10 @@ func countBookings(groups []engine.GroupTotals) (bookings uint64) {
 
 func fileURL(path string) string { return "file:///" + strings.TrimPrefix(filepath.ToSlash(path), "/") }
 
-// Verdict fails if the data has a problem.
 func (r *yearsReport) Verdict() error {
 	return Fault(len(r.Problems) > 0, "%s", cli.Joined(r.Problems...))
 }
 
-// Print writes the report as text.
 func (r *yearsReport) Print(t *cli.Term) {
 	row := func(name string, c cost) {
 		t.Printf("  %-16s %8.1f s %8.1f s of CPU %8.0f MB at the peak\n", name, c.Seconds, c.CPUSeconds, c.PeakMB)

@@ -19,14 +19,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file fills the node of usher bench years with ten years of sales, on a clock that jumps ahead. Stadiums are sold out in
-// pairs of seats by imports, which is the fastest way to create bookings with a name, an address and an order number. Cinema
-// screenings sell through a hold and a checkout. The engine evicts past events from memory as the clock advances.
-//
-// Past stadiums are sold in rounds of stadiumsInRound, and the clock jumps ahead after each round. A group is one of the Raft
-// groups over which a node spreads its events; the events of a series share a group. The probed event is the event whose claims
-// the benchmark later times.
-
 const (
 	oneDay = 24 * time.Hour
 
@@ -37,8 +29,8 @@ const (
 	// unevictedAtMost is how many past stadiums may wait for their eviction while more are sold.
 	unevictedAtMost = 96
 
-	// probedSeries is the series of the two oldest stadiums and of the probed event. Sharing a series puts all three into one Raft
-	// group, so the benchmark can see whether work on an old stadium delays claims.
+	// probedSeries puts the two oldest stadiums and the probed event into one group, to show whether work on an old stadium
+	// delays claims.
 	probedSeries = "probed"
 )
 
@@ -48,7 +40,6 @@ var (
 	familyNames = strings.Fields("Almeida Becker Chen Dubois Eriksson Fischer Garcia Haddad Ivanova Jansen Kowalski Lopez Murphy Nguyen Okafor Patel")
 )
 
-// years is the node of the benchmark.
 type years struct {
 	*engine.Engine // nil while it is closed
 	cmd            *YearsCmd
@@ -115,7 +106,6 @@ func (y *years) dateIn(days int) string {
 	return y.clock.Wall().UTC().AddDate(0, 0, days).Format(time.DateOnly)
 }
 
-// sellPast opens the node, and sells the stadiums that have been played.
 func (y *years) sellPast(ctx context.Context) error {
 	if err := y.open(ctx); err != nil {
 		return err
@@ -150,7 +140,6 @@ func (y *years) sellPast(ctx context.Context) error {
 	return err
 }
 
-// sellCurrent sells stadiums that are still to come.
 func (y *years) sellCurrent(ctx context.Context) error {
 	bar := y.term.Progress("current bookings")
 	defer bar.End()
@@ -163,10 +152,9 @@ func (y *years) sellCurrent(ctx context.Context) error {
 	})
 }
 
-// sellStadium creates stadium number no, and imports the given number of bookings, with order numbers from firstOrder on. It calls
-// progress with the size of each imported batch.
+// sellStadium imports its bookings, which is the fastest way to create them with a name, an address and an order number.
 func (y *years) sellStadium(ctx context.Context, no, firstOrder, bookings int, progress func(more int)) error {
-	// The venue and the show time make the event's id unique: a venue has one stadium event for each minute of the day.
+	// The venue and the show time make the event's id unique.
 	const minutesPerDay = 24 * 60
 	spec := engine.EventSpec{
 		VenueID: "arena-" + strconv.Itoa(no/minutesPerDay), EventDate: y.dateIn(3), ShowTime: timeOfDay(no), ChartID: "stadium", Prices: yearsPrices,
@@ -182,7 +170,6 @@ func (y *years) sellStadium(ctx context.Context, no, firstOrder, bookings int, p
 		y.oldest[no] = event.EventID
 	}
 
-	// Import the bookings in batches. Each booking takes the next pair of seats.
 	for from := 0; from < bookings; from += importAtOnce {
 		var batch engine.ImportRequest
 		for pair := from; pair < min(from+importAtOnce, bookings); pair++ {
@@ -206,7 +193,6 @@ func timeOfDay(minute int) string { return fmt.Sprintf("%02d:%02d", minute/60%24
 
 func orderReference(n int) string { return fmt.Sprintf("ORD-%09d", n) }
 
-// newOrder returns order number n, which is for a pair of seats.
 func newOrder(eventID string, n, pair int) engine.ImportItem {
 	first := givenNames[rand.N(len(givenNames))]
 	last := familyNames[rand.N(len(familyNames))]
@@ -223,7 +209,6 @@ func newOrder(eventID string, n, pair int) engine.ImportItem {
 // idleAfter is a little longer than the time after which a node with many events unloads an event that nobody buys.
 const idleAfter = 25 * time.Second
 
-// sellScreenings creates the screenings of a cinema chain, five a day on each of 200 screens, and sells one pair in each.
 func (y *years) sellScreenings(ctx context.Context) error {
 	bar := y.term.Progress("screenings")
 	var sold atomic.Int64
@@ -232,7 +217,7 @@ func (y *years) sellScreenings(ctx context.Context) error {
 		const screens, showsPerDay = 200, 5
 		screen := i % screens
 		day := i / (screens * showsPerDay)
-		hour := 12 + i/screens%showsPerDay*2 // every two hours from noon
+		hour := 12 + i/screens%showsPerDay*2
 		event, err := y.CreateEvent(ctx, engine.EventSpec{
 			VenueID: "screen-" + strconv.Itoa(screen), EventDate: y.dateIn(3 + day), ShowTime: timeOfDay(60 * hour),
 			ChartID: "screen", Name: film, Series: film, Prices: yearsPrices,
@@ -248,14 +233,13 @@ func (y *years) sellScreenings(ctx context.Context) error {
 		return err
 	}
 
-	// With many screenings, wait until the node has unloaded the idle ones, so that its memory is measured at rest.
+	// Wait until the node has unloaded idle screenings, so that its memory is measured at rest.
 	if y.cmd.Events > 1000 && !cli.Sleep(ctx, idleAfter) {
 		return ctx.Err()
 	}
 	return nil
 }
 
-// checkOut sells an order through a hold and a payment.
 func (y *years) checkOut(ctx context.Context, order engine.ImportItem) error {
 	hold, err := y.Hold(ctx, engine.HoldRequest{EventID: order.EventID, SeatIDs: order.SeatIDs, HolderID: order.HolderID, IdempotencyKey: order.PaymentID})
 	if err != nil {
@@ -272,7 +256,6 @@ func (y *years) checkOut(ctx context.Context, order engine.ImportItem) error {
 	}
 }
 
-// awaitEvicted waits until at least the given number of events are evicted.
 func (y *years) awaitEvicted(ctx context.Context, events int) error {
 	return await(ctx, "the eviction of past events", func() (bool, error) {
 		c, err := y.Capacity(ctx)
@@ -280,8 +263,8 @@ func (y *years) awaitEvicted(ctx context.Context, events int) error {
 	})
 }
 
-// snapshot makes every Raft group write a snapshot. The engine has no public call for that. But after an erasure of personal data, it
-// writes snapshots to purge the data from disk. So snapshot asks for the erasure of an event that has no personal data.
+// snapshot makes every group write a snapshot. The engine has no public call for that, but writes snapshots after an erasure. So
+// snapshot erases an event without personal data.
 func (y *years) snapshot(ctx context.Context) error {
 	erasure, err := y.Admin().Erase(ctx, engine.EraseRequest{EventID: y.probed})
 	if err != nil {
@@ -290,7 +273,6 @@ func (y *years) snapshot(ctx context.Context) error {
 	return y.awaitErasure(ctx, erasure.ErasureID, engine.ErasureDone)
 }
 
-// awaitErasure waits until an erasure has reached a status, or is done.
 func (y *years) awaitErasure(ctx context.Context, id string, status engine.ErasureStatus) error {
 	return await(ctx, "an erasure", func() (bool, error) {
 		e, err := y.Admin().Erasure(ctx, id)
@@ -298,7 +280,6 @@ func (y *years) awaitErasure(ctx context.Context, id string, status engine.Erasu
 	})
 }
 
-// await polls until done returns true, for at most MaxDuration.
 func await(ctx context.Context, what string, done func() (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, MaxDuration)
 	defer cancel()
@@ -312,7 +293,6 @@ func await(ctx context.Context, what string, done func() (bool, error)) error {
 	}
 }
 
-// inParallel calls do with 0…count-1 on some goroutines, until one call fails.
 func inParallel(ctx context.Context, count, goroutines int, do func(int) error) error {
 	all, running := errgroup.WithContext(ctx)
 	all.SetLimit(goroutines)

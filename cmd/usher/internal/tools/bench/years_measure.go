@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds the measurements of usher bench years, which shows what ten years of sales cost a node: the time and memory of an
-// operation, and how long claims stall while old data is read or erased.
-
 // cost is the time and memory that the whole process used during one operation.
 type cost struct {
 	Seconds    float64 `json:"seconds"`
@@ -26,7 +23,6 @@ type cost struct {
 	PeakMB     float64 `json:"peak_mb"` // the most memory that Go held from the system, garbage included
 }
 
-// measureCost runs do, and samples the process's memory meanwhile.
 func measureCost(do func() error) (cost, error) {
 	debug.FreeOSMemory()
 	sampling, stop := context.WithCancel(context.Background())
@@ -53,7 +49,6 @@ func memoryInUse() uint64 {
 	return s[0].Value.Uint64() - s[1].Value.Uint64()
 }
 
-// liveMB collects the garbage, and returns the size of the heap.
 func liveMB() float64 {
 	runtime.GC()
 	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -63,7 +58,6 @@ func liveMB() float64 {
 
 func megabytes(bytes uint64) float64 { return math.Round(float64(bytes)/1e5) / 10 }
 
-// kilobytesEach divides mb megabytes among n items, and returns kilobytes with two decimals. It returns 0 if n is 0.
 func kilobytesEach(mb float64, n int) float64 {
 	if n == 0 {
 		return 0
@@ -80,13 +74,10 @@ type afterCreation struct {
 	AutoClaimMS float64 `json:"auto_claim_ms"`
 }
 
-// measureAfterCreation creates events, and times each creation and the call that follows it: a list of events, or a claim in the
-// new event.
 func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error) {
 	const rounds = 21
 	date := y.dateIn(5)
 
-	// After each creation, make one of these two calls in turn.
 	type followUp struct {
 		call  func(eventID string) error
 		times []time.Duration
@@ -117,16 +108,13 @@ func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error)
 	return afterCreation{CreateMS: median(creations), ListMS: median(list.times), AutoClaimMS: median(claim.times)}, nil
 }
 
-// claimWaits holds the longest latency of a buyer who claims continually while something else happens. The buyer's event shares a
-// Raft group with two past stadiums that were evicted from memory.
+// claimWaits holds the longest latency of a buyer who claims continually while something else happens.
 type claimWaits struct {
 	AloneMS   float64 `json:"claim_alone_ms"`
 	LookupMS  float64 `json:"claim_during_lookup_ms"`
 	ErasureMS float64 `json:"claim_during_erasure_ms"` // until no read shows the data; the purge that follows is a round of snapshots
 }
 
-// measureClaimWaits times claims in three situations: alone, while an order of an evicted event is looked up, and while an evicted
-// event is erased.
 func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error) {
 	w.AloneMS, err = y.longestClaim(ctx, func() error {
 		cli.Sleep(ctx, time.Second)
@@ -142,7 +130,7 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	if err != nil {
 		return w, err
 	}
-	// An erasure first hides the data from reads, and then purges it from the disk. Time the claims only until the purge begins.
+	// Time the claims only until the purge from disk begins.
 	var erasure engine.Erasure
 	w.ErasureMS, err = y.longestClaim(ctx, func() (err error) {
 		erasure, err = y.Admin().Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]})
@@ -157,8 +145,7 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	return w, y.awaitErasure(ctx, erasure.ErasureID, engine.ErasureDone)
 }
 
-// longestClaim runs do in the background, and meanwhile claims and releases seats of y.probed, the current event that shares its Raft
-// group with the two oldest stadiums. It returns the longest latency of any of these calls, in milliseconds.
+// longestClaim returns the longest claim or release in y.probed while do runs, in milliseconds.
 func (y *years) longestClaim(ctx context.Context, do func() error) (float64, error) {
 	claim := func(seat int) (time.Duration, error) {
 		start := time.Now()
@@ -168,7 +155,7 @@ func (y *years) longestClaim(ctx context.Context, do func() error) (float64, err
 		}
 		took := time.Since(start)
 		err = y.Release(ctx, engine.ReleaseRequest{HoldID: hold.HoldID})
-		// Return the longer of the claim and the release, because a stall can delay either.
+		// A stall can delay either the claim or the release.
 		return max(took, time.Since(start)-took), err
 	}
 	if _, err := claim(0); err != nil { // the first one loads the event's chart

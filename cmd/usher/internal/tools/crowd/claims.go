@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file is the scenario "claims" of usher bench crowd. It measures how much CPU time a claim costs the nodes when buyers call
-// the leader directly, and when they call through gateways.
-
-// claimRounds is how often the claims scenario measures each route: HTTP or websocket, direct or through gateways.
 const claimRounds = 3
 
 type claimsReport struct {
@@ -23,8 +19,8 @@ type claimsReport struct {
 	bench.Audit
 }
 
-// comparison holds the costs of one protocol, HTTP or websocket. Each ratio is the nodes' CPU time when buyers call them directly,
-// divided by the nodes' CPU time when buyers call through gateways.
+// comparison holds the costs of one protocol. Each ratio is the nodes' CPU time for direct calls divided by that for calls
+// through gateways.
 type comparison struct {
 	Direct         claimCost `json:"direct"`
 	Gateway        claimCost `json:"gateway"`
@@ -39,8 +35,7 @@ type claimCost struct {
 	Connecting float64 `json:"connecting_node_cpu_us"` // opening the connection, and fetching the admission token
 }
 
-// claims runs the scenario. A site is the running installation, and a sale is one event with its crowd. A sale remembers its first
-// error and skips all later steps, so the steps need no error checks of their own.
+// claims compares what a claim costs the nodes when buyers call the leader directly and through gateways.
 func (s *site) claims(ctx context.Context) (bench.Report, error) {
 	report := &claimsReport{heading: s.heading()}
 	leader, err := s.leader(ctx)
@@ -59,12 +54,10 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		{"websockets to gateways", s.gateways, true, &report.Websocket.Gateway},
 	}
 
-	// The ways take turns. Each gets a new sale whose buyers are all admitted, and who first connect and then claim.
+	// The ways take turns, each with a new sale.
 	for i := range claimRounds * len(ways) {
 		way := ways[i%len(ways)]
 		sale := s.admitAll(ctx, size{people: s.Connected}, way.servers)
-		// measure runs a step, and returns the servers' CPU time for it, along with the final value of the given counter. In
-		// stepEnter, each buyer connects and fetches an admission token.
 		enter := sale.measure(way.name, "connections", &sale.tally.Connections, func() { sale.order(order{Step: stepEnter, Websocket: way.websocket}) })
 		claim := sale.measure(way.name, "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim) })
 		sale.readSeats()
@@ -74,7 +67,6 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		}
 		sale.outcome.auditSeats(&report.Audit, engine.SeatHeld)
 
-		// Add this round's share to the mean. each divides by the number of buyers, and 1e6 converts seconds to microseconds.
 		way.cost.Nodes += claim.each(1e6*claim.NodeCPU) / claimRounds
 		way.cost.Gateways += claim.each(1e6*claim.GatewayCPU) / claimRounds
 		way.cost.Connecting += enter.each(1e6*enter.NodeCPU) / claimRounds

@@ -12,14 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file is the scenario "costs" of usher bench crowd. It measures the servers' CPU time for one activity at a time: joining the
-// waiting room, reading positions, claiming, and following live seat maps. runStep has the simulated people carry out one step, and
-// measure records a phase of the report around it.
-//
-// The arguments of measure are the phase's name, the name of its unit, a pointer to the number of units by which its cost is
-// divided, and the work itself. A watcher is a person who follows the live seat map. s.front() returns the servers that people
-// connect to: the gateways if there are any, and otherwise the nodes.
-
 // timedWatchers is about how many watchers note when each change reaches them.
 const timedWatchers = 200
 
@@ -47,29 +39,25 @@ func (s *site) costs(ctx context.Context) (bench.Report, error) {
 	return r, nil
 }
 
-// lineCosts measures the waiting room: joins, websockets, and both ways to fetch a position.
 func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
 	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected}, s.front(), withLobby)
 	counts := &sale.tally
 
-	// overHTTP measures a step whose connections are opened beforehand, so that their handshakes do not count.
+	// Connections are opened beforehand, so that their handshakes do not count.
 	overHTTP := func(name, unit string, units *int64, step step) {
 		sale.runStep(stepDial)
 		sale.measure(name, unit, units, func() { sale.runStep(step) })
 	}
 
-	// Measure the idle servers as a baseline, and then the joins and the websockets.
 	sale.measure("idle", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
 	overHTTP("lobby", "joins", &counts.Joins, stepJoin)
 	sale.measure("connect", "websockets", &counts.Connections, func() { sale.runStep(stepConnect) })
 
-	// Draw the positions. Measure fetching them from the published draw, as the page does, and then by queue ticket.
 	sale.draw()
 	sale.runStep(stepAwaitLine)
 	overHTTP("places", "fetches", &counts.PositionFetches, stepFetchPositions)
 	overHTTP("tickets", "fetches", &counts.PositionFetches, stepFetchTickets)
 
-	// Check that nobody has lost their position.
 	sale.readRoom()
 	sale.verifyPositions()
 	sale.leave()
@@ -77,7 +65,6 @@ func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
 	return sale
 }
 
-// claimCosts measures the claims of buyers who are already admitted and connected.
 func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 	sale := s.admitAll(ctx, size{people: s.Connected}, s.front())
 	sale.runStep(stepEnter)
@@ -90,10 +77,9 @@ func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 	return sale
 }
 
-// pacedBuyers is how many people claim while the live maps are measured.
 func (c *Cmd) pacedBuyers() int { return (warmUpSeconds + int(c.Duration.Seconds())) * c.Admissions }
 
-// mapCosts measures live seat maps. All watchers are admitted, so they get frames at the full rate. Others claim at a fixed pace.
+// mapCosts admits all watchers, so that they get frames at the full rate. Others claim at a fixed pace.
 func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	sale := s.admitAll(ctx, size{people: s.Watchers + s.pacedBuyers(), connected: s.Watchers}, s.front())
 	sale.runStep(stepFollowTopics)
@@ -102,14 +88,12 @@ func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	sale.runStepN(stepTimeMaps, timedWatchers)
 	sale.runStep(stepEnter)
 
-	// Measure the maps without any claims, and then with claims.
 	sale.read(slices.Concat(s.nodes, s.gateways).LiveMemory) // forces a garbage collection before the measurement
 	sale.measure("quiet maps", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
 	claimFor := func(seconds int) { sale.order(order{Step: stepKeepClaiming, N: s.Admissions, Seconds: seconds}) }
 	claimFor(warmUpSeconds)
 	sale.measure("live maps", inSeconds, new(int64(s.Duration.Seconds())), func() { claimFor(int(s.Duration.Seconds())) })
 
-	// Check the watchers' maps and the seats.
 	sale.compareMaps(s.Watchers) // the tally gets the last arrivals too
 	r.MapAge = mapAge(sale.tally.Changes, sale.tally.Arrivals)
 	r.Maps, r.WrongMaps = sale.outcome.maps, sale.outcome.wrongMaps
@@ -120,12 +104,11 @@ func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	return sale
 }
 
-// mapAge returns the latency from a seat change to its arrival at a watcher, with a sample for each change and each watcher.
+// mapAge has a sample for each seat change and each watcher.
 func mapAge(changes []seatChange, arrivals []frameArrival) bench.Latency {
 	slices.SortFunc(changes, func(a, b seatChange) int { return cmp.Compare(a.Version, b.Version) })
 	h := bench.NewHistogram()
 
-	// A frame brought all changes with versions above a.From, up to a.To.
 	for _, a := range arrivals {
 		i, _ := slices.BinarySearchFunc(changes, a.From+1, func(c seatChange, v uint64) int { return cmp.Compare(c.Version, v) })
 		for ; i < len(changes) && changes[i].Version <= a.To; i++ {

@@ -21,7 +21,6 @@ import (
 // 15,750 websockets, and keeps some of them in reserve.
 const socketsPerProcess = 12_000
 
-// Cmd holds the flags of usher bench crowd.
 type Cmd struct {
 	Scenario      string        `json:"scenario" enum:"onsale,scaling,claims,costs" default:"onsale" help:"What to measure: onsale, scaling, claims or costs."`
 	People        int           `json:"people" default:"20000" placeholder:"N" help:"People in the line (20000)."`
@@ -43,7 +42,6 @@ type Cmd struct {
 	bench.RequestsFlag
 }
 
-// Help explains the scenarios.
 func (*Cmd) Help() string {
 	return `Nodes, gateways and the load are processes on loopback. It needs Linux. Every person has a buyer token. docs/operations/capacity.md has results.
 
@@ -62,7 +60,6 @@ The full size needs about 12 GB of memory and 20,000 open files per process:
   usher bench crowd --people 1000000 --connected 80000 --gateways 8`
 }
 
-// Run plays the scenario and reports.
 func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -81,7 +78,6 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// Start the processes, and run the scenario. The lab stops the processes when the function returns.
 	var report bench.Report
 	err = process.Lab{Dir: s.dir}.Run(ctx, func(ctx context.Context, lab *process.Lab) (err error) {
 		if err = s.start(ctx, lab); err == nil {
@@ -113,7 +109,6 @@ func (c *Cmd) validate() error {
 		c.CheckRequests(),
 	)
 
-	// The remaining limits depend on the scenario. Each buyer takes two seats.
 	if c.Scenario == "claims" {
 		return cmp.Or(err,
 			bench.Fault(c.Gateways == 0, "--gateways 0: the claims scenario needs a gateway"),
@@ -130,8 +125,7 @@ func (c *Cmd) validate() error {
 		)
 	}
 
-	// The event of the scenarios onsale and scaling must not sell out. It needs a pair of seats for everybody who may be admitted,
-	// and finalChanges more seats, which are blocked at the end.
+	// The event must not sell out. It needs a pair for everybody who may be admitted, and finalChanges more seats to block at the end.
 	const stoppingSeconds, failoverSeconds = 2, 30                       // the latter also allow for pauses on a busy machine
 	buyers := int(c.Duration.Seconds()+stoppingSeconds) * c.Admissions   // admitted in one --duration
 	mostAdmitted := min(c.People, 2*buyers+failoverSeconds*c.Admissions) // the sale lasts for --duration twice

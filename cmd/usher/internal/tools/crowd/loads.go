@@ -10,12 +10,11 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// loads are the child processes that simulate the crowd of usher bench crowd. Each receives an order, which is a step to run, and
-// returns a tally of results. Both travel as gob over the child's standard input and output.
+// loads are the child processes that simulate the crowd. Orders and tallies travel as gob over their standard input and output.
 type loads struct {
-	process.Tier                // the processes
-	orders       []*gob.Encoder // one for each process, like tallies
-	tallies      []*gob.Decoder
+	process.Tier
+	orders  []*gob.Encoder
+	tallies []*gob.Decoder
 }
 
 // start starts n processes. When ctx ends, their connections are closed, which ends any wait for them.
@@ -42,7 +41,6 @@ func (l *loads) start(ctx context.Context, lab *process.Lab, binary string, n in
 	return nil
 }
 
-// order lets all processes carry out an order at the same time, and adds their tallies to sum.
 func (l *loads) order(o order, sum *tally) error {
 	for i, to := range l.orders {
 		o.Plan.Process = i

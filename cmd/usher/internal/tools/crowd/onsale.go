@@ -14,12 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file is the default scenario of usher bench crowd: a whole sale, with failures. runStep has the simulated people carry out
-// one step, and measure records the servers' costs for a phase of the report. After the first error, all steps do nothing.
-//
-// The arguments of measure are the phase's name, the name of its unit, a pointer to the number of units by which its cost is
-// divided, and the work itself. s.front() returns the servers that people connect to.
-
 // finalChanges is how many seats are blocked after the sale, one by one, while all connected people watch.
 const finalChanges = 4
 
@@ -38,27 +32,24 @@ type onsaleReport struct {
 	checks
 }
 
-// onsale runs the default scenario: a whole sale from the lobby on, during which a gateway and the leader are killed.
+// onsale runs a whole sale from the lobby on, during which a gateway and the leader are killed.
 func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 	report := &onsaleReport{heading: s.heading()}
 	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected, watchers: s.Watchers, polls: s.Polls}, s.front(), withLobby)
 	counts := &sale.tally
 
-	// People join the lobby of the waiting room, and some of them keep a websocket open.
 	memoryBefore := sale.read(s.front().LiveMemory)
 	sale.measure("lobby", "joins", &counts.Joins, func() { sale.runStep(stepJoin) })
 	sale.measure("connect", "websockets", &counts.Connections, func() { sale.runStep(stepConnect) })
 	report.IdleBytes = (sale.read(s.front().LiveMemory) - memoryBefore) / int64(s.Connected)
 	sale.measure("topics", "websockets", new(int64(s.Connected)), func() { sale.runStep(stepFollowTopics) })
 
-	// The draw gives everybody a position. People without a websocket fetch theirs, and poll until their turn is near.
 	sale.measure("draw", "websockets", new(int64(s.Connected)), sale.draw)
 	sale.runStep(stepAwaitLine)
 	sale.measure("places", "fetches", &counts.PositionFetches, func() { sale.runStep(stepFetchPositions) })
 	sale.runStep(stepApproach)
 	sale.measure("progress", "polls", &counts.Polls, func() { sale.runStepN(stepPoll, maxSample) })
 
-	// Admit buyers for a while. Then kill a gateway and the leader, and go on selling.
 	sale.runStepN(stepWatch, s.Watchers)
 	report.OpenBefore = sale.read(sale.websockets)
 	sale.measure("sale", "bookings", &counts.Bookings, func() {
@@ -71,7 +62,6 @@ func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 		sale.close()
 	})
 
-	// Check that everybody's seat map and position are still right.
 	sale.measure("maps", "snapshots", &counts.Snapshots, func() {
 		sale.runStepN(stepWatch, s.Connected)
 		sale.compareMaps(s.Connected)
@@ -80,7 +70,6 @@ func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 	sale.measure("recheck", "fetches", &counts.PositionFetches, sale.recheck)
 	sale.verifyPositions()
 
-	// Read the servers' own numbers, and judge the outcome.
 	report.OpenAfter = sale.read(sale.websockets)
 	report.GatewayPeak = sale.read(func(context.Context) (int64, error) { return s.gateways.PeakMemory() })
 	report.NodePeak = sale.read(func(context.Context) (int64, error) { return s.nodes.PeakMemory() })
@@ -90,7 +79,7 @@ func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 	return report, sale.err
 }
 
-// kill kills a gateway and the leader, each only if another can take over, and waits for a new leader. It returns their names.
+// kill kills a gateway and the leader, each only if another can take over, and waits for a new leader.
 func (sale *sale) kill() (names []string) {
 	var victims process.Tier
 	if sale.Gateways > 1 {
@@ -114,14 +103,12 @@ func (sale *sale) kill() (names []string) {
 	return names
 }
 
-// blockSeats blocks the last finalChanges free seats, one at a time, and waits for each change to reach the map of every connected
-// person.
 func (sale *sale) blockSeats() {
 	index := chart.NewIndex(bench.Stadium(sale.Seats))
 	blocked := 0
 	for seat := sale.Seats - 1; seat >= 0 && blocked < finalChanges; seat-- {
 		if sale.err != nil || sale.outcome.wrongMaps != 0 {
-			return // the run has already failed
+			return
 		}
 		if sale.outcome.seats.Status(seat) == engine.SeatAvailable {
 			sale.request(client.Post(sale.path+"/seats", map[string]any{"action": "block", "seat_ids": []string{index.ID(uint32(seat))}}), nil)

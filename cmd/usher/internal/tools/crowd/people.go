@@ -16,17 +16,13 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The files people*.go run in a load process of usher bench crowd. Such a process simulates a share of the crowd, which uses the
-// public API over real sockets. It reads each [order] from its standard input, carries it out, and responds with a [tally]. It only
-// records what people were told, and checks.go judges that.
-
 // maxWait is how long people wait for something that must happen, such as a response after a failover.
 const maxWait = 90 * time.Second
 
-// PeopleCmd is the hidden command that usher bench crowd starts.
+// PeopleCmd is the hidden command of a load process. It carries out each [order] from its standard input, and responds with a
+// [tally]. It only records what people were told; [checks] judges that.
 type PeopleCmd struct{}
 
-// Run carries out orders until the process is killed.
 func (*PeopleCmd) Run(ctx context.Context, t *cli.Term) error {
 	in := gob.NewDecoder(t.In)
 	out := gob.NewEncoder(t.Out)
@@ -48,12 +44,12 @@ func (*PeopleCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // share is the people of one load process at one event.
 type share struct {
-	crowdPlan                 // the whole crowd, and which process this is
-	recorder                  // collects the tally for the current order
-	pages     atomic.Bool     // websockets also follow the event's settings and their holder, as those of the page do
-	ctx       context.Context // ends when the people leave
-	leave     context.CancelFunc
-	running   sync.WaitGroup // the goroutines of browsers and pollers
+	crowdPlan
+	recorder
+	pages   atomic.Bool     // websockets also follow the event's settings and their holder, as those of the page do
+	ctx     context.Context // ends when the people leave
+	leave   context.CancelFunc
+	running sync.WaitGroup // the goroutines of browsers and pollers
 
 	tls     *tls.Config // nil: plain HTTP
 	chart   *chart.Index
@@ -66,10 +62,10 @@ type share struct {
 // person is a member of the crowd. While it has a browser, its personRecord is guarded by the browser's mutex.
 type person struct {
 	personRecord
-	token    string                  // the buyer token that the shop has signed
-	ticket   string                  // the queue ticket
+	token    string // the buyer token that the shop has signed
+	ticket   string
 	browser  atomic.Pointer[browser] // the person's websocket client; nil if the person has never connected
-	claimant *claimant               // the connection of a person who only claims; set by stepEnter
+	claimant *claimant
 }
 
 func (p *person) holder() string { return bench.FanName(uint32(p.No)) }
@@ -89,8 +85,6 @@ func newShare(ctx context.Context, plan crowdPlan) *share {
 	return s
 }
 
-// do carries out one order. The constants of type step say what each does. The first s.Connected people of the crowd keep a websocket
-// open throughout, and s.unconnected returns the others.
 func (s *share) do(o order) error {
 	switch o.Step {
 	case stepDial:
@@ -143,19 +137,18 @@ func (s *share) do(o order) error {
 	return nil
 }
 
-// portion returns how many of the first n people belong to this process. People are dealt to the processes in turn.
+// portion returns how many of the first n people belong to this process.
 func (s *share) portion(n int) int { return (n - s.Process + s.Processes - 1) / s.Processes }
 
 // first returns this process's people among the first n of the crowd.
 func (s *share) first(n int) []*person { return s.people[:s.portion(min(n, s.People))] }
 
-// each calls do for each of the people, with s.Callers calls at a time, and stops at the first error.
 func (s *share) each(people []*person, do func(*person) error) error {
 	return s.eachOverHTTP(people, func(_ *httpConn, p *person) error { return do(p) })
 }
 
-// eachOverHTTP calls do for each of the people, with s.Callers calls at a time, and stops at the first error. Each call gets one
-// of the shared connections, like those that a load balancer keeps open.
+// eachOverHTTP calls do for each person, s.Callers at a time, until one fails. Each call gets one of the shared connections, like
+// those that a load balancer keeps open.
 func (s *share) eachOverHTTP(people []*person, do func(*httpConn, *person) error) error {
 	var next atomic.Int64
 	callers, ctx := errgroup.WithContext(s.ctx)

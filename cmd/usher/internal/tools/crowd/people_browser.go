@@ -14,11 +14,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// This file simulates the websocket of one person in usher bench crowd: connecting, reconnecting, and dispatching the frames that
-// arrive. A share is the set of people in this process, and its tally counts what happens to them.
-
-// browser is a person with a websocket. It follows the queue ticket, buys when it is admitted, and resumes all that after a
-// lost connection.
+// browser is a person with a websocket. It follows the queue ticket, buys when it is admitted, and resumes after a lost
+// connection. Its on… methods are called with mu held.
 type browser struct {
 	*person
 	share *share
@@ -30,18 +27,18 @@ type browser struct {
 	lost        error           // why the last connection ended
 	following   time.Time       // when this connection got its first frame about the queue ticket; zero before that
 	low         bool            // this connection has asked for seat updates at low priority
-	hasSettings bool            // this connection has received the event's settings
-	hasHolder   bool            // this connection has received the holder's own state
+	hasSettings bool
+	hasHolder   bool
 
 	// These fields describe the person's visit, and outlast a connection.
-	position int     // in line, as last told; 0 in the lobby and after the admission
-	watcher  bool    // the person follows the seats even while not buying
-	seats    seatMap // the browser's own copy of the seat map
-	timed    bool    // the browser reports when frames of seats arrive
-	purchase         // the admission, the hold, and the call in flight
+	position int  // in line, as last told; 0 in the lobby and after the admission
+	watcher  bool // the person follows the seats even while not buying
+	seats    seatMap
+	timed    bool // the browser reports when frames of seats arrive
+	purchase
 }
 
-// open starts a person's browser. The first s.Connected people stay to the end; the others disconnect once they have paid.
+// open starts a browser. The first s.Connected people stay to the end; the others disconnect once they have paid.
 func (s *share) open(p *person, position int) {
 	b := &browser{person: p, share: s, position: position}
 	p.browser.Store(b)
@@ -61,7 +58,6 @@ func (s *share) open(p *person, position int) {
 	})
 }
 
-// isAtFront reports whether the person is buying, or is among the first 1,000 in line.
 func (b *browser) isAtFront() bool {
 	amongFirst := b.position > 0 && b.position <= 1000
 	return b.isBuying() || amongFirst
@@ -78,7 +74,7 @@ func (b *browser) reconnectDelay() time.Duration {
 	return 2*time.Second + rand.N(8*time.Second)
 }
 
-// connectAll opens the websockets. One person connects first, to detect whether the servers support batched requests.
+// connectAll connects one person first. If the servers reject batched requests, the run fails before the others connect.
 func (s *share) connectAll() error {
 	people := s.first(s.Connected)
 	probes := min(1, len(people))
@@ -91,7 +87,6 @@ func (s *share) connectAll() error {
 	return s.awaitTopics(people)
 }
 
-// connect starts a person's browser, and waits until it follows the queue ticket.
 func (s *share) connect(p *person) error {
 	s.open(p, 0)
 	return s.await([]*person{p}, "a connection", (*browser).isConnected)
@@ -99,7 +94,7 @@ func (s *share) connect(p *person) error {
 
 func (b *browser) isConnected() bool { return !b.following.IsZero() }
 
-// await waits until each of the people has a browser for which done is true. done is called with the browser's mutex held.
+// await calls done with the browser's mutex held.
 func (s *share) await(people []*person, what string, done func(*browser) bool) error {
 	deadline := time.Now().Add(maxWait)
 	for len(people) > 0 {
@@ -133,7 +128,7 @@ func (b *browser) session() error {
 	s.record(func(t *tally) { t.Connections++ })
 	b.mu.Lock()
 	b.ws = ws
-	b.greet() // sends the token and the subscriptions
+	b.greet()
 	b.mu.Unlock()
 
 	staysAfterPaying := b.No < s.Connected
@@ -173,7 +168,6 @@ func (b *browser) receive(ws *websocket.Conn) error {
 	return nil
 }
 
-// reply is a text frame that responds to a request.
 type reply struct {
 	ID, Status       int
 	Body             json.RawMessage
@@ -181,7 +175,6 @@ type reply struct {
 	Error            *struct{ Code string }
 }
 
-// onReply handles a text frame that is not about the queue ticket. The frame's id says which request it responds to.
 func (b *browser) onReply(frame []byte) error {
 	var r reply
 	b.share.fail(json.Unmarshal(frame, &r))
@@ -200,8 +193,7 @@ func (b *browser) onReply(frame []byte) error {
 	return nil
 }
 
-// resume runs once the server has accepted the buyer token on a new connection. It resends the call that was in flight when the last
-// connection ended, if any.
+// resume resends the call that was in flight when the last connection ended.
 func (b *browser) resume() {
 	if b.pending != nil {
 		b.share.record(func(t *tally) { t.Retries++ })
@@ -209,7 +201,6 @@ func (b *browser) resume() {
 	}
 }
 
-// onPosition handles a frame with the state of the person's queue ticket, and begins the purchase on admission.
 func (b *browser) onPosition(frame []byte) error {
 	if !b.isConnected() {
 		b.following = time.Now()
@@ -217,7 +208,7 @@ func (b *browser) onPosition(frame []byte) error {
 	b.notePosition(frame)
 	b.position = number(frame, `"position":`)
 	b.share.record(func(t *tally) { t.QueueFrames++ })
-	if b.admission != "" { // the purchase has already begun
+	if b.admission != "" {
 		return nil
 	}
 	switch string(field(frame, `"state":`)) {

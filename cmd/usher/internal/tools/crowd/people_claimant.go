@@ -12,20 +12,16 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
-// This file simulates the buyers with which usher bench crowd measures the cost of claims alone. A share is the set of simulated
-// people in this process.
-
 // claimant is an admitted buyer who does nothing but claim, over a connection of its own.
 type claimant struct {
-	do        func(call) ([]byte, error) // makes a call over the connection, and returns the body of the response
-	admission string                     // the admission token
+	do        func(call) ([]byte, error)
+	admission string
 }
 
-// enter opens a connection for an admitted person, and fetches their admission token over it.
 func (s *share) enter(p *person, overWebsocket bool) error {
 	p.claimant = &claimant{}
 	if overWebsocket {
-		const atFront = true // of the line, since the person is admitted
+		const atFront = true
 		ws, err := s.openSocket(p, atFront)
 		if err != nil {
 			return err
@@ -44,13 +40,11 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 	return err
 }
 
-// keepClaiming lets perSecond more people claim each second, however slow the responses, with up to Callers calls in flight. People
-// are numbered across all load processes. s.first(n) returns this process's people among the first n, and s.portion(n) counts them.
+// keepClaiming lets perSecond more people of the whole crowd claim each second, however slow the responses.
 func (s *share) keepClaiming(perSecond, seconds int) error {
 	start := time.Now()
 
-	// Find the people who claim in this call: those with the numbers in [from, to). Skip the first s.Connected people, who only watch,
-	// and the next s.paced, who have claimed in earlier calls.
+	// The first s.Connected people only watch, and the next s.paced have already claimed.
 	from := s.Connected + s.paced
 	to := from + perSecond*seconds
 	s.paced += perSecond * seconds
@@ -62,7 +56,7 @@ func (s *share) keepClaiming(perSecond, seconds int) error {
 	})
 }
 
-// claim has the person claim a pair of seats that nobody else asks for. The pairs of consecutive people are far apart in the chart.
+// claim asks for a pair of seats that nobody else wants.
 func (s *share) claim(p *person) error {
 	const attempt = 1
 	seat := buyer.PairsOf(s.Seats).Seat(p.No)
@@ -73,7 +67,6 @@ func (s *share) claim(p *person) error {
 	return err
 }
 
-// callAndWait sends a call over a websocket, and returns the body of its response. It skips other replies, unless they are errors.
 func callAndWait(ws *websocket.Conn, c call) ([]byte, error) {
 	send(ws, c.frame(callID))
 	if err := ws.SetReadDeadline(time.Now().Add(bench.CallTimeout)); err != nil {

@@ -21,14 +21,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
-// This file holds the connections of the simulated people in usher bench crowd: a minimal HTTP/1.1 client, which costs less CPU
-// time than net/http, and websockets. A share is the set of people in this process.
-
 // sourceAddresses is how many loopback addresses a process connects from. Each address has about 28,000 ports for each server, and
 // the kernel's search for a free port slows down long before they run out.
 const sourceAddresses = 16
 
-// dial connects to a random server, as a load balancer would. If that server refuses the connection, it tries the others.
+// dial connects to a random server, as a load balancer would, and tries the others if it is refused.
 func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	d := net.Dialer{
 		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(s.Process), byte(1+rand.IntN(sourceAddresses)))},
@@ -49,7 +46,6 @@ func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	}
 }
 
-// countedConn adds the bytes that it reads to a counter.
 type countedConn struct {
 	net.Conn
 	received *atomic.Int64
@@ -61,13 +57,11 @@ func (c *countedConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// call is a request of the API, over HTTP or a websocket.
 type call struct {
 	method, path, body string
 	key, admission     string // idempotency key and admission token, if any
 }
 
-// frame returns the call as a websocket frame.
 func (c call) frame(id int) []byte {
 	text := fmt.Appendf(nil, `{"id":%d,"call":"%s %s"`, id, c.method, c.path)
 	if c.body != "" {
@@ -85,17 +79,17 @@ func (c call) rejected(status int, body []byte) error {
 
 func retryDelay() time.Duration { return 250*time.Millisecond + rand.N(500*time.Millisecond) }
 
-// httpConn is an HTTP/1.1 connection that is opened when needed.
+// httpConn is a minimal HTTP/1.1 client, which costs less CPU time than net/http. It connects when needed.
 type httpConn struct {
 	share    *share
-	toNodes  bool // connect to the nodes directly, bypassing the gateways
+	toNodes  bool
 	conn     net.Conn
 	in       *bufio.Reader
 	out      []byte
 	response bench.Response
 }
 
-// do makes a call, and retries it while servers are unavailable. token may be empty. The body is valid until the next call.
+// do retries a call while servers are unavailable. token may be empty. The body is valid until the next call.
 func (c *httpConn) do(token string, r call) ([]byte, error) {
 	for start := time.Now(); ; {
 		err := c.roundTrip(token, r)
@@ -116,9 +110,8 @@ func (c *httpConn) do(token string, r call) ([]byte, error) {
 	}
 }
 
-// roundTrip sends a call once, and reads the response into c.response. It reconnects first if necessary.
 func (c *httpConn) roundTrip(token string, r call) error {
-	if c.response.Last { // the server has announced that it closes the connection
+	if c.response.Last {
 		c.close()
 	}
 	if c.conn == nil {
@@ -127,7 +120,6 @@ func (c *httpConn) roundTrip(token string, r call) error {
 		}
 	}
 
-	// Format the request.
 	c.out = fmt.Appendf(c.out[:0], "%s %s HTTP/1.1\r\nHost: localhost\r\n", r.method, r.path)
 	c.addHeader("Authorization: Bearer ", token)
 	c.addHeader("Idempotency-Key: ", r.key)
@@ -137,7 +129,6 @@ func (c *httpConn) roundTrip(token string, r call) error {
 	}
 	c.out = append(append(c.out, "\r\n"...), r.body...)
 
-	// Send the request, and read the response.
 	if err := c.conn.SetDeadline(time.Now().Add(bench.CallTimeout)); err != nil {
 		return err
 	}
@@ -147,7 +138,6 @@ func (c *httpConn) roundTrip(token string, r call) error {
 	return c.response.Read(c.in)
 }
 
-// addHeader appends a header to the request in c.out, unless its value is empty.
 func (c *httpConn) addHeader(prefix, value string) {
 	if value != "" {
 		c.out = append(c.out, prefix...)
@@ -162,11 +152,10 @@ func (c *httpConn) open() (err error) {
 	} else {
 		c.conn, err = s.dial(s.Servers, s.tls)
 	}
-	c.in = bufio.NewReaderSize(c.conn, 5<<10) // large enough for one 4 KiB chunk of the published queue positions, with its headers
+	c.in = bufio.NewReaderSize(c.conn, 5<<10) // room for a 4 KiB chunk of the draw, with its headers
 	return err
 }
 
-// dialCallers opens the shared connections in advance, so that the next step does not measure their handshakes.
 func (s *share) dialCallers() error {
 	ctx, cancel := context.WithTimeout(s.ctx, maxWait)
 	defer cancel()
@@ -183,7 +172,6 @@ func (s *share) dialCallers() error {
 	return dials.Wait()
 }
 
-// reset closes the connection, and forgets its buffers and settings.
 func (c *httpConn) reset() {
 	c.close()
 	*c = httpConn{share: c.share}
@@ -196,7 +184,6 @@ func (c *httpConn) close() {
 	}
 }
 
-// The ids of a websocket's requests.
 const (
 	authID = iota + 1
 	ticketID
@@ -211,8 +198,7 @@ const (
 
 var writeBuffers sync.Pool
 
-// openSocket opens a websocket. People at the front of the line present their queue ticket, because a full server keeps some
-// websockets in reserve for them.
+// openSocket presents the queue ticket of people at the front, because a full server keeps some websockets in reserve for them.
 func (s *share) openSocket(p *person, atFront bool) (*websocket.Conn, error) {
 	d := websocket.Dialer{
 		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial(s.Servers, s.tls) },

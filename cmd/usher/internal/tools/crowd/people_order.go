@@ -10,54 +10,47 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file defines the messages between usher bench crowd and its load processes, which simulate the people. The parent sends an
-// order, and each process responds with a tally of what its people did and were told.
-//
-// A draw gives everybody in the waiting room's lobby a position. The connected people keep a websocket open throughout. The others
-// poll the progress document, a public summary of how far the line has advanced, and connect when their turn is near.
-
-// step is what an order asks for.
 type step int
 
 const (
-	stepBegin           step = iota // replace the people with those of Plan
-	stepDial                        // open the connections for the next step over HTTP
-	stepJoin                        // everybody joins the queue
-	stepConnect                     // the first Plan.Connected open a websocket, and subscribe to their tickets
-	stepFollowTopics                // open and future websockets also subscribe to the settings and their holder
-	stepAwaitDraw                   // wait until the connected people know their drawn positions
-	stepAwaitLine                   // wait until the progress document shows the draw
-	stepFetchPositions              // unconnected people fetch their positions, as the page does
-	stepFetchTickets                // unconnected people fetch their positions by queue ticket
-	stepApproach                    // wait until the unconnected people whose turn is near have connected
-	stepPoll                        // fetch the progress document N times
-	stepKeepPolling                 // from now on, fetch it N times a second
-	stepAwaitBuyers                 // wait until the first N in line have paid, and stop polling
-	stepWatch                       // the first N subscribe to the seats
-	stepTimeMaps                    // about N of the connected report their Arrivals from now on
-	stepCompareMaps                 // count the first N people's seat maps that do not converge to Map
-	stepRecheck                     // the first N fetch their positions again
-	stepVerifyPositions             // a sample of about N people fetch their positions directly from the nodes
-	stepEnter                       // everybody but the connected opens a connection, and fetches an admission token over it
-	stepClaim                       // the people of stepEnter each claim a pair of seats
-	stepKeepClaiming                // like stepClaim, but N people a second, for Seconds
-	stepLeave                       // close all connections, and report the Records
-	stepReport                      // do nothing but return the tally
+	stepBegin step = iota // replace the people with those of Plan
+	stepDial              // open the connections for the next step over HTTP
+	stepJoin
+	stepConnect         // the first Plan.Connected open a websocket, and subscribe to their tickets
+	stepFollowTopics    // open and future websockets also subscribe to the settings and their holder
+	stepAwaitDraw       // wait until the connected people know their drawn positions
+	stepAwaitLine       // wait until the progress document shows the draw
+	stepFetchPositions  // unconnected people fetch their positions, as the page does
+	stepFetchTickets    // unconnected people fetch their positions by queue ticket
+	stepApproach        // wait until the unconnected people whose turn is near have connected
+	stepPoll            // fetch the progress document N times
+	stepKeepPolling     // from now on, fetch it N times a second
+	stepAwaitBuyers     // wait until the first N in line have paid, and stop polling
+	stepWatch           // the first N subscribe to the seats
+	stepTimeMaps        // about N of the connected report their Arrivals from now on
+	stepCompareMaps     // count the first N people's seat maps that do not converge to Map
+	stepRecheck         // the first N fetch their positions again
+	stepVerifyPositions // a sample of about N people fetch their positions directly from the nodes
+	stepEnter           // everybody but the connected opens a connection, and fetches an admission token over it
+	stepClaim           // the people of stepEnter each claim a pair of seats
+	stepKeepClaiming    // like stepClaim, but N people a second, for Seconds
+	stepLeave           // close all connections, and report the Records
+	stepReport
 )
 
 // order is an instruction to all load processes. Its numbers count the whole crowd, not one process's share.
 type order struct {
 	Step      step
-	Plan      crowdPlan // for stepBegin
-	N         int       // a count whose meaning the step's constant gives
-	Seconds   int       // for stepKeepClaiming
-	Map       []byte    // for stepCompareMaps: the true seat map, packed
-	Websocket bool      // stepEnter uses a websocket instead of HTTP
+	Plan      crowdPlan
+	N         int // its meaning depends on Step
+	Seconds   int
+	Map       []byte // for stepCompareMaps: the true seat map, packed
+	Websocket bool
 }
 
 // crowdPlan describes the crowd at one event. People are numbered from 0, and dealt to the processes in turn.
 type crowdPlan struct {
-	Process, Processes int            // this process's index, and the number of load processes
+	Process, Processes int
 	Servers            []string       // HOST:PORT
 	Certificate        []byte         // of the servers, if they have TLS
 	Nodes              []string       // HOST:PORT
@@ -82,7 +75,6 @@ type personRecord struct {
 	Position  int // at the recheck; 0 if not in line
 }
 
-// Counts says what people have done.
 type Counts struct {
 	Joins           int64 `json:"joins"`
 	Connections     int64 `json:"connections"` // opened by individual people, including reconnections
@@ -127,7 +119,6 @@ type tally struct {
 	Error      string // the first error, if any
 }
 
-// Add adds the tally of another process or order.
 func (t *tally) Add(o tally) {
 	t.Joins += o.Joins
 	t.Connections += o.Connections
@@ -168,14 +159,12 @@ func (r *recorder) record(change func(*tally)) {
 	change(&r.tally)
 }
 
-// fail makes the run fail, unless err is nil.
 func (r *recorder) fail(err error) {
 	if err != nil {
 		r.record(func(t *tally) { t.Error = cmp.Or(t.Error, err.Error()) })
 	}
 }
 
-// takeTally returns what was recorded since the last call, and starts a new tally.
 func (r *recorder) takeTally() (taken tally) {
 	r.record(func(t *tally) {
 		taken = *t

@@ -10,33 +10,25 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// This file simulates the purchase of an admitted person in usher bench crowd. It is driven by the frames of the person's
-// websocket: the admission, the seat map, and the response to each call. The browser's mutex is held in all on… methods.
-//
-// A browser is one person's websocket client, and a share is the set of people in this process. A watcher follows the seat map
-// even while not buying. In a Browsing crowd, nobody with a websocket buys. prioritize asks the server for seat updates at normal
-// priority while the buyer is choosing, and at low priority otherwise.
-
-// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think. If the buyer asked
-// for seats on joining and the admission has made a hold, called an offer, the buyer accepts that hold instead.
+// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think. A buyer whose
+// admission has made a hold, an offer, accepts that instead.
 type purchase struct {
 	buyer.Buyer
 	admission string // the token; "" while waiting
 	holdID    string
-	offered   bool  // the admission has made the hold
+	offered   bool
 	pending   *call // the call whose outcome is not known yet
 }
 
 func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
 
-// onAdmission begins the purchase.
 func (b *browser) onAdmission(frame []byte) error {
 	b.admission = string(field(frame, `"admission_token":`))
 	if !b.isBuying() {
 		return nil
 	}
 
-	// Record how long the admission took to arrive. Its time follows from its expiry.
+	// The time of the admission follows from its expiry.
 	expires, err := time.Parse(time.RFC3339, string(field(frame, `"expires_at":`)))
 	if err != nil {
 		return err
@@ -50,7 +42,6 @@ func (b *browser) onAdmission(frame []byte) error {
 		}
 	})
 
-	// Accept the offer if there is one. Otherwise choose seats, which needs the live map.
 	b.holdID = string(field(frame, `"hold_id":`))
 	b.offered = b.holdID != ""
 	if expected := b.share.getsOffer(b.person); b.offered != expected {
@@ -68,8 +59,7 @@ func (b *browser) onAdmission(frame []byte) error {
 	return nil
 }
 
-// advance asks the buyer model for the step that follows the last outcome, and sends that call at once. With empty buyer.Habits, the
-// model never pauses or gives up, so the step is always a claim or the payment.
+// advance sends the buyer's next call at once. With empty buyer.Habits, the model never pauses or gives up.
 func (b *browser) advance(last buyer.Outcome) error {
 	if next, _ := b.Next(&buyer.Habits{}, nil, last); next == buyer.Pay {
 		b.prioritize()
@@ -84,7 +74,6 @@ func (b *browser) advance(last buyer.Outcome) error {
 	return nil
 }
 
-// claimCall returns the claim for seat and its neighbour. Each attempt has its own idempotency key.
 func (s *share) claimCall(p *person, admission string, seat, attempt int) call {
 	return call{
 		method: http.MethodPost, path: "/v1/reservations", key: fmt.Sprint("order-", p.No, "-", attempt), admission: admission,
@@ -92,13 +81,11 @@ func (s *share) claimCall(p *person, admission string, seat, attempt int) call {
 	}
 }
 
-// start sends a call, and keeps it as pending so that it can be sent again.
 func (b *browser) start(c call) {
 	b.pending = &c
 	send(b.ws, c.frame(callID))
 }
 
-// onResponse handles the response to the pending call, which is a claim, an acceptance or the payment.
 func (b *browser) onResponse(status int, body []byte) (err error) {
 	s := b.share
 	code := string(field(body, `"code":`))
@@ -118,18 +105,17 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 		return b.advance(buyer.Refused)
 	case !succeeded:
 		return b.pending.rejected(status, body)
-	case b.Seats == nil: // the person has no seats yet, so the call was the claim or the acceptance
+	case b.Seats == nil: // the call was the claim or the acceptance
 		b.holdID, err = s.granted(b.person, body)
 		if err != nil {
 			return err
 		}
 		return b.advance(buyer.Held)
-	default: // the payment has succeeded
+	default:
 		b.Paid = true
 		b.pending = nil
 		s.record(func(t *tally) { t.Bookings++ })
 
-		// A buyer who subscribed to the seats only to choose some unsubscribes now.
 		if !b.watcher && !b.offered {
 			b.low = false // the low priority ends with the subscription
 			send(b.ws, fmt.Appendf(nil, `{"id":%d,"unsubscribe":{"event_id":"%s"}}`, unsubscribeID, s.EventID))
@@ -138,8 +124,7 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 	return nil
 }
 
-// retryAfter calls retry after a delay. It does not if the connection has changed by then, because a new connection resends
-// everything itself.
+// retryAfter does nothing if the connection has changed meanwhile, because a new one resends everything itself.
 func (b *browser) retryAfter(delay time.Duration, retry func()) {
 	ws := b.ws
 	b.share.record(func(t *tally) { t.Retries++ })
@@ -152,7 +137,6 @@ func (b *browser) retryAfter(delay time.Duration, retry func()) {
 	})
 }
 
-// granted records the seats that the response to a claim or an acceptance names.
 func (s *share) granted(p *person, body []byte) (holdID string, err error) {
 	var hold struct {
 		HoldID     string    `json:"hold_id"`
@@ -185,7 +169,7 @@ func (s *share) granted(p *person, body []byte) (holdID string, err error) {
 	return hold.HoldID, nil
 }
 
-// awaitBuyers waits until all admitted people have paid. It does not prompt them: they must notice their turn themselves.
+// awaitBuyers waits until all admitted people have paid. They must notice their turn themselves.
 func (s *share) awaitBuyers(admitted int) error {
 	defer s.away.stop()
 	buyers := slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool { return p.Drawn > admitted })

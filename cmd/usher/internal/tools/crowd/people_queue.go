@@ -9,12 +9,6 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// This file lets the simulated people of usher bench crowd join the waiting room, and read their positions over HTTP. A person may
-// join with a request for seats. Their admission then holds such seats, which is called an offer.
-//
-// A share is the set of simulated people in this process.
-
-// join signs a person's buyer token, joins the waiting room, and stores the queue ticket.
 func (s *share) join(c *httpConn, p *person) error {
 	p.token = buyer.Token(s.Shop.KeyID, s.Shop.SigningKey, p.holder(), s.EventID)
 	position, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: s.joinBody(p)})
@@ -26,13 +20,12 @@ func (s *share) join(c *httpConn, p *person) error {
 	return nil
 }
 
-// joinBody returns the body of a person's join. If the person has a request, it asks for the pair that they would otherwise claim.
 func (s *share) joinBody(p *person) string {
 	if !s.HasRequest(p.No) {
 		return `{"holder_id":"` + p.holder() + `"}`
 	}
 
-	// The maximum price, in cents, varies from person to person so that the requests differ.
+	// The maximum price, in cents, varies so that the requests differ.
 	price := 10_000 + p.No%20_000
 	if p.bidsTooLow() {
 		price = 5000
@@ -41,10 +34,9 @@ func (s *share) joinBody(p *person) string {
 		p.holder(), buyer.ChildTicket, price)
 }
 
-// bidsTooLow reports whether the person is the one in 20 whose request names a maximum price that no seat meets.
+// bidsTooLow reports whether no seat meets the person's maximum price.
 func (p *person) bidsTooLow() bool { return p.No%20 == 19 }
 
-// getsOffer reports whether the person's admission is expected to hold seats.
 func (s *share) getsOffer(p *person) bool { return s.HasRequest(p.No) && !p.bidsTooLow() }
 
 func (p *person) positionCall() call {
@@ -56,7 +48,6 @@ func (s *share) fetchPosition(c *httpConn, p *person) ([]byte, error) {
 	return c.do(p.token, p.positionCall())
 }
 
-// recheck fetches a person's position again, and records it for the final checks.
 func (s *share) recheck(c *httpConn, p *person) error {
 	position, err := s.fetchPosition(c, p)
 	if b := p.browser.Load(); b != nil {
@@ -69,8 +60,6 @@ func (s *share) recheck(c *httpConn, p *person) error {
 	return err
 }
 
-// notePosition records the drawn position in a response or frame, if it has one. It sets r.Moved if that position differs from the
-// one recorded earlier.
 func (r *personRecord) notePosition(position []byte) {
 	if drawn := number(position, `"drawn_place":`); r.Drawn == 0 {
 		r.Drawn = drawn
@@ -87,7 +76,6 @@ func field(text []byte, key string) []byte {
 	return value[:max(0, bytes.IndexAny(value, `",}`))]
 }
 
-// number returns the number after a key in compact JSON, or 0 if there is none.
 func number(text []byte, key string) int {
 	n, _ := strconv.Atoi(string(field(text, key)))
 	return n

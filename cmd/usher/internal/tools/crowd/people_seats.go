@@ -15,16 +15,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file lets the simulated browsers of usher bench crowd follow the live seat map. A browser gets a snapshot and then deltas
-// over its websocket, and keeps its own copy. Buyers follow the map while they buy, and watchers all the time.
-//
-// A share is the set of simulated people in this process, and its tally counts what happens to them. A buyer whose admission has
-// already held seats (b.offered) needs no map.
-
 // seatMap is a browser's own copy of the seats. Packed is nil before the first snapshot.
 type seatMap engine.SeatMap
 
-// apply replaces the map by a snapshot, or advances it by a delta.
 func (m *seatMap) apply(f transport.BinFrame) error {
 	if f.Delta == nil {
 		m.Epoch = hex.EncodeToString(f.Epoch[:])
@@ -46,7 +39,6 @@ func (m *seatMap) apply(f transport.BinFrame) error {
 	return nil
 }
 
-// followsSeats reports whether the browser should be subscribed to the seat map now.
 func (b *browser) followsSeats() bool {
 	if b.watcher {
 		return true
@@ -54,7 +46,6 @@ func (b *browser) followsSeats() bool {
 	return b.isBuying() && !b.offered
 }
 
-// seatsRequest returns the subscription to the seats. A browser that has a map resumes from its version.
 func (b *browser) seatsRequest() string {
 	since := ""
 	if b.seats.Packed != nil {
@@ -63,7 +54,6 @@ func (b *browser) seatsRequest() string {
 	return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s"%s}}`, seatsID, b.share.EventID, since)
 }
 
-// onSeats applies a binary frame of the seat map, and counts it. The caller holds b.mu.
 func (b *browser) onSeats(frame []byte) error {
 	f, err := transport.ParseBinFrame(frame)
 	if err != nil {
@@ -85,14 +75,12 @@ func (b *browser) onSeats(frame []byte) error {
 		}
 	})
 
-	// A buyer who was waiting for the map can claim now.
 	if !b.isBuying() || b.pending != nil {
 		return nil
 	}
 	return b.advance(buyer.Entered)
 }
 
-// watch lets a connected person follow the seats from now on.
 func (s *share) watch(p *person) error {
 	b := p.browser.Load()
 	b.mu.Lock()
@@ -105,7 +93,7 @@ func (s *share) watch(p *person) error {
 	return s.await([]*person{p}, "a seat map", func(b *browser) bool { return b.seats.Packed != nil })
 }
 
-// timeMaps makes about n browsers record when frames arrive. It picks at random, since a server may serve its watchers in order.
+// timeMaps picks about n browsers at random, since a server may serve its watchers in order.
 func (s *share) timeMaps(n int) {
 	for _, p := range s.first(s.Connected) {
 		b := p.browser.Load()
@@ -115,7 +103,6 @@ func (s *share) timeMaps(n int) {
 	}
 }
 
-// compareMaps waits up to lag for the maps of the first n people to equal want, and counts those that still differ.
 func (s *share) compareMaps(n int, want []byte, lag time.Duration) error {
 	behind := slices.Clone(s.first(n))
 	_, err := bench.Settled(s.ctx, time.Now().Add(lag), func(context.Context) (int64, error) {

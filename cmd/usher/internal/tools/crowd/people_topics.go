@@ -8,17 +8,10 @@ import (
 	"time"
 )
 
-// This file sends the subscriptions of a simulated browser in usher bench crowd. Like the buyers' real page, a browser follows its
-// queue ticket, the seats, and two further topics: the event's settings, and its holder's own state.
-//
-// Each kind of request has a fixed id, such as authID or seatsID, which the server repeats in its reply. A share is the set of
-// simulated people in this process.
-
 func (p *person) authRequest() string {
 	return fmt.Sprintf(`{"id":%d,"auth":{"token":"%s"}}`, authID, p.token)
 }
 
-// topicRequest returns the subscription to the settings if id is settingsID, and otherwise that to the holder.
 func (b *browser) topicRequest(id int) string {
 	if id == settingsID {
 		return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s","topic":"settings"}}`, id, b.share.EventID)
@@ -26,7 +19,7 @@ func (b *browser) topicRequest(id int) string {
 	return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s","topic":"holder","holder_id":"%s"}}`, id, b.share.EventID, b.holder())
 }
 
-// greet sends the token and all subscriptions of a new connection, without waiting for a response.
+// greet sends the token and the subscriptions that the buyers' real page would, without waiting for a response.
 func (b *browser) greet() {
 	requests := []string{b.authRequest(), fmt.Sprintf(`{"id":%d,"subscribe":{"ticket":"%s"}}`, ticketID, b.ticket)}
 	if b.share.pages.Load() {
@@ -42,7 +35,6 @@ func (b *browser) greet() {
 	b.prioritize()
 }
 
-// request sends requests in one frame.
 func (b *browser) request(requests ...string) {
 	if len(requests) == 1 {
 		send(b.ws, []byte(requests[0]))
@@ -51,14 +43,13 @@ func (b *browser) request(requests ...string) {
 	send(b.ws, fmt.Appendf(nil, `{"id":%d,"batch":[%s]}`, batchID, strings.Join(requests, ",")))
 }
 
-// prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
 	if !b.followsSeats() {
 		return
 	}
 	low := b.admission == "" || b.holdID != "" // the person still waits, or already has seats
 	if low == b.low {
-		return // the server already has this priority
+		return
 	}
 	b.low = low
 	level := "normal"
@@ -83,7 +74,6 @@ func (b *browser) onRefusal(id int, code string, frame []byte) error {
 	return nil
 }
 
-// followTopics subscribes all open and future websockets to the settings and holder topics, as the buyers' page does.
 func (s *share) followTopics() error {
 	s.pages.Store(true)
 	connected := slices.DeleteFunc(slices.Clone(s.first(s.Connected)), func(p *person) bool { return p.browser.Load() == nil })
@@ -101,11 +91,10 @@ func (s *share) addTopics(p *person) error {
 	return s.await([]*person{p}, "the settings", func(b *browser) bool { return b.hasSettings })
 }
 
-// awaitTopics waits until each of the people has received a frame of both topics.
 func (s *share) awaitTopics(people []*person) error {
 	return s.await(people, "the settings and the holder", func(b *browser) bool {
 		if !s.pages.Load() {
-			return true // nobody subscribes to the topics yet
+			return true
 		}
 		return b.hasSettings && b.hasHolder
 	})

@@ -12,11 +12,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
-// This file measures and prints the phases of usher bench crowd. A phase is a stretch of a sale, such as all joins, whose costs are
-// divided by a number of units, such as the joins. The load processes are those that simulate the people.
-
-// phase holds the measurements of one phase. CPU times are in seconds, for all processes of a kind together, and include whatever
-// else those processes did meanwhile.
+// phase is a stretch of a sale, whose costs are divided by a number of units. CPU times are in seconds, for all processes of a
+// kind, and include whatever else they did meanwhile.
 type phase struct {
 	Name       string  `json:"name"`
 	Unit       string  `json:"unit"`
@@ -33,7 +30,6 @@ type phase struct {
 // inSeconds is the unit of a phase whose cost depends on how long it lasts.
 const inSeconds = "seconds"
 
-// delay summarizes how long admissions took to reach their holders.
 type delay struct {
 	Admissions int `json:"admissions"`
 	bench.Latency
@@ -47,9 +43,7 @@ func delayOf(samples []time.Duration) delay {
 	return delay{len(samples), h.Latency()}
 }
 
-// measure runs steps as a phase, and with --profiles also saves a CPU profile of each server. The costs of the phase are divided
-// by *units. That is a pointer because the number is known only afterwards: it usually points to a counter in x.tally, where the
-// load processes' counts are summed.
+// measure runs steps as a phase. units is a pointer, usually into x.tally, because the number is known only afterwards.
 func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) {
 	if x.Profiles == "" || x.err != nil {
 		return x.timed(name, unit, units, steps)
@@ -61,16 +55,14 @@ func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) 
 	return p
 }
 
-// timed runs steps, and adds their duration, CPU times and counts to x.phases.
 func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
-	// Collect and discard what the load processes have counted before the phase.
+	// Discard what the load processes have counted before the phase.
 	x.runStep(stepReport)
 	if x.err != nil {
 		return phase{}
 	}
 	x.tally = tally{}
 
-	// Run the steps, and collect the counts that are still outstanding.
 	start := time.Now()
 	gatewaysBefore := x.gateways.CPU()
 	nodesBefore := x.nodes.CPU()
@@ -91,7 +83,6 @@ func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
 	return p
 }
 
-// each divides an amount by the phase's units.
 func (p phase) each(amount float64) float64 { return ratio(amount, float64(p.Units)) }
 
 // ratio returns a/b, or 0 if b is 0, because JSON cannot encode infinity or NaN.
@@ -102,7 +93,6 @@ func ratio(a, b float64) float64 {
 	return a / b
 }
 
-// printPhases prints a table of the costs, and then details of the phases that have any.
 func printPhases(t *cli.Term, phases []phase) {
 	table := cli.Table{Header: "PHASE\tSECONDS\tCOUNT\tEACH: GATEWAYS' CPU\tNODES' CPU\tLOAD'S CPU\tBYTES SENT", Indent: "  "}
 	for _, p := range phases {
@@ -133,7 +123,6 @@ func printPhases(t *cli.Term, phases []phase) {
 	}
 }
 
-// heading is the beginning of every report.
 type heading struct {
 	Bench string `json:"bench"`
 	Cmd
