@@ -1,5 +1,5 @@
-// Package preview defines the results of dry runs: what a change of an event would do if it were made now. See
-// Engine.PreviewCancellation, Engine.PreviewChartChange and Engine.PreviewUpload in package engine.
+// Package preview defines the results of dry runs. See Engine.PreviewCancellation, Engine.PreviewChartChange and
+// Engine.PreviewUpload in package engine.
 package preview
 
 import "github.com/usherhq/usher/engine/chart"

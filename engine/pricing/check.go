@@ -14,9 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file validates an event's price settings against its chart; Settings.Check is the entry point. Each problem names its field by
-// its JSON path. Maps are walked in sorted order, so that the same settings always report the same problem.
-
 // Limits of an event's settings.
 const (
 	MaxAmount = 1e12      // minor units of a price, fee or voucher
@@ -27,7 +24,7 @@ const (
 
 // Problem describes an invalid setting.
 type Problem struct {
-	Field string // its path, such as ticket_types.child.stalls.amount
+	Field string // its JSON path, such as ticket_types.child.stalls.amount
 	What  string
 }
 
@@ -43,7 +40,7 @@ type Venue struct {
 	HasSeat    func(id string) bool // whether the chart has a seat with this id
 }
 
-// Check returns the first problem of the settings, as a *Problem.
+// Check returns the first problem of the settings, as a *Problem. The same settings always report the same problem.
 func (s *Settings) Check(v *Venue) error {
 	currency := ""
 	for m, field := range s.money() {
@@ -65,7 +62,6 @@ func (s *Settings) Check(v *Venue) error {
 	return nil
 }
 
-// money returns all amounts in the settings, with the paths of their fields, in a fixed order.
 func (s *Settings) money() iter.Seq2[Money, string] {
 	return func(yield func(Money, string) bool) {
 		for m, field := range s.ForPlaces() {
@@ -82,7 +78,6 @@ func (s *Settings) money() iter.Seq2[Money, string] {
 	}
 }
 
-// yieldFeesAndVouchers yields the amounts of the fees and vouchers that are not percentages, until yield returns false.
 func (s *Settings) yieldFeesAndVouchers(yield func(Money, string) bool) {
 	for _, name := range sorted(s.Fees) {
 		if m := s.Fees[name].Amount; m != nil && !yield(*m, "fees."+name+".amount") {
@@ -96,7 +91,6 @@ func (s *Settings) yieldFeesAndVouchers(yield func(Money, string) bool) {
 	}
 }
 
-// yieldPrices yields each price of a table, with its key appended to path. It returns false as soon as yield does.
 func yieldPrices(yield func(Money, string) bool, prices map[string]Money, path string) bool {
 	for _, key := range sorted(prices) {
 		if !yield(prices[key], path+key) {
@@ -126,7 +120,6 @@ func (s *Settings) ForPlaces() iter.Seq2[Money, string] {
 	}
 }
 
-// byCategory returns all tables of prices by category, with the paths before their keys.
 func (s *Settings) byCategory() iter.Seq2[map[string]Money, string] {
 	return func(yield func(map[string]Money, string) bool) {
 		if !yield(s.Prices, "prices.") {
@@ -172,7 +165,6 @@ func (s *Settings) checkSeats(v *Venue) error {
 	return nil
 }
 
-// checkNames checks the names of ticket types. A type that a channel's or a seat's prices name must also be one of the event's types.
 func (s *Settings) checkNames(*Venue) error {
 	for _, name := range sorted(s.TicketTypes) {
 		if !isName(name, boxoffice.MaxTypeName) {
@@ -229,7 +221,6 @@ func (s *Settings) checkFees(*Venue) error {
 	return nil
 }
 
-// allTaxes returns the taxes of the event, of its ticket types and of its fees, with the paths of their fields, in a fixed order.
 func (s *Settings) allTaxes() iter.Seq2[tax.Rates, string] {
 	return func(yield func(tax.Rates, string) bool) {
 		if !yield(s.Taxes, "taxes") {
@@ -279,7 +270,6 @@ func (s *Settings) CheckFee(name string) error {
 	return &Problem{"", suggest(name, sorted(s.Fees), "the event has no fee", "the event has no fees")}
 }
 
-// checkEither rejects a fee or voucher unless it has exactly one of an amount and a percentage.
 func checkEither(field string, amount *Money, percent Percent) error {
 	switch {
 	case percent < 0 || percent > 100_00:
@@ -330,7 +320,6 @@ func (v *CodedVoucher) checkCode(field string) error {
 	return nil
 }
 
-// checkCounts checks the limits that are numbers. path comes before the names of their fields.
 func (v *Voucher) checkCounts(path string) error {
 	check := func(field string, n int) error {
 		if n < 0 || n > MaxUses {
@@ -346,7 +335,6 @@ func Code(typed string) string { return strings.ToUpper(strings.TrimSpace(typed)
 
 func sorted[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// isName reports whether a name has 1 to maxBytes bytes of UTF-8, no control characters, and no leading or trailing spaces.
 func isName(s string, maxBytes int) bool {
 	if s == "" || len(s) > maxBytes {
 		return false

@@ -7,25 +7,18 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file prepares an event's prices for use, and computes fees. A Line is one charge: the price of a ticket, or a fee. Tax is
-// rounded for each charge by itself. Amounts are in minor units, such as cents.
-//
-// A sale is made online or at the counter, and some fees apply to only one of these kinds. A package or a span sells several events
-// ("nights") as a whole, and each night then has a List that prices its share.
-
 // List is Settings prepared for pricing many claims of one kind of sale. The Settings must not change while it is in use.
 type List struct {
 	*Settings
 	currency  string
-	step      int64               // the smallest amount that can be charged; discounts, fees and taxes are multiples of it
-	fees      []namedFee          // the fees of this kind of sale, in the order of their names
-	taxed     bool                // the event has prices, and some ticket or fee has a tax
-	taxes     *tax.Set            // the event's taxes; nil if it has none
+	step      int64 // the smallest amount that can be charged
+	fees      []namedFee
+	taxed     bool // the event has prices, and some ticket or fee has a tax
+	taxes     *tax.Set
 	typeTaxes map[string]*tax.Set // by ticket type, in place of taxes
-	share     *share              // this night's share of a sale over several nights; nil for single tickets
+	share     *share              // nil unless the sale is of several nights
 }
 
-// namedFee is a fee with the taxes that apply to it. Staff at the counter may have waived it.
 type namedFee struct {
 	name string
 	Fee
@@ -75,7 +68,6 @@ func (s *List) WithFees(fees map[string]Fee) *List {
 	return &l
 }
 
-// feesOf returns the fees that apply to a kind of sale, each with its taxes.
 func (s *List) feesOf(kind SaleKind, waived []string) (fees []namedFee) {
 	for _, name := range sorted(s.Fees) {
 		fee := namedFee{name, s.Fees[name], s.taxes, slices.Contains(waived, name)}
@@ -99,7 +91,6 @@ type Line struct {
 	fee   int // the index in List.fees, or notAFee
 }
 
-// notAFee is the Line.fee of a ticket's own price.
 const notAFee = -1
 
 // IsFee reports whether the charge is a fee.
@@ -125,7 +116,6 @@ func (s *List) BookingLines(charges []Line, sum int64) []Line {
 	return s.feeCharges(charges, sum, true)
 }
 
-// feeCharges appends the fees on a price: those per booking if perBooking is true, and otherwise those per ticket.
 func (s *List) feeCharges(charges []Line, price int64, perBooking bool) []Line {
 	for i := range s.fees {
 		fee := &s.fees[i]
@@ -167,7 +157,6 @@ func (s *List) FirstPrice(p Place) (amount int64, plusTax bool) {
 	return amount, s.Gross(charges...) > amount
 }
 
-// on returns the fee on a price.
 func (f *Fee) on(price, step int64) int64 {
 	if f.Amount != nil {
 		return round(f.Amount.Amount, step)

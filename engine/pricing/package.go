@@ -6,10 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// A package sells the same seat on several events, its "nights", at one price. Each night books its own share of that price, and of a
-// voucher's discount. This file computes those shares. A span, such as a hotel stay, is also sold as a whole, but at each night's
-// usual prices. Amounts are in minor units, and a step is the smallest amount that can be charged.
-
 // Package holds the prices of a package, such as a season ticket, as one of its nights sees them. They are multiples of
 // [payment.Step].
 type Package struct {
@@ -35,7 +31,7 @@ func (p Package) Share(category, ticketType string) (int64, bool) {
 	return shareOf(price.Amount, payment.Step(price.Currency), p.Night, p.Nights), sold
 }
 
-// shareOf divides an amount evenly among the nights, in whole steps. The first nights each get one step of the remainder.
+// shareOf divides an amount among the nights in whole steps. The first nights get the remainder.
 func shareOf(amount, step int64, night, nights int) int64 {
 	steps := amount / step
 	n := int64(max(nights, 1))
@@ -65,16 +61,13 @@ type share struct {
 // discount returns what a voucher takes off a night whose places cost sum.
 func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	switch {
-	// The sale of a single event has no share, and a percentage in a span is taken off each night by itself.
 	case s == nil, s.isSpan && v.Amount == nil:
 		return v.off(sum, step)
-	// In a span, a fixed discount was divided among the nights in advance, from expected prices. This night's seats may turn out to cost
-	// less than its share of the discount, so the share is capped.
+	// A fixed discount was divided among the nights in advance, from expected prices. This night's seats may cost less than its share.
 	case s.isSpan:
 		return min(s.off, sum)
 	}
 
-	// In a package, any voucher was divided among the nights in advance.
 	return s.off
 }
 
@@ -94,14 +87,13 @@ func (s *List) withShare(night *share, first bool) *List {
 func (s *List) InPackage(sale PackageSale) *List {
 	p := s.Packages[sale.Name]
 
-	// Add up what the places cost on each night that is sold.
 	byNight := make([]int64, max(p.Nights, 1))
 	total := int64(0)
 	for _, place := range sale.Places {
 		price, _ := p.Price(place.Category, place.Type)
 		step := payment.Step(price.Currency)
 		for night := range p.Nights {
-			if sale.Nights>>night&1 != 0 { // this night is sold
+			if sale.Nights>>night&1 != 0 {
 				amount := shareOf(price.Amount, step, night, p.Nights)
 				byNight[night] += amount
 				total += amount
@@ -109,7 +101,6 @@ func (s *List) InPackage(sale PackageSale) *List {
 		}
 	}
 
-	// Spread the discount over the nights. This night's share of it is the amount by which its sum has fallen.
 	step := payment.Step(s.currency)
 	undiscounted := byNight[p.Night]
 	off := sale.Voucher.off(total, step)

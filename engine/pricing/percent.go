@@ -9,7 +9,6 @@ import (
 // Percent is a percentage in hundredths: 1250 is 12.5 %. In JSON it is the number 12.5.
 type Percent int
 
-// MarshalJSON writes the percentage as a number.
 func (p Percent) MarshalJSON() ([]byte, error) { return []byte(p.String()), nil }
 
 // String returns the percentage without its sign, such as 12.5.
@@ -30,12 +29,10 @@ func ParsePercent(text string) (Percent, error) {
 	return Percent(n), nil
 }
 
-// of returns the percentage of an amount, rounded half up to a multiple of step.
 func (p Percent) of(amount, step int64) int64 {
 	return decimal.Round(amount, int64(p), 100_00, step)
 }
 
-// round rounds an amount half up to a multiple of step.
 func round(amount, step int64) int64 {
 	if step == 1 { // saves most claims a division
 		return amount

@@ -8,12 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file computes the bill for a set of places: their prices, less a voucher's discount, plus fees and taxes. List.PriceWith does
-// the work. Amounts are in minor units, such as cents, and are rounded to a step, the smallest amount that can be charged.
-//
-// A package sells the same seat on several events ("nights") at one price, and a span sells consecutive nights at their usual prices.
-// In both, each night makes its own bill, and List.share says what falls to it. A Line is one charge: a ticket's price or a fee.
-
 // Place is a seat, or one place in an area.
 type Place struct {
 	SeatID   string // empty: a place in an area
@@ -108,7 +102,6 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: s.currency} }
 	b := s.newBill(len(places))
 
-	// Find the price of each place. In a package, that is this night's share of the package's price.
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
@@ -121,7 +114,6 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		b.Places[i] = PlacePrice{SeatID: p.SeatID, AreaID: p.AreaID, TicketType: p.Type, Price: money(b.Paid[i])}
 	}
 
-	// Deduct the discount, in proportion to the prices.
 	if v.Code != "" {
 		step := max(s.step, 1) // step is 0 in a List that Settings.List did not make
 		off := s.share.discount(&v.Voucher, sum, step)
@@ -130,7 +122,6 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		sum -= off
 	}
 
-	// Add the fees and taxes of each ticket, and then those of the booking.
 	for i := range s.fees {
 		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived, PerTicket: s.fees[i].Per != PerBooking})
 	}
@@ -142,14 +133,12 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	}
 	b.Amount = money(total + s.charge(b, nil, s.BookingLines(charges, sum)))
 
-	// If all tickets are free, do not list the fees that skip free tickets.
 	if sum == 0 {
 		b.Fees = slices.DeleteFunc(b.Fees, func(f FeePrice) bool { return s.Fees[f.Name].SkipFree && !f.Waived && f.Amount.Amount == 0 })
 	}
 	return b
 }
 
-// charge adds the charges of a place, or of the booking, to a bill. It returns what they cost with their taxes.
 func (s *List) charge(b *Bill, place *PlacePrice, charges []Line) (total int64) {
 	cost := int64(0)
 	for _, charge := range charges {
@@ -205,9 +194,7 @@ func (b *Bill) Repeat(n int) {
 	}
 }
 
-// newBill returns a bill for the given number of places, with room for the fees and the taxes.
 func (s *List) newBill(places int) *Bill {
-	// A bill with taxes takes the memory for them from the same allocation.
 	var memory *billMemory
 	if s.taxed {
 		m := new(struct {
@@ -230,8 +217,8 @@ func (s *List) newBill(places int) *Bill {
 	return b
 }
 
-// of returns the price of a place. The seat's own price takes precedence, then its ticket type's, then its category's.
-// For the last two, the prices of the seat's channel take precedence over the general ones.
+// of returns the price of a place. The seat's own price takes precedence, then its ticket type's, then its category's. For the
+// last two, a channel's prices come before the general ones.
 func (s *Settings) of(p *Place) int64 {
 	if seat, ok := s.SeatPrices[p.SeatID]; ok && p.SeatID != "" {
 		if m, ok := seat.TicketTypes[p.Type]; ok {
@@ -258,7 +245,6 @@ func (s *List) Deduct(v *Voucher, prices []int64) {
 	spread(prices, sum, v.off(sum, step), step)
 }
 
-// off returns the voucher's discount on a sum, capped at the sum.
 func (v *Voucher) off(sum, step int64) int64 {
 	switch {
 	case v.Amount == nil && v.Percent < 100_00:
@@ -266,11 +252,11 @@ func (v *Voucher) off(sum, step int64) int64 {
 	case v.Amount != nil && v.Amount.Amount < sum:
 		return min(round(v.Amount.Amount, step), sum)
 	}
-	return sum // the voucher covers everything
+	return sum
 }
 
-// spread distributes the discount off proportionally over the amounts, which add up to sum. No amount becomes negative.
-// Amounts that are all multiples of step stay so, since each may be refunded alone.
+// spread deducts off proportionally from the amounts, which add up to sum. No amount becomes negative. Amounts that are all
+// multiples of step stay so, since each may be refunded alone.
 func spread(amounts []int64, sum, off, step int64) {
 	if off == 0 {
 		return

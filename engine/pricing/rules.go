@@ -6,7 +6,6 @@ import (
 	"strings"
 )
 
-// checkRules validates the ticket rules, which sell a type only together with another, such as a child with an adult.
 func (s *Settings) checkRules(*Venue) error {
 	for _, name := range sorted(s.TicketRules) {
 		rule := s.TicketRules[name]
@@ -48,8 +47,8 @@ func (m *Missing) Error() string {
 	return text
 }
 
-// Company checks that the tickets of one claim are accompanied as the event's ticket rules demand. It returns what is missing, or nil.
-// count maps each ticket type to its number of tickets, with untyped tickets under the empty string.
+// Company checks the tickets of one claim against the event's ticket rules, and returns what is missing, or nil. count has the
+// number of tickets by type, with untyped ones under "".
 func (s *Settings) Company(count map[string]int) *Missing {
 	for _, name := range sorted(s.TicketRules) {
 		if s.unaccompanied(name, count) > 0 {
@@ -67,11 +66,9 @@ func (s *Settings) Unaccompanied(count map[string]int) (tickets int) {
 	return tickets
 }
 
-// unaccompanied returns how many tickets of a type with a rule lack the tickets that they need.
 func (s *Settings) unaccompanied(name string, count map[string]int) int {
 	rule := s.TicketRules[name]
 
-	// Count the tickets that qualify as company.
 	company := 0
 	for other, n := range count {
 		if s.isCompany(other, rule) {
@@ -79,7 +76,6 @@ func (s *Settings) unaccompanied(name string, count map[string]int) int {
 		}
 	}
 
-	// Each ticket of the company covers PerNeeded tickets, or any number if PerNeeded is 0.
 	oneCoversAll := rule.PerNeeded == 0 || rule.PerNeeded >= count[name]
 	if company > 0 && oneCoversAll {
 		return 0
@@ -87,7 +83,6 @@ func (s *Settings) unaccompanied(name string, count map[string]int) int {
 	return max(count[name]-company*rule.PerNeeded, 0)
 }
 
-// isCompany reports whether a ticket type satisfies a rule. If the rule names no types, every type without a rule of its own does.
 func (s *Settings) isCompany(ticketType string, rule TicketRule) bool {
 	if len(rule.Needs) > 0 {
 		return slices.Contains(rule.Needs, ticketType)

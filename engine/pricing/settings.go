@@ -19,14 +19,13 @@ type Settings struct {
 	TicketRules   map[string]TicketRule       // by ticket type
 	Taxes         tax.Rates                   // of all tickets and fees that have none of their own
 	TypeTaxes     map[string]tax.Rates        // by ticket type, in place of Taxes
-	Packages      map[string]Package          // the packages, such as season tickets, that include this event, by name
+	Packages      map[string]Package          // those that include this event, by name
 	// AnyAmount rounds discounts and fees to the minor unit, and not to payment.Step. It is for settings from before cluster
 	// version 17, whose bookings must keep their prices.
 	AnyAmount bool
 }
 
-// ChannelPrices are the prices of a channel, a set of seats that is reserved for buyers who know its key. Anything they omit falls back
-// to the general prices.
+// ChannelPrices are the prices of a channel. Anything they omit falls back to the general prices.
 type ChannelPrices struct {
 	Prices      map[string]Money            `json:"prices,omitempty"`       // by category
 	TicketTypes map[string]map[string]Money `json:"ticket_types,omitempty"` // by ticket type, then by category
@@ -125,7 +124,7 @@ func (s *Settings) HasTaxes() bool {
 
 // Currency returns the event's currency, or "" if nothing has a price.
 func (s *Settings) Currency() string {
-	for _, m := range s.Prices { // an event has one currency, so any price will do and no sorting is needed
+	for _, m := range s.Prices { // an event has one currency
 		return m.Currency
 	}
 	for m := range s.money() {

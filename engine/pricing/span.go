@@ -6,11 +6,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file prices a span: consecutive events ("nights") that are sold together, such as a hotel stay. Each night makes its own bill
-// from its own List of prices, and ShareSpan divides among the nights what counts only once.
-
-// SpanShare is one night's share of the sale of a span, such as a stay. Each night has its usual prices, but the fees per booking
-// and a voucher with a fixed amount count once for all nights. Amounts are in minor units.
+// SpanShare is one night's share of the sale of a span, in minor units. Each night has its usual prices, but the fees per booking
+// and a voucher with a fixed amount count once for all nights.
 type SpanShare struct {
 	First bool  // this night has the fees per booking
 	Off   int64 // this night's share of a voucher with a fixed amount
@@ -29,7 +26,6 @@ func SpanAmount(nights []*List, places []Place) (amount int64) {
 	charges := make([]Line, 0, 8)
 	for i, list := range nights {
 		if list.currency != "" {
-			// of returns the place's price. TicketLines adds the fees per ticket to it, and Gross adds the taxes.
 			price := list.of(&places[i])
 			prices += price
 			amount += list.Gross(list.TicketLines(charges, price, places[i].Type)...)
@@ -45,14 +41,13 @@ func SpanAmount(nights []*List, places []Place) (amount int64) {
 func (s *List) BookingFeesVary() bool {
 	return slices.ContainsFunc(s.fees, func(fee namedFee) bool {
 		isCharged := fee.Per == PerBooking && !fee.waived
-		dependsOnPrice := fee.Amount == nil || fee.SkipFree // a fee without an amount is a percentage
+		dependsOnPrice := fee.Amount == nil || fee.SkipFree
 		return isCharged && dependsOnPrice
 	})
 }
 
-// ShareSpan divides a sale among the nights of a span. sums lists what the places of each night cost, before the discount and the fees.
-// The zero Voucher means no discount. Voucher.off computes a discount, and spread subtracts it from the nights in proportion to their
-// sums. Both round to step, the smallest amount that can be charged.
+// ShareSpan divides a sale among the nights of a span. sums lists what the places of each night cost, before the discount and the
+// fees. The zero Voucher means no discount.
 func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
 	step := payment.Step(currency)
 	var sum int64
@@ -60,7 +55,6 @@ func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
 		sum += ofNight
 	}
 
-	// A fixed amount is spread over the nights. A percentage is taken off each night by itself.
 	discounted := slices.Clone(sums)
 	if voucher.Amount != nil {
 		spread(discounted, sum, voucher.off(sum, step), step)

@@ -7,23 +7,16 @@ import (
 	"github.com/agnivade/levenshtein"
 )
 
-// This file finds what a user probably meant by a name that does not exist.
-
-// maxNamed is how many names a message lists.
 const maxNamed = 20
 
-// suggestCategory returns the error message for a name that is not one of a chart's categories. It suggests the likely
-// intended name, and lists the others.
 func suggestCategory(name string, categories []string) string {
 	return suggest(name, categories, "the chart has no category", "the chart has no categories")
 }
 
-// suggestTicketType returns the error message for a name that is not one of an event's ticket types.
 func suggestTicketType(name string, types []string) string {
 	return suggest(name, types, "the event has no ticket type", "the event has no ticket types")
 }
 
-// suggest builds the message for an unknown name. It starts with prefix, or is ifNone if there are no known names.
 func suggest(name string, known []string, prefix, ifNone string) string {
 	if len(known) == 0 {
 		return ifNone
@@ -53,7 +46,6 @@ func suggest(name string, known []string, prefix, ifNone string) string {
 	return problem + "it has " + strings.Join(names, ", ") + more
 }
 
-// normalized removes letter case and white space from a name, for comparisons.
 func normalized(name string) string {
 	return strings.ToLower(strings.Join(strings.Fields(name), ""))
 }

@@ -1,9 +1,9 @@
-// Package progress computes a holder's position and expected wait from the progress document of a waiting room. The document
-// is the same for everybody, so any cache can serve it, and the nodes' work does not grow with the number of people who wait.
+// Package progress computes a holder's position and expected wait from the progress document of a waiting room. The document is
+// the same for everybody, so any cache can serve it, however many people wait.
 //
 // Get a [Document] from Rooms.Progress, or decode the response of GET /v1/events/{event_id}/room/progress into one. Get the
-// [Ticket] from the holder's position, and after a draw complete it with [DrawnPlace].
-// docs/reference/waiting-room.md says when to read which.
+// [Ticket] from the holder's position, and after a draw complete it with [DrawnPlace]. docs/reference/waiting-room.md says when
+// to read which.
 package progress
 
 import (
@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe for concurrent
-// use. Do not copy it, change it or decode into it after calling one of them. Holders (the buyers) who arrive before the sale opens wait
-// in a lobby, until a random draw gives each a position in line.
+// Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe for
+// concurrent use. Do not copy it, change it or decode into it after calling one of them. Holders who arrive before the sale opens
+// wait in a lobby, until a random draw gives each a position.
 type Document struct {
 	Epoch      string    `json:"epoch"`             // changes only after a restore from a backup; positions must then be read again
 	Version    uint64    `json:"version"`           // of the waiting room; grows within an epoch
@@ -60,8 +60,8 @@ type Night struct {
 
 // Lane is one of the queues within a line: the general one, or that of a tier. Admissions alternate between the lanes.
 type Lane struct {
-	// A tier is a class of buyers with priority; Tier is empty for the general lane. A tier gets Share admissions for every Every
-	// general admissions. Served counts its admissions since Document.Clock had the value Base.
+	// Tier is empty for the general lane. A tier, a class of buyers with priority, gets Share admissions for every Every general
+	// ones. Served counts its admissions since Document.Clock was at Base.
 	Tier   string `json:"tier,omitempty"`
 	Every  int64  `json:"every,omitempty"`
 	Share  int64  `json:"share,omitempty"`
@@ -72,12 +72,11 @@ type Lane struct {
 	// Runs says which positions still wait, as pairs of numbers: the length of a stretch of positions, and how many of them wait. The
 	// stretches follow each other from position 1.
 	Runs []int `json:"runs"`
-	// Fronts lists, for each of the document's nights, the first position that waits for that night. If nobody waits for it, the front
-	// is the first position that has not been given out yet.
+	// Fronts lists, for each of the document's nights, the first position that waits for it, or else the first position that has
+	// not been given out yet.
 	Fronts []int `json:"fronts"`
-	// CheckUpTo is needed because unpublished nights have no element in Fronts, so their admissions cannot be seen there. It is the
-	// highest position whose holder was admitted for an unpublished night, and has not used the admission yet. Holders at or before that
-	// position must ask the server whether they were admitted.
+	// CheckUpTo is the highest position with an unused admission for an unpublished night, which Fronts cannot show. Holders at
+	// or before it must ask the server whether they were admitted.
 	CheckUpTo int `json:"check_up_to,omitempty"`
 }
 

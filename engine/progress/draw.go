@@ -8,11 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 )
 
-// Buyers who join a waiting room before it opens wait in a lobby, and a draw then gives each a position. This file finds a ticket's
-// position in the published result of that draw.
-
-// ChunkTickets is how many queue tickets a chunk of the draw covers. The draw's result is published in such chunks. Each lists the
-// drawn positions in the order of the tickets' numbers, as big-endian uint32s.
+// ChunkTickets is how many queue tickets a chunk of the draw's published result covers. A chunk lists the drawn positions in the
+// order of the tickets' numbers, as big-endian uint32s.
 const ChunkTickets = 1024
 
 // TicketNumber returns the number in the id of a queue ticket, from 1. It does not verify the id.

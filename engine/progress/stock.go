@@ -1,8 +1,5 @@
 package progress
 
-// This file lets a buyer in a waiting room compare what is left with what the people ahead have requested. Both come from the Document
-// that all waiting buyers share. A room may serve several events, its "nights".
-
 // Stock says what an event has for those who wait in a line.
 type Stock struct {
 	Left       int        `json:"left"`               // free seats and places; held ones may come back
@@ -19,17 +16,16 @@ type Category struct {
 	PlusTax    bool   `json:"plus_tax,omitempty"`    // a tax is added
 	TicketType string `json:"ticket_type,omitempty"` // the preselected type that has these prices; empty: the base type
 
-	// TicketType may have a cap, such as 100 early-bird tickets for all categories together. TypeLeft is how many of them remain. It is
-	// set only if that is fewer than Left, and is otherwise 0.
+	// TypeLeft is how many tickets remain under the cap of TicketType, such as 100 early-bird tickets for all categories
+	// together. It is 0 unless that is fewer than Left.
 	TypeLeft int `json:"type_left,omitempty"`
 	// LaterPrice and LaterMaxPrice replace Price and MaxPrice once the TypeLeft tickets are sold.
 	LaterPrice    int64 `json:"later_price,omitempty"`
 	LaterMaxPrice int64 `json:"later_max_price,omitempty"`
 }
 
-// RequestedAhead returns how many tickets have been requested, for any night, by the people ahead of a waiting ticket. Requested lists
-// pairs of a position and the running total up to it, and the result is interpolated between them. Holders without a request do not
-// count.
+// RequestedAhead returns how many tickets the people ahead of a waiting ticket have requested, for any night, interpolated from
+// Requested. Holders without a request do not count.
 func (d *Document) RequestedAhead(t Ticket) int {
 	ahead := int64(max(d.Position(t)-1, 0))
 	var position, tickets int64

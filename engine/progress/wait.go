@@ -5,9 +5,6 @@ import (
 	"time"
 )
 
-// This file estimates how long a buyer in a waiting room still has to wait, as a range of seconds, from their position and the
-// measured pace of admissions.
-
 // Span is a time from now, between Low and High whole seconds.
 type Span struct {
 	Low  int `json:"low"`
@@ -34,7 +31,7 @@ func (d *Document) ETA(t Ticket) *Span {
 	if d.Phase == "before" && d.OpensAt != nil {
 		opensIn = max(d.OpensAt.Sub(d.ServerTime), 0)
 	}
-	if t.Drawn == 0 { // the ticket is in the lobby, where it waits for the draw to give it a position
+	if t.Drawn == 0 {
 		return d.Pace.LobbyWait(d.InLobby, opensIn)
 	}
 	return d.Pace.Wait(d.Position(t), opensIn)
@@ -46,7 +43,7 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 		return nil
 	}
 
-	// Only the people for whom something is left take time. The first are admitted at the faster rate, until the shop is full.
+	// Only the people for whom something is left take time.
 	n := float64(position) * p.Share
 	first := min(n, float64(p.Free))
 	t := first/p.FreePerSecond + (n-first)/p.PerSecond
@@ -57,14 +54,13 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 		t *= math.Log1p(x) / x
 	}
 
-	// Widen the estimate to a range, which is narrower once the pace has been measured for a minute.
 	low := 0.75 * t
 	high := 1.5*t + 15
 	if p.Steady {
 		low = 0.9 * t
 		high = 1.1*t + 5
 	}
-	base := opensIn.Seconds() // known exactly
+	base := opensIn.Seconds()
 	return &Span{Low: seconds(math.Floor(base + low)), High: seconds(math.Ceil(base + high))}
 }
 

@@ -1,9 +1,9 @@
-// Package quota limits the memory that the events and charts of one organizer take on each node. Admin.Quotas returns an
-// engine's [Quotas].
+// Package quota limits the memory that the events and charts of one organizer take on each node. Admin.Quotas returns an engine's
+// [Quotas].
 //
-// Each venue has a limit for each [Name]. A limit that was set for the venue applies to every caller. If none was set, a default applies,
-// but only to callers that are restricted to certain venues. For example, an API key for two venues must stay within the default with
-// both venues together. The state machine enforces the limits, so concurrent calls cannot exceed them.
+// Each venue has a limit for each [Name]. A limit that was set for the venue applies to every caller. Otherwise a default
+// applies, but only to callers that are restricted to certain venues, and to all of their venues together. The state machine
+// enforces the limits, so concurrent calls cannot exceed them.
 package quota
 
 import (
@@ -60,14 +60,10 @@ func (e *Error) Error() string {
 		e.Quota, e.Limit, e.Total)
 }
 
-// Unwrap returns ErrExceeded.
 func (*Error) Unwrap() error { return ErrExceeded }
 
-// directoryGroup is the Raft group of the directory, the cluster's record of events, charts and quotas. The directory calls what a
-// quota limits a Resource, and keeps limits and usage in arrays that are indexed by it.
 const directoryGroup = 0
 
-// cluster is what Quotas needs of the replicas.
 type cluster interface {
 	Reader(group int) *raftfsm.Group
 	AwaitFreshness(ctx context.Context, group int) error
@@ -86,7 +82,7 @@ type service struct {
 	venues   func(context.Context) []string
 }
 
-// serviceOf unwraps a Quotas. It returns nil for a nil or zero one, so that methods panic only if they need its state.
+// serviceOf returns nil for a nil or zero Quotas, so that methods panic only if they need its state.
 func serviceOf(quotas *Quotas) (s *service) {
 	if quotas != nil {
 		s, _ = quotas.impl.(*service)
@@ -152,7 +148,6 @@ func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
 		return Usage{}, err
 	}
 
-	// Build a command that changes only the named limits.
 	cmd := &directory.SetQuota{Venue: c.VenueID}
 	for r := range cmd.Limits {
 		cmd.Limits[r] = directory.Unchanged
@@ -168,7 +163,6 @@ func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
 		cmd.Limits[r] = c.Limits[name]
 	}
 
-	// Commit the command, and wait until this node has applied it. Applied marks the later errors as coming after a successful change.
 	if _, err := q.replicas.Commit(ctx, directoryGroup, cmd); err != nil {
 		return Usage{}, err
 	}

@@ -8,8 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Request starts the renewals of a package, or another round of them. A package is a season ticket: several events of a series, its
-// nights, that are sold together with the same seat.
+// Request starts the renewals of a package, or another round of them.
 type Request struct {
 	EventID     string // any event of the new series
 	Package     string // the package to hold
@@ -19,7 +18,7 @@ type Request struct {
 	FromPackage string
 	// Deadline is a time as in RFC 3339, a local time in the event's zone, or a date, which means the end of that day.
 	Deadline       string
-	Channel        string // the channel (a reserved set of seats) that keeps the seats for subscribers; optional
+	Channel        string // the channel that keeps the seats for subscribers; optional
 	DryRun         bool   // only count the subscribers
 	IdempotencyKey string // optional
 }

@@ -15,19 +15,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file adds one booking to the sums of its event. Each grouping of a report, such as by category or by seller, has one "item" for
-// each key, and the booking's tickets and money are added to the item that they belong to. A booking over several events has one "night"
-// in each, and only this event's night is added.
-
 // booking holds what reports need of a booking's record in one event. It shares no memory that the state changes.
 type booking struct {
-	billing.Share                // the whole Booking, the index of this event's Night in it, and that night's tickets in Detail
-	number        uint32         // of the booking's record in the event
-	seats         []seat         // one for each of the night's tickets
-	ledger        *ledger.Ledger // the event's share, set later by service.complete; nil if nothing has a price
+	billing.Share
+	number uint32
+	seats  []seat         // one for each of the night's tickets
+	ledger *ledger.Ledger // the event's share, set later by service.complete; nil if nothing has a price
 }
 
-// seat says where a ticket is, and whether it was used.
 type seat struct {
 	category, section string
 
@@ -36,8 +31,7 @@ type seat struct {
 	enteredAt int64 // unix ms
 }
 
-// readBooking copies booking record n of the viewed event. A surcharge for a move to other seats has a record of its own, and n must
-// not be such a record.
+// readBooking copies booking record n of the viewed event, which must not be the record of a surcharge.
 func readBooking(v txn.View, n uint32) (booking, error) {
 	share, err := billing.LoadShare(v, n)
 	if err != nil {
@@ -48,7 +42,6 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 		ticket := &share.Detail.Tickets[i]
 		s := &b.seats[i]
 
-		// A ticket's Seat is either the number of a seat, or a code for a standing area. An area counts as a section.
 		if areaNo, _, inArea := inventory.SplitCode(ticket.Seat); inArea {
 			area := &v.Chart.Areas()[areaNo]
 			s.category = area.Category
@@ -66,14 +59,13 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	return b, nil
 }
 
-// night returns the event's night of the booking.
 func (b *booking) night() *account.Night { return &b.Booking.Nights[b.Night] }
 
 // sale returns the entry of the sale's payment, which even a booking without a ledger has.
 func (b *booking) sale() *ledger.Entry { return &b.Booking.Sale().Entry }
 
-// count returns two numbers of the booking's tickets for this event: how many the event has sold, and how many are valid now. A ticket
-// that was exchanged from another night has Arrived. It can be valid here, but was not sold here.
+// count returns how many of the booking's tickets this event has sold, and how many are valid now. A ticket that was exchanged
+// from another night can be valid here, but was not sold here.
 func (b *booking) count() (sold, valid int) {
 	for i := range b.Detail.Tickets {
 		t := &b.Detail.Tickets[i]
@@ -90,32 +82,29 @@ func (b *booking) count() (sold, valid int) {
 // entryPeriod is the length of the items of ByTime. All time zones differ from UTC by a multiple of it.
 const entryPeriod = 5 * time.Minute
 
-// adder adds up the bookings of one event.
 type adder struct {
-	cells                      // the sums so far, one for each item
-	zone        *time.Location // of the event
-	currency    string         // of the event
-	lastMovedAt int64          // when money last moved, unix ms
+	cells
+	zone        *time.Location
+	currency    string
+	lastMovedAt int64 // when money last moved, unix ms
 	sellers     sellerSet
 
-	// Tax is summed apart from the cells.
 	taxes   taxSums
-	taxKeys map[tax.Key]string // caches the results of TaxKey
+	taxKeys map[tax.Key]string
 
-	// A booking over several events is counted in each of them. repeats notes the bookings that also include an earlier event, so that a
-	// report on both events can subtract the duplicates.
+	// A booking over several events is counted in each. repeats notes those that include an earlier event, so that a report on
+	// both can subtract the duplicates.
 	repeats repeats
 
 	// These fields describe the booking that is being added.
 	earlier eventList // its nights before this event
 	tickets []sums    // what each of its tickets adds
 
-	// dayOf caches its last result, which is valid for the times from dayFrom until before dayTo.
+	// dayOf caches its last result, which is valid in [dayFrom, dayTo).
 	day            string
 	dayFrom, dayTo time.Time
 }
 
-// addBooking adds a booking to the event's total, and to its items in every grouping.
 func (a *adder) addBooking(b *booking) {
 	currency := a.currency
 	if b.ledger != nil {
@@ -126,7 +115,6 @@ func (a *adder) addBooking(b *booking) {
 	a.setTickets(b, figures)
 	a.earlier = earlierNights(b.Booking.Nights[:b.Night])
 
-	// Each ticket counts with its share of the money under its own properties.
 	var whole sums
 	hasOneVoucher := true
 	for i := range a.tickets {
@@ -154,9 +142,8 @@ func (a *adder) addBooking(b *booking) {
 		}
 	}
 
-	// Add the booking to the groupings by payment method, seller and day. Its tickets and the booking itself are counted once, under the
-	// payment of the original sale. Its money is added entry by entry, since a refund may have another day or seller. So the money is
-	// first cleared from whole.
+	// The booking and its tickets count once, under the payment of the sale. Its money is added entry by entry, since a refund
+	// may have another day or seller.
 	addPayment := func(e *ledger.Entry, amounts *sums) {
 		add(ByPaymentMethod, e.Method, amounts)
 		add(BySeller, e.Seller, amounts)
@@ -179,8 +166,6 @@ func (a *adder) addBooking(b *booking) {
 	a.sellers |= sellersOf(b.ledger)
 }
 
-// addItem adds sums of the booking that is being added to an item. A heading names the item by its grouping, key and currency. If the
-// booking also has earlier nights, addItem notes it as a repeat.
 func (a *adder) addItem(h heading, s *sums) {
 	a.add(h, s)
 	if s.bookings > 0 && a.earlier != "" {
@@ -188,8 +173,7 @@ func (a *adder) addItem(h heading, s *sums) {
 	}
 }
 
-// setTickets sets a.tickets to what each of a booking's tickets adds. The booking itself is counted with its first ticket that is not
-// cancelled, or with its first ticket if all are.
+// setTickets counts the booking itself with its first ticket that is not cancelled, or with its first ticket if all are.
 func (a *adder) setTickets(b *booking, figures []account.TicketFigures) {
 	a.tickets = a.tickets[:0]
 	for i := range figures {
@@ -209,8 +193,8 @@ func (a *adder) setTickets(b *booking, figures []account.TicketFigures) {
 	}
 }
 
-// ticket returns the ticket and the seat for element i of account.Booking.TicketFigures. A night without tickets still has one
-// element, for which ticket returns an empty ticket and seat.
+// ticket returns the ticket and the seat for element i of account.Booking.TicketFigures, which has one element even for a night
+// without tickets.
 func (b *booking) ticket(i int) (*account.Ticket, *seat) {
 	if i == len(b.seats) {
 		return &account.Ticket{Voucher: b.Detail.Voucher}, new(seat)
@@ -218,8 +202,8 @@ func (b *booking) ticket(i int) (*account.Ticket, *seat) {
 	return &b.Detail.Tickets[i], &b.seats[i]
 }
 
-// dayOf returns a time's date in the event's zone. The date cannot change within an entryPeriod, and most bookings were made within
-// minutes of the previous booking, so the result is cached for that period.
+// dayOf returns a time's date in the event's zone. It caches the result for an entryPeriod, within which the date cannot change,
+// since most bookings are minutes apart.
 func (a *adder) dayOf(t time.Time) string {
 	if t.Before(a.dayFrom) || !t.Before(a.dayTo) {
 		a.dayFrom = t.Truncate(entryPeriod)

@@ -8,25 +8,20 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 )
 
-// This file caches the sums from which reports are made, so that an event that has not changed is not read again.
-
 const (
 	// maxCells bounds the memory of all tallies, at about 120 bytes for each cell.
-	maxCells = 400_000
-	// maxLayouts is how many charts' layouts are kept for the events that are read next.
+	maxCells   = 400_000
 	maxLayouts = 256
 )
 
-// cache keeps the last tally of each event. A tally is the event's sums, with one "cell" for each item of each report. The cache also
-// keeps the layouts of charts. It is safe for concurrent use.
+// cache keeps the last tally of each event, and the layouts of charts. It is safe for concurrent use.
 type cache struct {
 	mu      sync.Mutex
-	events  map[string]*entry    // by event id
-	cells   int                  // the sum of the sizes of all entries
-	layouts map[[32]byte]*layout // the sections and categories of each chart, by the chart's hash
+	events  map[string]*entry
+	cells   int
+	layouts map[[32]byte]*layout
 }
 
-// entry is an event's slot in the cache.
 type entry struct {
 	turn  chan struct{} // a lock: full while the tally is recomputed, so that concurrent callers share the work
 	tally *tally        // guarded by turn
@@ -48,7 +43,6 @@ func (c *cache) renew(ctx context.Context, eventID string, fn func(old *tally) (
 	return t, err
 }
 
-// entry returns an event's slot, and creates the slot if there is none.
 func (c *cache) entry(eventID string) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -82,8 +76,7 @@ func (c *cache) resize(eventID string, e *entry, size int) {
 	}
 }
 
-// layoutOf returns the layout of an event's chart. Layouts are cached by the hash of the chart, and all are dropped when there are too
-// many. An event with resized areas has a layout of its own.
+// layoutOf returns the layout of an event's chart. A layout with resized areas is the event's own, and is not cached.
 func (c *cache) layoutOf(event *catalog.Event, resized map[string]int) *layout {
 	if len(resized) > 0 {
 		return newLayout(event, resized)

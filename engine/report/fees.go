@@ -17,7 +17,7 @@ func (svc *Service) Fees(ctx context.Context, bookingID string) (map[string]int6
 		return nil, err
 	}
 
-	// Load the booking with all its events ("nights"). OneRead makes the reads wait only once for each group's replica to be current.
+	// OneRead makes the reads wait only once for each group's replica to be current.
 	ctx = replicas.OneRead(ctx)
 	event, number, err := catalog.BookingID(bookingID)(ctx, s.catalog)
 	if err != nil {
@@ -28,7 +28,6 @@ func (svc *Service) Fees(ctx context.Context, bookingID string) (map[string]int6
 		return nil, err
 	}
 
-	// Add up the fees of each night whose tickets were loaded.
 	fees := map[string]int64{}
 	for i, night := range whole.Nights {
 		if night.Detail == nil {

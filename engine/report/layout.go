@@ -7,15 +7,12 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// This file extracts from a chart what reports need of it, so that they can list a category or a section even if it has sold nothing.
-
-// layout lists the categories and sections of a chart, in the chart's order, with their capacities.
+// layout lists the categories and sections of a chart in the chart's order, so that a report has them even if they have sold nothing.
 type layout struct {
-	capacity int           // of the whole chart
+	capacity int
 	zones    map[By][]zone // under ByCategory and BySection
 }
 
-// zone is a category or a section.
 type zone struct {
 	key, name string
 	capacity  int
@@ -33,7 +30,6 @@ func resizedAreas(v txn.View) map[string]int {
 	return resized
 }
 
-// newLayout counts the places in each section and each category of an event's chart.
 func newLayout(event *catalog.Event, resized map[string]int) *layout {
 	chart := event.Chart.Shown().Chart()
 	l := &layout{zones: make(map[By][]zone)}
@@ -42,7 +38,6 @@ func newLayout(event *catalog.Event, resized map[string]int) *layout {
 		l.zones[by] = append(l.zones[by], zone{key, cmp.Or(name, key), capacity})
 	}
 
-	// Count the seats and the standing places. Each standing area is listed as a section of its own.
 	for _, section := range chart.Sections {
 		seats := 0
 		for _, row := range section.Rows {
@@ -63,7 +58,6 @@ func newLayout(event *catalog.Event, resized map[string]int) *layout {
 		l.capacity += area.Capacity
 	}
 
-	// List the categories that have places, and last the places without a category.
 	for _, category := range chart.Categories {
 		if ofCategory[category.Name] > 0 {
 			add(ByCategory, category.Name, category.DisplayName, ofCategory[category.Name])

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file gives callers the ledgers of individual bookings, for sums that no report has, such as those of package till. It uses each
-// event's "tally", its cached sums, which are kept in blocks of consecutive bookings.
-
 // LedgerQuery selects ledgers among those of the events that the caller may see.
 type LedgerQuery struct {
 	VenueID string    // empty: all venues
@@ -23,11 +20,10 @@ type LedgerQuery struct {
 	Seller  string    // only ledgers in which this person, in any letter case, has taken or paid out money; empty: all
 }
 
-// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
+// Share is one event's share of a booking's ledger.
 //
-// The ledger's ForResale is the money that the buyer gets back once their returned tickets are resold. A chargeback lowers it, because
-// the buyer already has that money. A share sees only its own event's tickets, and may deduct a chargeback that really covers another
-// event's tickets. ForResale can then be too low.
+// The ledger's ForResale, which the buyer gets back once their returned tickets are resold, can be too low. A share sees only its
+// own event's tickets, and may deduct a chargeback that really covers another event's.
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event
@@ -47,8 +43,7 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	q.Seller = spelling.Caseless(q.Seller)
 	wanted := sellerBit(q.Seller)
 	return s.eachEvent(ctx, catalog.Filter{VenueID: q.VenueID}, func(t *tally) error {
-		// An event's cached tally knows when money last moved in each block of bookings, and who has moved any. Most blocks are
-		// therefore skipped unread.
+		// The tally knows when money last moved in each block, and who moved any, so most blocks are skipped unread.
 		if t.lastMovedAt < since || !t.sellers.mayHave(wanted) {
 			return nil
 		}
@@ -64,14 +59,13 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	})
 }
 
-// sharesOf calls fn for each ledger in one block of an event's bookings that q selects. q.Seller is caseless.
+// sharesOf calls fn for each ledger of a block that q selects. q.Seller must be caseless.
 func (s *service) sharesOf(ctx context.Context, t *tally, block int, q *LedgerQuery, fn func(Share)) error {
 	event, err := s.catalog.Event(ctx, t.id)
 	if err != nil {
 		return err
 	}
 
-	// Copy the block's bookings under the lock. complete then gives them their ledgers, some of which are stored with other events.
 	bookings, err := txn.Get(ctx, event, func(v txn.View) ([]booking, error) { return readBlock(v, block, t.records) })
 	if err == nil {
 		bookings, err = s.complete(ctx, event, bookings, make(sources))
@@ -80,7 +74,6 @@ func (s *service) sharesOf(ctx context.Context, t *tally, block int, q *LedgerQu
 		return err
 	}
 
-	// Report the ledgers. A booking over several events has a Link to its first event, which knows the id of the whole booking.
 	for _, b := range bookings {
 		if b.ledger == nil || lastMovement(b.ledger) < q.Since.UnixMilli() || !hasSeller(b.ledger, q.Seller) {
 			continue

@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file gives the history of an event's sale, second by second, for plots. The movements are cached with the event's sums, its
-// "tally", in blocks of consecutive bookings.
-
 // Movement counts an event's sales and net revenue within one second. A second may have several, which must be added up.
 type Movement struct {
 	At int64 // unix seconds
@@ -21,7 +18,7 @@ type Movement struct {
 	Net               payment.Money // what it adds to Figures.Net
 }
 
-// movementsPerCell converts a number of movements to cells, the unit in which the cache counts memory.
+// movementsPerCell converts movements to cells, the unit in which the cache counts memory.
 const movementsPerCell = 3
 
 // Movements returns an event's totals, and the movements that have led to them, in no order. The sequence can be read many times.
@@ -32,7 +29,6 @@ func (svc *Service) Movements(ctx context.Context, eventID string) (Report, iter
 		return Report{}, nil, err
 	}
 
-	// The report has no grouping, and so only the totals.
 	return newReport("", 0, []*tally{t}), func(yield func(Movement) bool) {
 		for _, block := range t.movements {
 			for _, m := range block {
@@ -44,9 +40,8 @@ func (svc *Service) Movements(ctx context.Context, eventID string) (Report, iter
 	}, nil
 }
 
-// movementsOf returns the movements of some bookings. It merges consecutive movements of the same second and currency.
+// movementsOf merges consecutive movements of the same second and currency.
 func movementsOf(list []booking) (all []Movement) {
-	// at returns the movement to add to: the last one if it matches, or else a new one.
 	at := func(t time.Time, currency string) *Movement {
 		if n := len(all); n == 0 || all[n-1].At != t.Unix() || all[n-1].Net.Currency != currency {
 			all = append(all, Movement{At: t.Unix(), Net: payment.Money{Currency: currency}})
@@ -54,8 +49,6 @@ func movementsOf(list []booking) (all []Movement) {
 		return &all[len(all)-1]
 	}
 
-	// Each booking adds the tickets that this event has sold to it, unless it was imported or its payment has failed. Each entry of its
-	// ledger adds its money, at the time of the sale if the entry has no time of its own.
 	for i := range list {
 		b := &list[i]
 		l := cmp.Or(b.ledger, &ledger.Ledger{})

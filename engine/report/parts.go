@@ -11,22 +11,14 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A booking over several events has one ledger, which is stored with its first event, possibly in another Raft group. Such a booking
-// has a Link, which says where to look. This file follows the links, to give each booking its share of the ledger; complete is the
-// entry point.
-//
-// An event's cached sums thus depend on other events. They stay valid only while each first event's "digest", a hash of its state,
-// stays the same. A catalog.Key names an event by its group and its number (No) there. Group 0 holds no events, so the zero Key names
-// none.
-
-// sources records which other events a tally has read ledgers from, and the digest that each had at that time. An entry under the zero
-// key means that some ledger was not found, so the next report must try again.
+// sources records the other events that a tally has read ledgers from, each with its digest at that time. The ledger of a booking
+// over several events is stored with the first, so the tally is valid only while these digests stay the same. The zero key names
+// no event: it means that a ledger was not found, and the next report must try again.
 type sources map[catalog.Key]uint64
 
-// complete gives the bookings of the event own their ledgers. Each first event that it reads is recorded in digests. If a booking is not
-// found in its first event, complete drops it. The API's list of an event's bookings omits such a booking too.
+// complete gives the bookings of the event own their ledgers, and records each first event that it reads in digests. It drops a
+// booking that is not found in its first event, as the API's list of bookings does.
 func (s *service) complete(ctx context.Context, own *catalog.Event, list []booking, digests sources) ([]booking, error) {
-	// Read the money of the linked bookings, under one lock for each first event.
 	byEvent, err := s.findFirstEvents(ctx, own, list)
 	if err != nil {
 		return nil, err
@@ -41,7 +33,7 @@ func (s *service) complete(ctx context.Context, own *catalog.Event, list []booki
 		}
 	}
 
-	// A link that could not be followed has no booking id. The zero key makes the next report try again.
+	// A link that could not be followed has no booking id.
 	isLost := func(b booking) bool { return b.Link != nil && b.Link.BookingID == "" }
 	if slices.ContainsFunc(list, isLost) {
 		digests[catalog.Key{}] = 0
@@ -53,7 +45,6 @@ func (s *service) complete(ctx context.Context, own *catalog.Event, list []booki
 	return list, nil
 }
 
-// findFirstEvents groups an event's multi-event bookings by their first event.
 func (s *service) findFirstEvents(ctx context.Context, own *catalog.Event, list []booking) (map[catalog.Key][]*booking, error) {
 	byGroup := make(map[int][]*booking)
 	for i := range list {
@@ -68,7 +59,6 @@ func (s *service) findFirstEvents(ctx context.Context, own *catalog.Event, list 
 		}
 		if err := txn.Group(own.Replicas, group, func(state *shard.State) {
 			for _, b := range bookings {
-				// Find sets Link.First to the booking's first event, if the group knows the booking.
 				b.Find(state, own)
 				byEvent[b.Link.First] = append(byEvent[b.Link.First], b)
 			}
@@ -80,17 +70,14 @@ func (s *service) findFirstEvents(ctx context.Context, own *catalog.Event, list 
 	return byEvent, nil
 }
 
-// followLinks reads the money of some bookings from their first event.
 func followLinks(first txn.View, eventID string, bookings []*booking, digests sources) error {
-	// Record the oldest known digest of the first event. That is the link's, if the link has one. A ticket may have been checked in since
-	// the tickets were read, and a check-in changes only the first event's digest. With a newer digest, the cached sums would look
-	// current although they lack that check-in.
+	// Record the oldest known digest, which is the link's if it has one. A check-in since the tickets were read changes only the
+	// first event's digest, so with a newer one the cached sums would look current although they lack it.
 	event := catalog.Key{Group: first.Group, No: first.No}
 	if _, known := digests[event]; !known {
 		digests[event] = cmp.Or(bookings[0].Link.Digest, first.Seats().DigestOf(first.No))
 	}
 	for _, b := range bookings {
-		// Follow reads the whole booking from the first event, and sets Link.BookingID.
 		if err := b.Follow(first, eventID); err != nil {
 			return err
 		}
@@ -98,10 +85,8 @@ func followLinks(first txn.View, eventID string, bookings []*booking, digests so
 	return nil
 }
 
-// changed reports whether a ledger that was read from one of the events may have changed.
 func (all sources) changed(ctx context.Context, s *service) (changed bool, err error) {
 	for event, digest := range all {
-		// The zero key stands for a booking that was not found, and that may have appeared since.
 		if event.Group == 0 {
 			return true, nil
 		}

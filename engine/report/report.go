@@ -3,9 +3,7 @@
 // Every amount comes from the bookings' ledgers, so a report's total is their sum, and its items add up to its total.
 // docs/reference/reports.md has the rules by which money is divided among the items.
 //
-// For developers of this package: booking.go files the figures that package account gives a booking under the items.
-// tally.go keeps the sums of one event up to date without holding its group's lock for long, and cache.go remembers them.
-// service.go and sheet.go turn tallies into reports, and tax.go adds their tax.
+// The sums of one event are its tally, which has a cell for each item of each grouping. Start reading at tally.go.
 package report
 
 import (

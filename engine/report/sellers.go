@@ -27,10 +27,9 @@ func sellersOf(l *ledger.Ledger) (set sellerSet) {
 	return set
 }
 
-// mayHave returns false only if a seller of wanted is missing from s.
 func (s sellerSet) mayHave(wanted sellerSet) bool { return s&wanted == wanted }
 
-// hasSeller reports whether the person with a caseless name has moved money in a ledger. Every ledger has the name "".
+// hasSeller reports whether the person with a caseless name has moved money in a ledger. "" matches every ledger.
 func hasSeller(l *ledger.Ledger, name string) bool {
 	if name == "" {
 		return true

@@ -14,24 +14,18 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file has the entry points for reports. Each finds the "tally" of every event concerned, which is that event's sums for all
-// groupings, and adds the tallies up. Tallies are cached, and recomputed only when the event's "stamp", a fingerprint of
-// its state and settings, has changed.
-
 // Service makes reports. Its methods are safe for concurrent use, and read at the consistency level of their context.
 type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
-// service is the state behind a Service. Its ready function returns an error if the engine cannot serve a call, or if one of the given
-// results of input checks is an error.
 type service struct {
 	catalog *catalog.Catalog
 	ready   func(context.Context, ...error) error
 	cache   cache
 }
 
-// serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
+// serviceOf returns nil for a nil or zero Service, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
 	if svc != nil {
 		s, _ = svc.impl.(*service)
@@ -47,7 +41,6 @@ func New(c engineCatalog, ready func(context.Context, ...error) error) *Service 
 	return &Service{&service{catalog: c, ready: ready}}
 }
 
-// salesBy lists the groupings that a report on sales can have.
 var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay, ByTax}
 
 // Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
@@ -89,8 +82,7 @@ func (svc *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 	return s.reportFor(ctx, q.By, q.Top, tallies), nil
 }
 
-// reportFor adds the tallies up to a report, and hides the codes of vouchers from a caller who may not read them. The tallies
-// themselves are shared by all callers.
+// reportFor hides the codes of vouchers in the report, since the tallies are shared by all callers.
 func (s *service) reportFor(ctx context.Context, by By, top int, tallies []*tally) Report {
 	r := newReport(by, top, tallies)
 	if by == ByVoucher && !s.catalog.Identity(ctx).May(access.Run) {
@@ -111,7 +103,6 @@ func checkDates(from, to string) error {
 	return nil
 }
 
-// ofEvent checks that a query asks for an allowed grouping, and returns the current tally of its event.
 func (s *service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*tally, error) {
 	if err := s.ready(ctx, input.OneOf("by", q.By, allowed...)); err != nil {
 		return nil, err
@@ -123,7 +114,6 @@ func (s *service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*ta
 	return s.tallyOf(replicas.OneRead(ctx), event.ID, event.Group)
 }
 
-// eachEvent calls fn with the tallies of the events that the caller is staff of, by date.
 func (s *service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tally) error) error {
 	if err := s.catalog.AwaitFreshness(ctx); err != nil {
 		return err
@@ -138,7 +128,7 @@ func (s *service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tall
 			continue
 		}
 		if listed.Halted {
-			return outcome.ErrHalted // the event's group has stopped, and a sum without the event would look complete
+			return outcome.ErrHalted // a sum without the event would look complete
 		}
 		t, err := s.tallyOf(ctx, listed.ID, int(listed.Group))
 		if err == nil {
@@ -151,8 +141,7 @@ func (s *service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tall
 	return nil
 }
 
-// tallyOf returns the current sums of an event. An event that has not changed since its cached tally is not loaded, so an archived
-// event stays out of memory.
+// tallyOf returns the current sums of an event. An unchanged event is not loaded, so an archived one stays out of memory.
 func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tally, error) {
 	if err := s.catalog.Replicas.AwaitFreshness(ctx, group); err != nil {
 		return nil, err
@@ -160,8 +149,6 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 	return s.cache.renew(ctx, eventID, func(old *tally) (_ *tally, err error) {
 		var ledgersChanged bool
 		if old != nil {
-			// The ledger of a booking over several events is stored with the booking's first event. old.sources lists the events from
-			// which the tally has read such ledgers. Check whether one of them has changed.
 			ledgersChanged, err = old.sources.changed(ctx, s)
 			if err != nil {
 				return old, err
@@ -171,7 +158,7 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 				return old, err
 			}
 
-			// The cached tally is current if neither the event nor its sources have changed. A zero stamp proves nothing.
+			// A zero stamp proves nothing.
 			sameStamp := now == old.stamp && now != (stamp{})
 			if sameStamp && !ledgersChanged {
 				return old, nil
@@ -185,7 +172,7 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 	})
 }
 
-// stampOf returns an event's stamp, which changes whenever its sums may have. It is zero if the group lacks the event.
+// stampOf returns the zero stamp if the group lacks the event.
 func (s *service) stampOf(eventID string, group int) (now stamp, _ error) {
 	err := s.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(eventID); found {

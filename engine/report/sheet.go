@@ -12,18 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file turns the cached sums of events, their "tallies", into a report. newReport is the entry point. A tally holds one "cell"
-// for each item of each grouping. The cells of the requested grouping become the rows of a "sheet", and there is one sheet for each
-// currency.
-
-// newReport adds up the tallies of some events, grouped as by says. A positive top limits the number of items.
 func newReport(by By, top int, tallies []*tally) Report {
 	d := &draft{by: by, main: mainCurrency(tallies), sheets: make(map[string]*sheet)}
 	d.addCells(tallies)
 	d.addTaxes(tallies)
 	d.subtractRepeats(tallies)
 
-	// Convert the sheets, the main currency first.
 	r := Report{By: by, Events: len(tallies), Sales: d.sheetOf(d.main).sales(d.main, top)}
 	for _, currency := range slices.Sorted(maps.Keys(d.sheets)) {
 		if currency != d.main {
@@ -36,11 +30,11 @@ func newReport(by By, top int, tallies []*tally) Report {
 // draft is a report while it is being added up.
 type draft struct {
 	by     By
-	main   string            // the currency of most bookings
-	sheets map[string]*sheet // by currency
+	main   string // the currency of most bookings
+	sheets map[string]*sheet
 }
 
-// sheetOf returns the sheet of a currency, and adds it if there is none. Sums without a currency belong to the main one.
+// sheetOf returns the sheet of a currency. Sums without a currency belong to the main one.
 func (d *draft) sheetOf(currency string) *sheet {
 	currency = cmp.Or(currency, d.main)
 	if d.sheets[currency] == nil {
@@ -49,10 +43,8 @@ func (d *draft) sheetOf(currency string) *sheet {
 	return d.sheets[currency]
 }
 
-// shows reports whether the report shows the sums of a grouping. The empty grouping is the total, which every report shows.
 func (d *draft) shows(by By) bool { return by == "" || by == d.by }
 
-// addCells adds each event, and those of its cells that the report shows.
 func (d *draft) addCells(tallies []*tally) {
 	for _, t := range tallies {
 		d.sheetOf(t.currency).addEvent(t)
@@ -64,7 +56,6 @@ func (d *draft) addCells(tallies []*tally) {
 	}
 }
 
-// addTaxes adds the events' tax to the sheets that addCells has made.
 func (d *draft) addTaxes(tallies []*tally) {
 	for _, t := range tallies {
 		for h, sum := range t.taxes {
@@ -76,9 +67,6 @@ func (d *draft) addTaxes(tallies []*tally) {
 	}
 }
 
-// subtractRepeats corrects the number of bookings. A booking for Friday and Saturday is in both events' tallies, so addCells has counted
-// it twice. Saturday's tally lists it in repeats, with Friday as an earlier event. If the report covers Friday too, the booking is
-// subtracted from Saturday's count.
 func (d *draft) subtractRepeats(tallies []*tally) {
 	events := make(map[catalog.Key]bool, len(tallies))
 	for _, t := range tallies {
@@ -97,11 +85,10 @@ func (d *draft) subtractRepeats(tallies []*tally) {
 type sheet struct {
 	by    By
 	total row
-	rows  []*row // in the order in which they were added, until sorted
+	rows  []*row
 	byKey map[string]*row
 }
 
-// row is an item of a report, or its total, while it is being added up.
 type row struct {
 	sums
 	key, name string
@@ -118,7 +105,6 @@ func (s *sheet) fold(key string) string {
 	return key
 }
 
-// row returns the row for a key, and adds it if there is none.
 func (s *sheet) row(key string) *row {
 	r := s.byKey[s.fold(key)]
 	if r == nil {
@@ -129,7 +115,7 @@ func (s *sheet) row(key string) *row {
 	return r
 }
 
-// addEvent adds the capacity of an event, and the items that it has even if nothing was sold. A cancelled event has no places.
+// addEvent adds the capacity of an event, and the items that it has even if nothing was sold.
 func (s *sheet) addEvent(t *tally) {
 	if !t.basis.cancelled {
 		s.total.capacity += t.layout.capacity
@@ -151,10 +137,9 @@ func (s *sheet) addEvent(t *tally) {
 // houseSeats is the channel through which the console's counter sells blocked seats.
 const houseSeats = "counter.house-seats"
 
-// addCell adds a cell of tally t to the total or to its row. It ignores the cells of other groupings.
 func (s *sheet) addCell(t *tally, c *cell) {
 	switch {
-	case c.by == "" && s.by == ByEvent: // a cell without by is its event's total
+	case c.by == "" && s.by == ByEvent:
 		r := s.row(t.id)
 		r.name = t.title
 		r.ordered = true
@@ -173,9 +158,6 @@ func (s *sheet) addCell(t *tally, c *cell) {
 	}
 }
 
-// sorted returns the rows in the order of the report. First come those that keep the order of the chart or of the list of events, and
-// then the others by key. Next is the row TaxOverlap, which corrects for money that is counted under several taxes. The row without a key
-// is last.
 func (s *sheet) sorted() []*row {
 	rank := func(r *row) int {
 		switch {
@@ -192,7 +174,7 @@ func (s *sheet) sorted() []*row {
 		switch {
 		case rank(a) != rank(b):
 			return rank(a) - rank(b)
-		case a.ordered: // the sort is stable, so these rows keep their order
+		case a.ordered:
 			return 0
 		case s.by == ByTime: // when clocks go back, the order of the texts is not that of the times
 			x, _ := time.Parse(time.RFC3339, a.key)
@@ -219,11 +201,8 @@ func (s *sheet) cut(top int) (rest row) {
 	return rest
 }
 
-// sales converts the sheet to its public form. If top is positive, at most that many rows become items, and the others are summed up
-// as the rest.
 func (s *sheet) sales(currency string, top int) Sales {
 	if s.by == ByTax {
-		// Give each rate's row its tax, and add a row for the untaxed money.
 		s.completeRates()
 	}
 	figures := func(r *row) Figures {
@@ -244,8 +223,7 @@ func (s *sheet) sales(currency string, top int) Sales {
 	return out
 }
 
-// hideKeys replaces the items' keys, which are voucher codes, by numbers. It sorts by revenue first, because alphabetical order would
-// hint at the codes. The item without a key stays last and unchanged.
+// hideKeys replaces the items' voucher codes by numbers. It sorts by revenue first, because alphabetical order would hint at the codes.
 func (r *Report) hideKeys() {
 	n := 0
 	for _, sales := range append([]Sales{r.Sales}, r.OtherCurrencies...) {

@@ -5,19 +5,15 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file has the counters from which reports are made. A "cell" is the sums of one item, such as the category "stalls", and its
-// "heading" says which grouping, key and currency that is.
-
 // sums holds the counters of one item. Money is in minor units, and its currency is in the heading.
 type sums struct {
 	tickets, checkedIn, bookings int32
-	account.Figures              // what was paid, refunded, charged back and so on
-	fees, discounts              int64
+	account.Figures
+	fees, discounts int64
 }
 
 func (s *sums) add(more *sums) { s.addTimes(more, 1) }
 
-// addTimes adds other sums (sign 1), or subtracts them (sign -1).
 func (s *sums) addTimes(more *sums, sign int64) {
 	s.tickets += int32(sign) * more.tickets
 	s.checkedIn += int32(sign) * more.checkedIn
@@ -27,7 +23,6 @@ func (s *sums) addTimes(more *sums, sign int64) {
 	s.discounts += sign * more.discounts
 }
 
-// figures converts the sums to their public form.
 func (s *sums) figures(currency string, capacity int) Figures {
 	money := func(amount int64) payment.Money { return payment.Money{Amount: amount, Currency: currency} }
 	f := Figures{
@@ -48,19 +43,16 @@ type heading struct {
 	currency string // empty if neither the booking nor its event has a price
 }
 
-// cell is one sum of an event, or of some of its bookings.
 type cell struct {
 	heading
 	sums
 }
 
-// cells collects sums. The zero value is empty.
 type cells struct {
 	list  []cell
-	index map[heading]int // into list
+	index map[heading]int
 }
 
-// add adds sums to the cell with a heading. Sums that are all zero create no cell.
 func (c *cells) add(h heading, s *sums) {
 	if *s == (sums{}) {
 		return

@@ -18,15 +18,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file computes an event's "tally": its sums for every grouping that a report can have. newTally is the entry point.
-//
-// A "walk" adds the bookings up in blocks, each under one lock of the group (the events that share a Raft log), so sales go on in
-// between. Before each block, the group's feed tells which bookings have changed meanwhile, and their blocks are read again. The walk
-// ends under a lock in which no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold again during
-// the walk counts once. The next report continues from there.
-//
-// The feed is the group's log of changed bookings, numbered by seq. An event numbers its booking records from 1, and v.No is the
-// event's own number in its group. A "cell" is the sums of one item of a report, such as one category.
+// A walk computes an event's tally. It adds the bookings up in blocks, each under one lock of the group, so sales go on in
+// between. Before each block, the group's feed tells which bookings have changed meanwhile, and their blocks are read again. The
+// walk ends under a lock in which no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold
+// again during the walk counts once. The next report continues from there.
 
 const (
 	blockSize = 64 // booking records
@@ -35,8 +30,8 @@ const (
 	lastBlocks = 4
 	// changesAtOnce is how many changes are read from the feed under one lock.
 	changesAtOnce = 1024
-	// The feed mixes the changes of all events in the group. If more than maxBehind are unread, the walk does not search them, and reads
-	// all blocks again instead.
+	// The feed mixes the changes of all events in the group. If more than maxBehind are unread, the walk reads all blocks again
+	// instead.
 	maxBehind = 1 << 16
 	// keptBlocks is how many blocks an event needs for their sums to be cached. Smaller events are read again as a whole.
 	keptBlocks = 8
@@ -45,8 +40,8 @@ const (
 // stamp is a fingerprint of an event. It changes whenever the event's sums may have, unless the change is in a ledger that another
 // event stores.
 type stamp struct {
-	digest    uint64 // a hash of the event's state
-	settings  uint32 // the version of its settings
+	digest    uint64
+	settings  uint32
 	cancelled bool
 }
 
@@ -56,24 +51,21 @@ func stampOf(o *boxoffice.Office, event uint32) stamp {
 
 // tally holds the sums of one event. It never changes.
 type tally struct {
-	// These fields describe the event.
 	key                 catalog.Key
 	id, title, currency string
 	layout              *layout
 	types               map[string]eventspec.TicketTypeInfo
 
-	// These fields hold the sums of all blocks.
 	cells       []cell
 	taxes       taxSums
-	repeats     repeats // the bookings that an earlier event counts too
-	lastMovedAt int64   // when money last moved, unix ms
+	repeats     repeats
+	lastMovedAt int64 // when money last moved, unix ms
 	sellers     sellerSet
 
 	movements [][]Movement // the sales of each second, by block
 
-	// These fields tell whether the tally is still current.
-	stamp   stamp   // zero if the sums are not those of one moment
-	sources sources // the other events from which ledgers were read, with their digests
+	stamp   stamp // zero if the sums are not those of one moment
+	sources sources
 
 	// These let the next walk continue.
 	basis   basis
@@ -82,14 +74,13 @@ type tally struct {
 	blocks  []block // nil for a small event
 }
 
-// block holds the sums of blockSize consecutive booking records.
 type block struct {
 	cells       []cell
 	taxes       taxSums
 	repeats     repeats
 	lastMovedAt int64
 	sellers     sellerSet
-	hasLinks    bool // some of its bookings cover several events, and so depend on another event's ledger
+	hasLinks    bool // some of its bookings depend on another event's ledger
 
 	movements []Movement
 }
@@ -98,26 +89,23 @@ type block struct {
 type basis struct {
 	epoch     [16]byte // of the event; a restore changes it
 	era       uint64   // of the feed; changes that were read in another era may be missing from it
-	settings  uint32   // the version of the event's settings
+	settings  uint32
 	cancelled bool
-	channels  uint64 // a hash of which seats are in which channel
+	channels  uint64
 }
 
-// walk makes an event's next tally.
 type walk struct {
-	resized map[string]int // see resizedAreas
+	resized map[string]int
 	tally
-	ref      *catalog.Event // the event that is added up
-	outdated []bool         // by block
-	left     int            // how many blocks are outdated
-	next     int            // no earlier block is outdated
+	ref      *catalog.Event
+	outdated []bool // by block
+	left     int    // how many blocks are outdated
+	next     int    // no earlier block is outdated
 	adder    adder
-	changes  []inventory.FeedEntry // a buffer for reading the feed
+	changes  []inventory.FeedEntry
 }
 
-// newTally returns an event's current sums. old is its previous tally, or nil. The ledger of a booking over several events is stored with
-// the booking's first event, so the sums can depend on other events. ledgersChanged says that one of those has changed since old was
-// made.
+// newTally returns an event's current sums. old is its previous tally, or nil. ledgersChanged says that one of old.sources has changed.
 func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, ledgersChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
 	w.sources = make(sources)
@@ -157,7 +145,6 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 			}
 		}
 
-		// Let other work run between two steps, and stop if the caller has left.
 		runtime.Gosched()
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0)); err != nil {
 			return nil, err
@@ -166,8 +153,6 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 	return w.finish(&s.cache), nil
 }
 
-// resume takes over the blocks of the previous tally, if it kept any. If ledgers in other events have changed, the blocks that depend
-// on such ledgers are outdated.
 func (w *walk) resume(old *tally, ledgersChanged bool) {
 	if old.blocks == nil {
 		return
@@ -188,7 +173,6 @@ func (w *walk) resume(old *tally, ledgersChanged bool) {
 	}
 }
 
-// outdate marks a block to be read again.
 func (w *walk) outdate(block int) {
 	if !w.outdated[block] {
 		w.outdated[block] = true
@@ -199,8 +183,8 @@ func (w *walk) outdate(block int) {
 
 func blockOf(record uint32) int { return int((record - 1) / blockSize) }
 
-// follow marks the blocks that have changed, and reports whether it has seen all changes. first is true in the first step of a walk,
-// which alone hashes the channels.
+// follow marks the blocks that have changed, and reports whether it has seen all changes. Only the first step of a walk hashes
+// the channels.
 func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 	s := v.Seats()
 	ev := v.Inventory()
@@ -209,7 +193,6 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 		now.channels = channelsOf(ev)
 	}
 
-	// Start over if the basis has changed, or if the feed cannot tell what has changed.
 	if now != w.basis || !w.canUseFeed(v, first) {
 		w.startOver(now, s.FeedEnd())
 	}
@@ -218,7 +201,6 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 	return w.readFeed(v)
 }
 
-// canUseFeed reports whether the feed can tell which bookings have changed since the blocks were read. first is as for follow.
 func (w *walk) canUseFeed(v txn.View, first bool) bool {
 	end := v.Seats().FeedEnd()
 	switch {
@@ -230,7 +212,6 @@ func (w *walk) canUseFeed(v txn.View, first bool) bool {
 	return end-w.seq <= maxBehind
 }
 
-// startOver drops all blocks. The new ones will have the basis now, and include the feed's changes up to seq.
 func (w *walk) startOver(now basis, seq uint64) {
 	w.basis = now
 	w.seq = seq
@@ -242,7 +223,6 @@ func (w *walk) startOver(now basis, seq uint64) {
 	clear(w.sources)
 }
 
-// addBlocks extends the blocks to cover this many booking records, and marks the blocks of the new records as outdated.
 func (w *walk) addBlocks(records uint32) {
 	if records <= w.records {
 		return
@@ -256,8 +236,8 @@ func (w *walk) addBlocks(records uint32) {
 	w.records = records
 }
 
-// readFeed marks the blocks of the bookings in the feed's next changes, and reports whether it has reached the feed's end. A record that
-// only pays a surcharge also changes the booking that it pays for.
+// readFeed marks the blocks of the bookings in the feed's next changes. A record that only pays a surcharge also changes the
+// booking that it pays for.
 func (w *walk) readFeed(v txn.View) (caughtUp bool) {
 	s := v.Seats()
 	if w.seq == s.FeedEnd() {
@@ -285,8 +265,7 @@ func (w *walk) readFeed(v txn.View) (caughtUp bool) {
 
 var channelSeed = maphash.MakeSeed()
 
-// channelsOf returns a hash of which seats are in which channel. That can change without any booking or setting. A channel is a set of
-// seats that is reserved for certain buyers. The hash covers each seat number at which the channel changes.
+// channelsOf returns a hash of which seats are in which channel, which can change without any booking or setting.
 func channelsOf(ev *inventory.Event) (hash uint64) {
 	if ev.Channels() == 0 {
 		return 0
@@ -305,7 +284,7 @@ func channelsOf(ev *inventory.Event) (hash uint64) {
 	return hash
 }
 
-// readNext reads the bookings of the first outdated block, or of all outdated blocks if they are few. The result is keyed by block.
+// readNext reads the first outdated block, or all outdated blocks if they are few.
 func (w *walk) readNext(v txn.View) (map[int][]booking, error) {
 	n := 1
 	read := make(map[int][]booking)
@@ -325,14 +304,13 @@ func (w *walk) readNext(v txn.View) (map[int][]booking, error) {
 	return read, nil
 }
 
-// readBlock reads the bookings of a block, up to the record last.
 func readBlock(v txn.View, block int, last uint32) ([]booking, error) {
 	from := uint32(block)*blockSize + 1
 	last = min(last, from+blockSize-1, v.Inventory().Bookings())
 	list := make([]booking, 0, max(last+1, from)-from)
 	for n := from; n <= last; n++ {
 		if v.Seats().PaidFor(v.No, n) != 0 {
-			continue // this record is a surcharge, which the ledger of its booking includes
+			continue // a surcharge, which the ledger of its booking includes
 		}
 		b, err := readBooking(v, n)
 		if err != nil {
@@ -351,7 +329,6 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 		return err
 	}
 
-	// Reset the adder but keep its buffers, and add the bookings up.
 	a := &w.adder
 	*a = adder{cells: a.cells, taxKeys: a.taxKeys, tickets: a.tickets, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
 	for i := range list {
@@ -363,7 +340,6 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 	return nil
 }
 
-// finish adds the blocks up, and returns the completed tally.
 func (w *walk) finish(c *cache) *tally {
 	t := w.tally
 	t.title = w.ref.Settings.Title()

@@ -9,13 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file adds tax to reports. An adder collects it while bookings are added up, under the same "headings" (grouping, key and
-// currency) as the other sums, and a sheet puts it into the rows of a report. Tax is kept apart from the other sums, and untaxed money
-// is derived as the rest of a sum, so that bookings without tax cost nothing here.
-//
-// The empty grouping stands for the total. A tax.Breakdown splits an amount into its net and its tax by rate; a rate's "base" is the
-// net amount that it applies to.
-
 // TaxKey returns the key of a rate's item in a report ByTax, such as "VAT 7% included" or "Sales tax 8.875% added".
 func TaxKey(k tax.Key) string {
 	if k.Included {
@@ -24,10 +17,10 @@ func TaxKey(k tax.Key) string {
 	return k.Name + " " + k.Percent.String() + "% added"
 }
 
-// taxSums maps each heading to its tax. The zero value is empty.
+// taxSums is kept apart from the other sums, and untaxed money is derived as the rest of a sum, so that bookings without tax cost
+// nothing.
 type taxSums map[heading]*tax.Breakdown
 
-// add adds a breakdown to the sum under a heading (sign 1), or subtracts it (sign -1).
 func (all *taxSums) add(h heading, more *tax.Breakdown, sign int64) {
 	sum := (*all)[h]
 	if sum == nil {
@@ -48,8 +41,6 @@ func (all taxSums) size() (n int) {
 	return n
 }
 
-// addTax adds the tax of a booking whose ledger has some: to the total, and for each ledger entry to the items of its payment method,
-// seller, day and rates.
 func (a *adder) addTax(b *booking) {
 	l := b.ledger
 	a.taxes.add(heading{currency: l.Currency}, l.Tax, 1)
@@ -64,8 +55,7 @@ func (a *adder) addTax(b *booking) {
 	a.countTicketsByRate(b)
 }
 
-// countTicketsByRate counts each ticket of a booking under its first rate in the grouping by tax. It adds no payments or refunds, because
-// addMoneyByRate does.
+// countTicketsByRate counts each ticket under its first rate, but leaves its money to addMoneyByRate.
 func (a *adder) countTicketsByRate(b *booking) {
 	var rates []tax.Item
 	charges := b.Detail.Charges
@@ -73,7 +63,7 @@ func (a *adder) countTicketsByRate(b *booking) {
 		t, _ := b.ticket(i)
 		hasNewType := i == 0 || t.Type != b.Detail.Tickets[i-1].Type
 		if hasNewType {
-			// Find the rates of this ticket type by pricing a sample ticket, without its fees. Any price but 0 will do.
+			// Find the type's rates by pricing a sample ticket. Any price but 0 will do.
 			const samplePrice = 1
 			sample := charges.TicketLines(nil, samplePrice, t.Type)[0]
 			rates = charges.Total(sample).Rates
@@ -85,7 +75,6 @@ func (a *adder) countTicketsByRate(b *booking) {
 	}
 }
 
-// addTaxByVoucher adds a booking's tax to the item of its voucher, or divides it among the vouchers of its tickets.
 func (a *adder) addTaxByVoucher(b *booking, figures []account.TicketFigures, hasOneVoucher bool) {
 	l := b.ledger
 	if hasOneVoucher {
@@ -97,8 +86,8 @@ func (a *adder) addTaxByVoucher(b *booking, figures []account.TicketFigures, has
 	}
 }
 
-// addMoneyByRate adds a ledger entry's money to the item of each of its tax rates. Rates that apply together each count their common
-// base, so the item TaxOverlap subtracts the excess.
+// addMoneyByRate adds an entry's money to the item of each of its rates. Rates that apply together each count their common base,
+// so TaxOverlap subtracts the excess.
 func (a *adder) addMoneyByRate(e *ledger.Entry, currency string) {
 	overlap := e.Tax.Net - e.Tax.Untaxed
 	for _, it := range e.Tax.Rates {
@@ -108,7 +97,6 @@ func (a *adder) addMoneyByRate(e *ledger.Entry, currency string) {
 	a.add(heading{ByTax, TaxOverlap, currency}, &sums{Figures: account.FiguresOfEntry(e, overlap)})
 }
 
-// taxKey returns TaxKey(k), and builds each key only once.
 func (a *adder) taxKey(k tax.Key) string {
 	key, known := a.taxKeys[k]
 	if !known {
@@ -131,8 +119,7 @@ func (r *row) addTax(more *tax.Breakdown) {
 	r.tax.Add(more, 1)
 }
 
-// addTax adds one of the tax sums of an event, whose cached sums are t. The event's total is also its item in a report ByEvent. addTax
-// can add a row, because a tax adjustment may be all that happened on a day.
+// addTax can add a row, because a tax adjustment may be all that happened on a day.
 func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 	if h.by == "" {
 		s.total.addTax(sum)

@@ -8,11 +8,6 @@ import (
 	"time"
 )
 
-// This file words the reason for the router's decision, Decision.Because. The router watches signals, such as the share of claims that
-// lose. A signal turns on at its Band's Enter and off at its Leave, and keeps its state for a dwell time after each change. So a
-// signal can be on although its value is low, and the sentence must say so.
-
-// measure formats a signal's value and its threshold.
 type measure struct {
 	value func(x float64, in *Inputs) string
 	bound func(x float64) string
@@ -37,8 +32,8 @@ var (
 	}
 )
 
-// explainOn explains why a signal is on, given its measured value x and its band b. The value is beyond Enter, or has gone back beyond
-// Leave within the dwell time, or lies between the two.
+// explainOn explains why a signal is on. Hysteresis and the dwell time can keep it on although x is short of Enter, and the
+// sentence must say so.
 func explainOn(m measure, x float64, in *Inputs, b Band, t *Table) string {
 	enter := "at least "
 	leave := "not yet below "
@@ -72,7 +67,6 @@ func lately(window time.Duration) string {
 
 func percent(x float64) string { return number(x*100) + " %" }
 
-// number formats x with at most one decimal, none from 100 on, and with commas between thousands.
 func number(x float64) string {
 	if math.IsNaN(x) || math.Abs(x) >= 1e15 {
 		return fmt.Sprint(x)

@@ -2,13 +2,6 @@ package router
 
 import "fmt"
 
-// This file chooses how a request gets its seats (its Pattern) when the caller leaves that to Usher. The event's State holds signals
-// that are on or off, such as "many claims lose", and the Table holds their thresholds. A "flood" is so much load that the event needs
-// a waiting room.
-//
-// Each signal has a Band, its pair of thresholds. The explain functions word why a signal is on or off; their first argument (lost,
-// perSecond, slowness or remaining) says what the signal measures. An event is "contested" while many attempts on it lose.
-
 // Decision is a pattern and the reason for it: a sentence with the numbers that decided.
 type Decision struct {
 	Pattern Pattern `json:"pattern"`
@@ -22,8 +15,7 @@ func Decide(in Inputs, prev State, now int64, t *Table) (Decision, State) {
 	return Choose(&in, s, t), s
 }
 
-// Choose decides a request from the event's state. A flood at an event with a waiting room means Queue. Otherwise the number of nights
-// in the request selects the rules.
+// Choose decides a request from the event's state, in the order that the package documentation gives.
 func Choose(in *Inputs, s State, t *Table) Decision {
 	flood := whyFlooded(in, &s, t)
 	switch {
@@ -39,9 +31,6 @@ func Choose(in *Inputs, s State, t *Table) Decision {
 	return d
 }
 
-// whyFlooded says why the load is high enough to queue this holder (a flood), or returns "" if it is not. A flood is a very high rate of
-// attempts, slow booking, or a crush: a fair rate of attempts of which most lose. A holder in a priority tier has a higher threshold for
-// the rate, and is not queued for a crush.
 func whyFlooded(in *Inputs, s *State, t *Table) string {
 	rate := s.Flood
 	band := t.Queue.Rate
@@ -60,9 +49,6 @@ func whyFlooded(in *Inputs, s *State, t *Table) string {
 	return ""
 }
 
-// decideNights decides a request for several events ("nights"): shows of a series, or the nights of a hotel stay. One lost night makes
-// the others worthless, so a contested request gets Lease, which claims all nights at once for a short time. Shows of a series also get
-// Lease when few seats are left. Any other request gets Optimistic, which is rejected if the seats have changed since the buyer saw them.
 func decideNights(in *Inputs, s *State, t *Table) Decision {
 	several := fmt.Sprintf("%d nights at once: ", in.Nights)
 	contested := s.Stay
@@ -81,9 +67,6 @@ func decideNights(in *Inputs, s *State, t *Table) Decision {
 	return Decision{Optimistic, several + explainOff(lost, in.Contention, in, band, t)}
 }
 
-// decideOneNight decides a request for one night. Direct gives exactly the seats that were asked for, or none. A contested event gets
-// SkipLocked, which replaces taken seats by others, if the request allows that. A run, which is a series with many shows a week, has a
-// signal and thresholds of its own.
 func decideOneNight(in *Inputs, s *State, t *Table) Decision {
 	contested := s.Contested
 	band := t.SkipLocked.Contention
@@ -106,8 +89,6 @@ func decideOneNight(in *Inputs, s *State, t *Table) Decision {
 	return Decision{SkipLocked, because}
 }
 
-// whyNotReplaceable returns the reason why the seats of a contested night cannot be replaced by others,
-// or "" if they can.
 func whyNotReplaceable(in *Inputs, t *Table) string {
 	switch {
 	case !in.NamedSeats:

@@ -1,8 +1,5 @@
-// Package router picks the allocation pattern for a request that leaves the choice to Usher
-// (strategy "auto"). It has no side effects: [Decide] takes measurements, the request, the
-// event's state and a time, and returns a pattern, the reason for it and the next state. It
-// reads no clock and keeps nothing, so equal inputs give equal decisions. Who wins a seat
-// never depends on it.
+// Package router picks the allocation pattern for a request that leaves the choice to Usher (strategy "auto"). [Decide] reads no
+// clock and keeps nothing, so equal inputs give equal decisions. Who wins a seat never depends on it.
 //
 // # Order of decisions
 //
@@ -27,29 +24,26 @@
 //     must be small enough to sit side by side elsewhere, and as many seats must be free.
 //  5. direct: exactly the seats asked for, all or none.
 //
-// The router never changes the seats of a request that does not accept this. For a request
-// that accepts "suggest", skip_locked only proposes other seats. The router never adds
-// a waiting room. In a flood without one it uses the patterns after queue, and its reason names the flood.
+// The router never changes the seats of a request that does not accept this. For a request that accepts "suggest", skip_locked
+// only proposes other seats. The router never adds a waiting room. In a flood without one it uses the patterns after queue, and
+// its reason names the flood.
 //
 // # Thresholds of the default table
 //
-// Thresholds have hysteresis: a signal turns on at enter, and off only beyond leave. After each change it keeps its
-// state for the dwell time. So a signal changes at most once per dwell time, however much the measurement varies.
-// [Table] explains each signal, and [DefaultTable] has the values.
+// A signal turns on at enter, and off only beyond leave. After each change it keeps its state for the dwell time. [Table]
+// explains each signal, and [DefaultTable] has the values.
 //
-// Rationale: A thousand attempts a second on one event is far below what the log can carry, and far above what a page
-// full of people causes by itself. It is the opening of a sale, or a bot. When four of five attempts fail, the event
-// needs a waiting room. Where a quarter of attempts is lost, a request for three equally contested
-// nights fails more often than not (0.75³ = 42 % succeed), and the nights of a residency cannot be exchanged. A hotel
-// has other rooms for the same nights, so a stay may be optimistic for longer. Replacing seats costs nobody anything,
-// so skip_locked begins early. These values come from reasoning, not from measurements, and can be configured: see
-// [Table].
+// Rationale: A thousand attempts a second on one event is far below what the log can carry, and far above what a page full of
+// people causes by itself. It is the opening of a sale, or a bot. When four of five attempts fail, the event needs a waiting
+// room. Where a quarter of attempts is lost, a request for three equally contested nights fails more often than not (0.75³ = 42 %
+// succeed), and the nights of a residency cannot be exchanged. A hotel has other rooms for the same nights, so a stay may be
+// optimistic for longer. Replacing seats costs nobody anything, so skip_locked begins early. These values come from reasoning,
+// not from measurements, and can be configured: see [Table].
 //
 // # State
 //
-// A State belongs to an event, not to a request. It has one latch for each signal, and
-// signals describe only the event. So requests of different kinds can share a State without
-// disturbing each other. [Sense] updates it and [Choose] decides from it; an owner may call
-// Sense once a second and Choose for each request. A request for several events uses the
-// State of the event with the most contention.
+// A State belongs to an event, not to a request. It has one latch for each signal, and signals describe only the event. So
+// requests of different kinds can share a State without disturbing each other. [Sense] updates it and [Choose] decides from it;
+// an owner may call Sense once a second and Choose for each request. A request for several events uses the State of the event
+// with the most contention.
 package router

@@ -34,13 +34,10 @@ type Inputs struct {
 
 func (in *Inputs) hasPriority(t *Table) bool { return slices.Contains(t.Queue.PriorityTiers, in.Tier) }
 
-// acceptsOthers reports whether the request accepts other seats, or at least proposals.
 func (in *Inputs) acceptsOthers() bool { return in.Accept == Substitute || in.Accept == Suggest }
 
-// hasManyShows reports whether the event belongs to a series with many shows a week.
 func (in *Inputs) hasManyShows(t *Table) bool {
 	return in.Series && in.SeriesShows >= t.SkipLocked.RunShows
 }
 
-// isShowOfSeries reports whether the event is a show of a series, and not a night of a stay.
 func (in *Inputs) isShowOfSeries() bool { return in.Series && in.ShowTime }

@@ -8,8 +8,7 @@ type Band struct {
 	Leave float64 `json:"leave"`
 }
 
-// entered reports whether x turns a signal on, and left whether x turns it off. Between the
-// two values, and for NaN, both return false.
+// entered reports whether x turns a signal on. Between the two values, and for NaN, neither entered nor left is true.
 func (b Band) entered(x float64) bool {
 	if b.Enter < b.Leave {
 		return x <= b.Enter

@@ -2,8 +2,7 @@ package router
 
 import "time"
 
-// State holds the signals by which the router chooses an event's allocation pattern. Each is a Latch: on or off, with hysteresis. The
-// zero value is the State of a new, quiet event.
+// State holds an event's signals. The zero value is the State of a new, quiet event.
 type State struct {
 	Flood         Latch // many attempts a second (queue.rate in the Table)
 	PriorityFlood Latch // the same, for priority tiers

@@ -1,8 +1,6 @@
 package router
 
-// Table holds the thresholds by which the router chooses an allocation pattern. A pattern is the way in which a request gets its seats,
-// and the choice follows from signals, such as a high rate of attempts. Each Band gives the value at which a signal turns on, and the
-// value at which it turns off again. The package documentation explains how they are used.
+// Table holds the thresholds by which the router chooses an allocation pattern. The package documentation explains how they are used.
 type Table struct {
 	// DwellSeconds is how long a signal keeps its state after a change; 0…3600.
 	DwellSeconds float64 `json:"dwell_seconds"`
@@ -13,8 +11,8 @@ type Table struct {
 	SkipLocked SkipLockedTable `json:"skip_locked"`
 }
 
-// QueueTable determines when there is a flood: so much load that the event needs a waiting room. A high rate of attempts is a flood, and
-// so is slow booking. A crush is a flood too: a lower rate of attempts, of which most lose.
+// QueueTable determines when there is a flood, which needs a waiting room: a high rate of attempts, slow booking, or a crush,
+// which is a lower rate of attempts of which most lose.
 type QueueTable struct {
 	Rate      Band `json:"rate"`       // attempts a second
 	Crush     Band `json:"crush"`      // share of attempts lost; needs CrushRate as well
@@ -26,16 +24,14 @@ type QueueTable struct {
 	PriorityFactor float64  `json:"priority_factor"`
 }
 
-// LeaseTable determines when a request for several events (nights) counts as contested, and so gets the pattern lease, which claims all
-// nights at once for a short time.
+// LeaseTable determines when a request for several events counts as contested, and so gets the pattern lease.
 type LeaseTable struct {
 	Series     Band `json:"series"`      // share of attempts lost, for shows of a series
 	SeriesLeft Band `json:"series_left"` // share of the seats left, for shows of a series; few left means contested
 	Stay       Band `json:"stay"`        // share of attempts lost, for other nights
 }
 
-// SkipLockedTable determines when a request for one event counts as contested, and so gets the pattern skip_locked, which replaces taken
-// seats by others. A party is the people of one request.
+// SkipLockedTable determines when a request for one event counts as contested, and so gets the pattern skip_locked.
 type SkipLockedTable struct {
 	Contention Band `json:"contention"` // share of attempts lost
 	Run        Band `json:"run"`        // the same, for a series with at least RunShows shows a week
