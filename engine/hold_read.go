@@ -320,7 +320,7 @@ type HoldQuery struct {
 type HoldPage struct {
 	Items []Hold `json:"items"`
 	Next  string `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	// Incomplete means that items may be missing: see ErrHalted.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 

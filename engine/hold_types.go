@@ -26,8 +26,8 @@ const (
 	HoldExpired  HoldStatus = "expired"
 )
 
-// HoldRequest asks for seats of one event or, with Items, of several; it gets all or none. EventID, SeatIDs
-// and HolderID are enough: the event's Strategy then decides how, by default exactly these seats.
+// HoldRequest asks for seats of one event or, with Items, of several, and gets all or none. EventID, SeatIDs and HolderID are
+// enough: the event's Strategy decides the rest, by default exactly these seats.
 type HoldRequest struct {
 	EventID  string
 	SeatIDs  []string      // no seat twice; with Areas 1…MaxSeatsPerHold in all
@@ -40,8 +40,7 @@ type HoldRequest struct {
 	Mode   Mode   // empty means the event's Strategy
 	Accept Accept // what to do if seats are taken; empty means the mode's default
 
-	// With Expected or IfVersion the claim is rejected if one of the seats has changed since the caller read
-	// it.
+	// Expected and IfVersion reject the claim if a seat has changed since the caller read it.
 	Expected  []SeatVersion // one for each of SeatIDs, in any order
 	IfVersion *uint64       // the event's version at which the caller read SeatIDs and Areas
 
@@ -55,13 +54,12 @@ type HoldRequest struct {
 	AdmissionToken string          // needed for an event with a waiting room, and in ModeQueue
 	Tier           string          // the holder's tier, for ModeAuto; it never replaces an admission
 
-	// Package is the name of a package of EventID's series. The hold then has these seats on each of its nights that is still to
-	// come. It takes no substitutes, and cannot be combined with Items, Expected or IfVersion.
+	// Package names a package of EventID's series. The hold has these seats on each of its nights still to come. It takes no
+	// substitutes, and excludes Items, Expected and IfVersion.
 	Package string
-	// Through is the last event of a span, which has every event of the series from EventID through this one, at most MaxSpan. The
-	// hold then has these seats on each of them, at their usual prices. Fees per booking and a voucher with a fixed amount count once.
-	// Best prefers seats that are taken just before or after the span, unless it names a place to be near. Otherwise Through is like
-	// Package, and excludes it. See Engine.Spans.
+	// Through makes a span of the series' events from EventID through this one, at most MaxSpan. The hold has these seats on
+	// each, at their usual prices. Fees per booking and a fixed voucher count once. Without a place to be near, Best prefers
+	// seats that are taken just before or after the span. Otherwise Through is like Package, and excludes it. See Engine.Spans.
 	Through string
 
 	// Items are the parts of a multi-event hold, 1…MaxItems, each for a different event. They replace EventID, SeatIDs,
@@ -69,16 +67,15 @@ type HoldRequest struct {
 	Items []ItemRequest
 	// AnyOf asks for only one of the items: the first that is available.
 	AnyOf bool
-	// SameSeats asks for the best seats that are free at all the items' events. All items must have the
-	// same Best, and all events the same chart.
+	// SameSeats asks for the best seats that are free at all the items' events, which must have the same Best and the same chart.
 	SameSeats bool
 
-	// AtCounter is for staff who serve a customer in person: the claim needs no admission to a waiting room, and has the fees of
-	// the counter. Never set it from a buyer's input.
+	// AtCounter is for staff who serve a customer in person: the claim needs no admission, and has the counter's fees. Never set
+	// it from a buyer's input.
 	AtCounter bool
 	// Override, with AtCounter, takes places even if WaitingRoom.Guarantee keeps them for admitted buyers.
 	Override bool
-	// WaiveFees are the names of fees that are not charged. It needs AtCounter.
+	// WaiveFees names fees that are not charged. It needs AtCounter.
 	WaiveFees []string
 
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key returns the
@@ -110,16 +107,14 @@ type BestRequest struct {
 	Quantity int    // 1…MaxSeatsPerHold
 	Category string // empty: any
 	Section  string // empty: any
-	// Near is a seat id; NearPoint, alternatively, is a point in the chart's coordinates. Without either, the chart's
-	// first focal point is used, or else its middle.
+	// Near is a seat id, or NearPoint a point in the chart. The default is the chart's first focal point, or else its middle.
 	Near      string
 	NearPoint *Point
-	// Apart allows a group of up to 100 to be split if there are not enough adjacent seats.
+	// Apart lets a party of up to 100 be split if too few seats are adjacent.
 	Apart bool
 	// AcrossAisle allows an aisle between the seats.
 	AcrossAisle bool
-	// Accessible and Companion are how many of Quantity must be accessible and companion seats. Such seats are never
-	// assigned unless requested.
+	// Accessible and Companion are how many of Quantity must be such seats, which are never assigned unless requested.
 	Accessible, Companion int
 }
 
@@ -165,8 +160,8 @@ type HoldItem struct {
 	Status       ItemStatus     `json:"status,omitempty"`      // only in a booking; empty: the night has not ended
 }
 
-// Hold is a set of seats that is reserved for one holder until ExpiresAt. In a multi-event hold, EventID, SeatIDs and
-// FencingToken are those of the first item.
+// Hold is a set of seats kept for one holder until ExpiresAt. With several events, EventID, SeatIDs and FencingToken are those of
+// the first item.
 type Hold struct {
 	HoldID       string        `json:"hold_id"`
 	EventID      string        `json:"event_id"`
@@ -178,14 +173,14 @@ type Hold struct {
 	FencingToken uint64        `json:"fencing_token"` // grows with every grant of the event; below 2^53
 	HeldAt       time.Time     `json:"held_at"`
 	ExpiresAt    time.Time     `json:"expires_at,omitzero"` // if released or expired, when it ended; zero once booked
-	// ExtendableUntil is the latest ExpiresAt that this caller can get from Extend. It is zero if there is no limit, or the
-	// status is not held.
+	// ExtendableUntil is the latest ExpiresAt that this caller can get from Extend. It is zero without a limit, or unless the
+	// status is held.
 	ExtendableUntil time.Time      `json:"extendable_until,omitzero"`
 	ServerTime      time.Time      `json:"server_time"`     // log time of the response: a countdown runs from here to ExpiresAt
 	Version         uint64         `json:"version"`         // the event's version after this change
 	Amount          Money          `json:"amount,omitzero"` // what booking it costs, in all events; zero if none of them has prices. Price is the breakdown
 	BookingID       string         `json:"booking_id,omitempty"`
-	ReplacedBy      string         `json:"replaced_by,omitempty"` // of a released hold: the hold that ChangeHold has put in its place
+	ReplacedBy      string         `json:"replaced_by,omitempty"` // the hold that ChangeHold has put in its place
 	Payment         *HoldPayment   `json:"payment,omitempty"`     // the latest checkout, until 24 h after its end
 	Mode            Mode           `json:"mode,omitempty"`        // lease, or empty
 	Items           []HoldItem     `json:"items,omitempty"`       // one for each event, if there are several
@@ -230,7 +225,7 @@ type HoldChange struct {
 	// *PricesChangedError if the hold's seats cost more now than when it was made.
 	Reprice bool
 
-	// The next three are as in HoldRequest. Seats that the hold has already need none of them.
+	// The next three are as in HoldRequest, and needed only for new seats.
 	ChannelKey     string
 	Channels       []string
 	AdmissionToken string
@@ -318,16 +313,16 @@ type HoldPaymentStatus string
 // The states of a hold's checkout.
 const (
 	HoldPaymentPending   HoldPaymentStatus = "pending"   // the provider has not responded yet, or waits for the buyer
-	HoldPaymentSucceeded HoldPaymentStatus = "succeeded" // the hold is booked; see the booking for its payment status
+	HoldPaymentSucceeded HoldPaymentStatus = "succeeded" // the hold is booked; see the booking's payment status
 	HoldPaymentDeclined  HoldPaymentStatus = "declined"
 	HoldPaymentFailed    HoldPaymentStatus = "failed"    // nothing was charged; the hold can still be paid for
-	HoldPaymentLate      HoldPaymentStatus = "late"      // the hold expired before the payment was decided; Usher is determining its result
+	HoldPaymentLate      HoldPaymentStatus = "late"      // the hold expired first; Usher is determining the payment's result
 	HoldPaymentReturning HoldPaymentStatus = "returning" // there is no booking; a refund is in progress
 	HoldPaymentReturned  HoldPaymentStatus = "returned"  // there is no booking; the payment was refunded, or nothing was charged
 )
 
-// HoldPayment is a hold's checkout. A payment that succeeds after the hold has expired still buys the seats if they are free. Status is
-// then succeeded, Late is true and BookingID is set, although the hold itself stays expired.
+// HoldPayment is a hold's checkout. A payment that succeeds after the hold has expired still buys the seats if they are free:
+// Status is succeeded and Late and BookingID are set, but the hold stays expired.
 type HoldPayment struct {
 	Status    HoldPaymentStatus `json:"status"`
 	Method    string            `json:"method"`           // as in BookRequest.PaymentMethod

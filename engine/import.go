@@ -35,12 +35,11 @@ const (
 type ImportRequest struct {
 	Items  []ImportItem // 1…MaxImport
 	DryRun bool         // validate the items without importing them
-	// Override imports bookings even if WaitingRoom.Guarantee keeps their places for admitted buyers. ImportResult.Warning then says so.
+	// Override takes places that WaitingRoom.Guarantee keeps, with an ImportResult.Warning.
 	Override bool
 }
 
-// ImportItem is a booking as another system knows it. OrderReference is required: together with the event, it
-// identifies a booking that was already imported.
+// ImportItem is a booking from another system. OrderReference is required: with the event, it identifies an earlier import.
 type ImportItem struct {
 	EventID string
 	SeatIDs []string
@@ -55,9 +54,8 @@ type ImportItem struct {
 	BookedAt  time.Time // zero: now
 	Amount    *Money    // what was paid there; nil: nothing is known
 	PaymentID string    // the payment's id there, up to 200 bytes
-	// Tickets describes some or all of the seats and places above. Tickets that have no amount of their own share the rest of the
-	// item's Amount equally. If every ticket has an amount, that rest is a fee per booking. If the item has no Amount, it is the sum of
-	// the tickets' amounts.
+	// Tickets describes some or all of the places above. Those without an amount share the rest of the item's Amount equally. If
+	// all have one, that rest is a fee per booking. The item's Amount defaults to their sum.
 	Tickets []ImportTicket
 	OrderDetails
 }
@@ -98,15 +96,15 @@ type ImportResult struct {
 	Warning   string // set if a new booking's currency is not its event's, or if its e-mail address is invalid and was left out
 }
 
-// ImportBookings imports bookings from another system, and returns one result for each, in order. Items with the same
-// OrderReference are one order, which is imported whole or not at all, regardless of its events' limits and sale periods.
-// Items that were already imported are left unchanged, so an import can be retried after any error.
+// ImportBookings imports bookings from another system, and returns their results in order. Items with the same OrderReference are
+// imported whole or not at all, regardless of their events' limits and sale periods. Items that were already imported stay
+// unchanged, so the call can be retried after any error.
 //
-// Usher did not collect the payments for these bookings and cannot refund them: their ledgers say what the other system owes.
-// They appear in the feed as booking.imported. Imports are throttled to give claims priority.
+// Usher cannot refund these bookings: their ledgers say what the other system owes. They appear in the feed as booking.imported.
+// Imports are throttled to give claims priority.
 //
-// The returned error applies to the whole call: *InvalidError for their number, consensus errors. Some items may
-// have been imported, even a part of an order, which a retry completes.
+// The error is for the whole call: *InvalidError for the number of items, or a consensus error. A part of an order may have been
+// imported, which a retry completes.
 func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportResult, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {

@@ -108,15 +108,14 @@ func (e *PaymentRequiredError) Error() string {
 // Is makes errors.Is(err, ErrPaymentRequired) true.
 func (e *PaymentRequiredError) Is(target error) bool { return target == ErrPaymentRequired }
 
-// MoveRequest gives tickets of a booking other seats, other types, another night, or all of these. With Through or Nights it
-// changes the nights of a stay.
+// MoveRequest gives tickets other seats, types or another night, or changes the nights of a stay.
 type MoveRequest struct {
 	BookingID string
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
 	Seats map[string]string
 	Areas []AreaMove // more places of areas. Unused tickets go first, from the last one
-	// PaymentMethod, with PaymentOptions or a Receipt, pays the difference, as in BookRequest. They are not used if the new tickets cost no
-	// more. If they name collected money, by a reference or an amount, although nothing is due, the error is a *PaymentFailedError.
+	// PaymentMethod, with PaymentOptions or a Receipt, pays the difference, as in BookRequest. If nothing is due they are unused,
+	// but naming collected money, by a reference or an amount, gives a *PaymentFailedError.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
 	Receipt        Receipt
@@ -128,16 +127,15 @@ type MoveRequest struct {
 	// taking places that WaitingRoom.Guarantee keeps. Booking.Warnings then says so.
 	Override   bool
 	IfRevision string // as in CancelRequest
-	// Channel is the name of a channel whose free seats and places the tickets may take, at its prices. It is not needed for the
-	// channel that the tickets are in already. One move can take seats from only one channel, and a move by a buyer cannot take any
-	// channel's seats.
+	// Channel names the one channel whose free places the tickets may take, at its prices. It is not needed for their present
+	// channel. A buyer's move cannot take any channel's seats.
 	Channel string
 	// Best gives the best free seats to the tickets in BestFor, which are named as in Seats. Its Quantity is their number.
 	Best    *BestRequest
 	BestFor []string
 
-	// EventID exchanges the tickets for another night of their series, in which the new seats then are. If the request gives no ticket
-	// a new place, all tickets of the night go to the seats with the same ids.
+	// EventID exchanges the tickets for another night of their series, which has the new seats. If no ticket gets a new place,
+	// all tickets of the night go to the seats with the same ids.
 	EventID string
 	// EventIDs names the nights whose tickets move, as in CancelRequest. With EventID or Best it can name only one.
 	EventIDs []string
@@ -150,7 +148,7 @@ type MoveRequest struct {
 	// added night lacks a ticket's type, as with the fare of a shorter journey, a new type that all nights have applies to all of them.
 	// Best cannot be used.
 	Through string
-	// Nights lists all nights that a stay is to have, in any order, in place of the fields above that name nights, places and types.
+	// Nights lists all nights that a stay is to have, in any order. It replaces the fields above that name nights, places and types.
 	Nights []StayNight
 }
 

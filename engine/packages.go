@@ -19,8 +19,7 @@ import (
 
 // Every night stores a package's definition in its own settings.
 
-// PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
-// [eventspec.Package] has the fields.
+// PackageSpec defines a package, such as a season ticket. [eventspec.Package] has the fields.
 type PackageSpec = eventspec.Package
 
 // Errors of packages.
@@ -69,7 +68,7 @@ type PackageOffer struct {
 	PerOrder   Money  `json:"per_order"`          // the fees per booking in FirstPrice
 	PlusTax    bool   `json:"plus_tax,omitempty"` // a tax is added to FirstPrice
 
-	// TicketTypeStatus is set if some night does not sell the ticket type now. It is never TypeOnSale.
+	// TicketTypeStatus is set if some night does not sell the type now, and is never TypeOnSale.
 	TicketTypeStatus TicketTypeStatus `json:"ticket_type_status,omitempty"`
 	// SoldOut means that no seat or place of the category is on general sale on all nights. A channel may still have some.
 	SoldOut bool `json:"sold_out,omitempty"`
@@ -93,9 +92,9 @@ type PackageChange struct {
 	PackageSpec
 }
 
-// PutPackage creates or replaces a package. Holds and bookings keep their nights and prices. It is idempotent. It changes the
-// nights one by one, so after an error with OutcomeUnknown the package may be incomplete, and off sale: retry. Errors:
-// *InvalidError, ErrUnknownEvent, ErrForbidden, ErrTooManyChanges, *quota.Error, and consensus errors.
+// PutPackage creates or replaces a package, idempotently. Holds and bookings keep their nights and prices. The nights change one
+// by one, so after OutcomeUnknown the package may be incomplete and off sale: retry. Errors: *InvalidError, ErrUnknownEvent,
+// ErrForbidden, ErrTooManyChanges, *quota.Error, consensus errors.
 func (eng *Engine) PutPackage(ctx context.Context, r PackageChange) (Package, error) {
 	e := instanceOf(eng)
 	season, err := e.seasonToChange(ctx, PackageID{r.EventID, r.Name})

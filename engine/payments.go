@@ -42,8 +42,7 @@ type OpenPayment struct {
 	Since    time.Time `json:"since"`               // when it began waiting for this step
 	// Problem is the latest alarm about this payment. Only the leader of the event's group reports it.
 	Problem string `json:"problem,omitempty"`
-	// OnItsWay means that the refund was issued but has not arrived; a bank may take days. Only the leader of the event's
-	// group reports it.
+	// OnItsWay means that the refund was issued but has not arrived, which may take days. Like Problem, only the leader reports it.
 	OnItsWay bool `json:"on_its_way,omitempty"`
 }
 
@@ -53,9 +52,9 @@ type OpenPaymentPage struct {
 	Next  string        `json:"next,omitempty"` // empty on the last page
 	// FailedRefunds lists refunds that failed after their payments were completed. All of them come with the first page.
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitempty"`
-	// FailedRefundsProblem says why FailedRefunds may be incomplete; empty if it is complete.
+	// FailedRefundsProblem, if set, says why FailedRefunds may be incomplete.
 	FailedRefundsProblem string `json:"failed_refunds_problem,omitempty"`
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	// Incomplete means that items may be missing: see ErrHalted.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -72,7 +71,7 @@ type EndedPayment struct {
 type EndedPaymentPage struct {
 	Items []EndedPayment `json:"items"`
 	Next  string         `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	// Incomplete means that items may be missing: see ErrHalted.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -156,15 +155,14 @@ type EndPaymentRequest struct {
 	Reason     string // 1–255 bytes
 }
 
-// EndPayment manually resolves a refund or void that the provider may never complete, after the caller has refunded the
-// buyer some other way or written the amount off. Usher stops calling the provider for it, and marks a failed refund as
-// settled at the provider. Seats do not change, and the feed reports the refund as if the provider had made it.
+// EndPayment resolves a refund or void that the provider may never complete, once the buyer was refunded some other way or the
+// amount written off. Usher stops calling the provider for it, and marks a failed refund as settled there. Seats do not change,
+// and the feed reports the refund as usual.
 //
-// It returns the payment's current state. The call is safe to retry: it changes nothing if the payment that CheckoutID
-// names is not open.
+// It returns the payment's current state, and changes nothing unless the payment is open, so it is safe to retry.
 //
-// Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking, or a
-// dispute withholds its refund.
+// Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking, or a dispute
+// withholds its refund.
 func (a *Admin) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
 	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {

@@ -22,7 +22,7 @@ var ErrNotForResale = boxoffice.ErrNotForResale
 // ErrResaleClosed means that an event's EventSpec.Resale allows no listings, or none until the event is sold out.
 var ErrResaleClosed = bookings.ErrResaleClosed
 
-// ResaleRequest names tickets of a booking, as CancelRequest does. If none are given, it means all of them.
+// ResaleRequest names tickets of a booking, as CancelRequest does. None means all.
 type ResaleRequest struct {
 	BookingID      string
 	SeatIDs        []string
@@ -60,38 +60,37 @@ type ResaleItem struct {
 	Amount  *Money       `json:"amount,omitempty"` // what is refunded when it is sold; nil: nothing was paid
 	GivenAt time.Time    `json:"given_at"`
 	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold, withdrawn or cancelled
-	// TicketID is the id that the ticket had. It is empty if the ticket was listed before cluster version 16.
+	// TicketID is the id that the ticket had, if it was listed at cluster version 16 or later.
 	TicketID   string `json:"ticket_id,omitempty"`
 	TicketType string `json:"ticket_type,omitempty"`
 	EventID    string `json:"event_id,omitempty"` // only in a booking of several nights
 }
 
-// Resale holds the tickets that a booking has listed for resale, by night and in the order in which they were listed. A ticket that
-// was withdrawn and listed again appears once. Withdrawn tickets may be dropped after 24 hours, or beyond 1,000.
+// Resale holds a booking's listed tickets, by night and in order of listing. A ticket that was listed again appears once.
+// Withdrawn ones may be dropped after 24 hours, or beyond 1,000.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
 	Items     []ResaleItem `json:"items"`
-	// Warnings lists the rules that a request has overridden. Only GiveBack and TakeBack set it.
+	// Warnings lists the rules that GiveBack or TakeBack has overridden.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
-// GiveBack lists a booking's tickets for resale, atomically. They end, and their seats are offered to the event's waiting list
-// first. Each is refunded when someone else has bought its seat, and that payment is captured.
+// GiveBack lists a booking's tickets for resale, atomically. They end, and their seats are offered to the waiting list first.
+// Each is refunded once another buyer's payment for its seat is captured.
 //
-// Errors: *InvalidError, also for a booking over events of different series, and for a part of a table that is sold as a whole; *TicketsMissingError if
-// the remaining tickets would break a ticket rule; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
-// the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea, ErrSaleOver,
-// ErrResaleClosed, idempotency errors, and consensus errors.
+// Errors: *InvalidError, also for a booking over several series, or a part of a table that is sold whole; *TicketsMissingError if
+// the remaining tickets would break a ticket rule; *CheckedInError; ErrPaymentOpen while a move is being paid; ErrUnknownBooking,
+// ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea, ErrSaleOver, ErrResaleClosed, idempotency and
+// consensus errors.
 func (eng *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return instanceOf(eng).changeResale(ctx, &r, "resale", boxoffice.ActionGiveBack)
 }
 
-// TakeBack withdraws unsold tickets from resale and restores them to their booking, atomically. They keep their ids. It also works
-// after the sale has ended.
+// TakeBack restores unsold tickets from resale to their booking, atomically and with their ids, even after the sale has ended.
 //
-// Errors: *SeatsUnavailableError while somebody holds or is paying for one of the seats; *LimitError and *TicketsMissingError as for a claim;
-// ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *invalid.UnknownSeatError, ErrUnknownArea, idempotency errors, and
-// consensus errors.
+// Errors: *SeatsUnavailableError while somebody holds or is paying for one of the seats; *LimitError and *TicketsMissingError as
+// for a claim; ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *invalid.UnknownSeatError, ErrUnknownArea,
+// idempotency errors, and consensus errors.
 func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return instanceOf(eng).changeResale(ctx, &r, "take-back", boxoffice.ActionTakeBack)
 }

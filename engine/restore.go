@@ -56,8 +56,7 @@ type RecoverReport struct {
 	LogStore LogStore       `json:"log_store"` // of the old directory
 	Voters   []string       `json:"voters"`    // of group 0, by node id, according to the old directory
 	Groups   []RecoverGroup `json:"groups"`    // by number; the first is the directory
-	// Warnings says what may be lost, and which holds over several groups are in different states there. Each
-	// is a sentence.
+	// Warnings says in sentences what may be lost, and which holds are in different states in their groups.
 	Warnings []string `json:"warnings"`
 	// These are as in RestoreReport.
 	Erasures    int              `json:"erasures"`
@@ -70,8 +69,7 @@ type RecoverReport struct {
 // RecoverGroup describes one recovered group.
 type RecoverGroup struct {
 	GroupTotals
-	// Known is the index of the last log entry that is known to be committed. Later entries were recovered
-	// too, although they may never have been acknowledged.
+	// Known is the last index known to be committed. Later entries were recovered too, but may never have been acknowledged.
 	Known uint64 `json:"known_committed_index"`
 	Time  int64  `json:"log_time_ms"` // unix ms; the clock by which holds expire
 }
@@ -141,9 +139,9 @@ func (o RestoreOptions) explain(err error) error {
 	return input.Invalid("Replace", "%v", backup.ErrIsolatedData)
 }
 
-// Recover creates the data directory dir from the directory of one stopped node, for a cluster that has permanently
-// lost its quorum. The result is like that of Restore; the report says what may be missing. The old directory, from, is
-// locked and read, but not changed. If it is corrupt, the error is ErrDamaged.
+// Recover creates the data directory dir from that of one stopped node, for a cluster that has permanently lost its quorum. The
+// result is like that of Restore, and the report says what may be missing. from is locked and read, but not changed. If it is
+// corrupt, the error is ErrDamaged.
 func Recover(ctx context.Context, from, dir string, o RestoreOptions) (*RecoverReport, error) {
 	return RecoverWith(ctx, from, dir, o, BackupSource{})
 }
@@ -229,38 +227,37 @@ type BackupSource struct {
 	Decrypt func(sealed []byte) ([]byte, error)
 	// At is the moment to restore, by the wall clock of the node that uploaded the backup. Zero means the latest moment.
 	At time.Time
-	// File, if not nil, is a backup that [Engine.Backup] has written. It is restored instead of a cut, and only the erasures and
-	// decisions about access come from Store, even beyond its retention time. At must be zero.
+	// File, if set, is a backup from [Engine.Backup] to restore instead of a cut. Only erasures and decisions about access then
+	// come from Store, even beyond its retention time. At must be zero.
 	File io.Reader
 	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At.
 	AllowPartial bool
 	// Progress, if not nil, is called after each object that was read. total changes if the restore has to fall back.
 	Progress func(done, total int)
-	// ErasuresFrom lists more continuous backups whose erasures and decisions about access are applied: the backups of the clusters
-	// that were restored from this data before. Decrypt must open them too.
+	// ErasuresFrom lists the continuous backups of clusters that were restored from this data before, whose erasures and
+	// decisions about access are applied too. Decrypt must open them.
 	ErasuresFrom []objectstore.Store
 }
 
 // RestoreReport describes the cut that was restored from a continuous backup.
 type RestoreReport struct {
-	// Cut is the time of the cut. Nothing that was committed later is in it. If nothing changed for a while, it can be well before At.
+	// Cut is the time of the cut, which is well before At if nothing changed for a while.
 	Cut time.Time `json:"cut"`
 	// Oldest and Newest are the first and the last moment that the store has.
 	Oldest time.Time     `json:"oldest"`
 	Newest time.Time     `json:"newest"`
 	Groups []GroupTotals `json:"groups"` // by number; the first is the directory
-	// Erasures counts the erasures of personal data after the cut, which were applied again.
+	// Erasures counts the erasures after the cut, which were repeated.
 	Erasures int `json:"erasures"`
 	// Partial is true if AllowPartial was needed.
 	Partial bool `json:"partial"`
 	// Warnings names corrupt objects, and says what is missing because of them or of a gap.
 	Warnings []string `json:"warnings"`
-	// RevokedKeys lists the ids of the API keys that were revoked after the cut, and were revoked again.
+	// RevokedKeys lists the ids of the API keys whose revocation after the cut was repeated.
 	RevokedKeys []string         `json:"revoked_keys,omitempty"`
 	Unfinished  []UnfinishedSale `json:"unfinished_sales,omitempty"`
 	Access      AccessReport     `json:"access,omitzero"`
-	// Isolated is true if the result is an isolated copy, as it is without RestoreOptions.Replace and Live. VerifyFrom sets it if
-	// the backup is that of such a copy.
+	// Isolated is true for an isolated copy or, in VerifyFrom, the backup of one.
 	Isolated bool `json:"isolated,omitempty"`
 }
 

@@ -21,8 +21,8 @@ import (
 
 // Each line of a waiting room is a room of its own in the code.
 
-// Rooms has the calls of those who run a waiting room: its state and pace, its invitations, and the proofs of its admissions and its draw.
-// Buyers need none of them; they begin with [Engine.Join]. Its methods are safe for concurrent use.
+// Rooms has the calls for those who run a waiting room. Buyers begin with [Engine.Join] instead. Its methods are safe for
+// concurrent use.
 type Rooms struct {
 	eng *Engine
 }
@@ -45,8 +45,7 @@ type Room struct {
 
 	Channel string `json:"channel,omitempty"` // this and LineID are set for the line of a channel: see WithLine
 	LineID  string `json:"line_id,omitempty"`
-	// Lines describes the channels' lines. It is set only for staff, and only in the Room of the general line. The counts below do not
-	// include these lines.
+	// Lines describes the channels' lines, for staff and in the general line only. The counts below exclude them.
 	Lines []ChannelLine `json:"lines,omitempty"`
 
 	MaxActive       int    `json:"max_active"` // this and NewPerMinute are as in WaitingRoom, or as SetRoom has changed them
@@ -60,8 +59,8 @@ type Room struct {
 	// a slow system (usher, payments or shop), or be ramp_up while the pace is still rising. It is empty if nothing holds the
 	// line back, or the room admits nobody.
 	LimitedBy string `json:"limited_by,omitempty"`
-	// HealthReports says whether the shop still sends its HealthReport: "arriving" or "stopped". It is set only in a room with the
-	// automatic pace, after the first report. While it is "stopped", the pace does not rise.
+	// HealthReports is "arriving" or "stopped", once a room with the automatic pace has had a HealthReport. While it is
+	// "stopped", the pace does not rise.
 	HealthReports string `json:"health_reports,omitempty"`
 
 	Joined         int               `json:"joined"`                // all queue tickets ever given
@@ -92,8 +91,8 @@ type RoomChange struct {
 	State        *string // as in Room
 	Reason       string  // shown to waiting holders; only with State
 	RotateKey    bool    // sign new tokens with a new key; tokens signed with the previous key stay valid
-	// Message is shown to everybody in the lobby and in line, also to those who join later, until it is replaced. "" withdraws it. It is
-	// one line of at most MaxRoomMessage bytes.
+	// Message is shown to everybody who waits or joins later, until it is replaced. "" withdraws it. It is one line of at most
+	// MaxRoomMessage bytes.
 	Message *string
 }
 
@@ -254,8 +253,8 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 	return nil
 }
 
-// RoomKeys returns the keys that can have signed a valid token, the current one first. With them a shop can
-// verify tokens itself. Keep them secret: they also allow anyone to create tokens.
+// RoomKeys returns the keys that can have signed a valid token, the current one first, so that a shop can verify tokens itself.
+// Keep them secret: they can also create tokens.
 func (rooms *Rooms) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error) {
 	_, room, err := instanceOf(rooms.eng).eventRoom(ctx, eventID)
 	if err != nil {

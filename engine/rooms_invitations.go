@@ -26,8 +26,8 @@ const (
 type Invitation struct {
 	// Code is compared without regard to case, spaces and dashes. It has 4–40 letters, digits, and characters of "- ._/".
 	Code string `json:"code"`
-	// Seats is the most seats and places that the holder may have in each of the waiting room's events, held plus
-	// booked: 1…1000. 0 means no limit but that of the event. The Seats of several invitations of a holder add up.
+	// Seats, 1…1000, limits the places that the holder may have held and booked in each of the room's events. 0 leaves only the
+	// event's limit. A holder's invitations add up.
 	Seats int `json:"seats,omitempty"`
 
 	// The next two fields are set only in the results of Invitations.
@@ -45,7 +45,7 @@ type InvitationCounts struct {
 type InviteRequest struct {
 	EventID string
 	List    []Invitation // an unguessable Code is generated for each one that has none
-	// IdempotencyKey makes it safe to retry a request that needs new codes: it gets the same ones again.
+	// IdempotencyKey gives a retry the same generated codes.
 	IdempotencyKey string
 }
 

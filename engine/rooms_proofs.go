@@ -18,8 +18,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// VerifyRequest asks whether an admission token is valid. It is for shops that sell without Usher and use
-// only its waiting room.
+// VerifyRequest asks whether an admission token is valid, for shops that use only Usher's waiting room.
 type VerifyRequest struct {
 	EventID  string
 	HolderID string // as in JoinRequest; empty: do not check the holder

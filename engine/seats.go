@@ -44,12 +44,11 @@ type SeatMap struct {
 
 	Areas []AreaCount // in chart order; empty for events created before areas were counted
 
-	// Stale is how long this process had not heard from a leader of the event's group, which bounds how old the map may be. It is 0
-	// if there was a leader.
+	// Stale is how long this process had not heard from the group's leader, which bounds the map's age. It is 0 if there was a leader.
 	Stale time.Duration
 
-	// Versions holds the event's version at the last change of each seat, and AreaVersions at that of each area. 0 means never
-	// changed. Only Engine.SeatVersions fills them.
+	// Versions and AreaVersions hold the version of each seat's and area's last change, or 0 for none. Only Engine.SeatVersions
+	// fills them.
 	Versions, AreaVersions []uint64
 }
 
@@ -76,8 +75,8 @@ type Cursor struct {
 	Version uint64
 }
 
-// Delta is the net change of an event's seats and areas between two versions. Each seat is in it at most
-// once, in ascending order; a seat that changed and changed back may be included.
+// Delta is the net change between two versions. It lists each seat at most once, in ascending order, and may include one that has
+// changed back.
 type Delta struct {
 	From, To uint64 // versions of the event
 	Seats    []SeatChange
@@ -245,9 +244,9 @@ func seatChanges(ref *catalog.Event, raw []inventory.Change) []SeatChange {
 // MaxAlternatives is the most groups of seats that Alternatives returns.
 const MaxAlternatives = 10
 
-// Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
-// price category of the first wanted seat; the nearest groups come first. All were free at one moment on the local
-// replica, and none is reserved. It scans every seat if few are free, so call it when a buyer asks, not for every rejection.
+// Alternatives proposes up to max groups of len(seatIDs) adjacent seats in the first wanted seat's category, nearest first. All
+// were free at one moment on the local replica, and none is reserved. It may scan every seat, so call it when a buyer asks, not
+// for every rejection.
 func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))

@@ -93,10 +93,10 @@ type Availability struct {
 // SpanOffer says how many places of a category or an area are free throughout a span, and what they cost.
 type SpanOffer struct {
 	Left int `json:"left"`
-	// Amount is what a quote for the cheapest of these places would say, with all fees and taxes, and without a ticket type. It is
-	// zero if no place is left, or if no event has prices.
+	// Amount is the quote for the cheapest of these places, with fees and taxes and without a ticket type. It is zero if none is
+	// left, or no event has prices.
 	Amount Money `json:"amount,omitzero"`
-	// MaxAmount is the same for the most expensive of these places. It is zero if all cost the same.
+	// MaxAmount is that of the most expensive, or zero if all cost the same.
 	MaxAmount Money `json:"max_amount,omitzero"`
 }
 

@@ -14,11 +14,10 @@ import (
 // recheckNightsEvery bounds how late a watcher sees an added night or an ended sale, neither of which signals it.
 const recheckNightsEvery = 2 * time.Second
 
-// SpanWatcher follows the map of a span or a package on the local replica. It has no queue: a slow reader skips maps. It notices a
-// change of seats at once, and within two seconds that an event was added or that its sale has ended. It must not be used concurrently,
-// except for Close.
+// SpanWatcher follows the map of a span or a package on the local replica. A slow reader skips maps. It sees a change of seats at
+// once, and an added event or an ended sale within two seconds. Only Close may be called concurrently.
 type SpanWatcher struct {
-	impl any // *nightsWatcher, hidden to keep builds fast: see instance.go
+	impl any // *nightsWatcher: see instance.go
 }
 
 type nightsWatcher struct {

@@ -22,9 +22,8 @@ const (
 	MaxOnHand     = inventory.MaxOnHand  // unsold units of one item
 )
 
-// Stock counts units of named items, such as sneakers in sizes or the places of courses. It is an event without a date, whose areas are
-// the items, so its id works in every call that takes an event's: [Engine.ChangeEvent] gives it limits, prices or a waiting room. Its
-// methods are safe for concurrent use.
+// Stock counts units of named items, such as sneakers in sizes. Its id works in every call that takes an event's:
+// [Engine.ChangeEvent] gives it limits, prices or a waiting room. Its methods are safe for concurrent use.
 type Stock struct {
 	eng *Engine
 	id  string

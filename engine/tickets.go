@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Within a booking the log knows a ticket by a number, its code, from which the public id is derived. A ticket gets a new code when it
-// is moved or reissued. Its Key stays the same, and its check-in and its name are stored under that key.
+// The log numbers a booking's tickets by a code, from which the public id is derived. A moved or reissued ticket gets a new code,
+// but keeps the Key under which its check-in and name are stored.
 
 // SignedTicket is a ticket with the text of its code.
 type SignedTicket struct {
@@ -60,7 +60,6 @@ func (eng *Engine) SignedTickets(ctx context.Context, bookingID string) ([]Signe
 	return instanceOf(eng).sign(ctx, b.Tickets, b.Code)
 }
 
-// sign returns tickets with their signed texts. Each event has a key of its own.
 func (e *instance) sign(ctx context.Context, list []Ticket, bookingCode string) ([]SignedTicket, error) {
 	out := make([]SignedTicket, len(list))
 	var key tickets.SigningKey
@@ -86,7 +85,6 @@ func (e *instance) sign(ctx context.Context, list []Ticket, bookingCode string) 
 func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
 	e := instanceOf(eng)
 
-	// Find the ticket, and check that it is still valid in its event and in the other events of its booking.
 	var ticketRef boxoffice.TicketRef
 	var ref *catalog.Event
 	found, err := read(ctx, e, e.ticket(text, &ticketRef), func(v txn.View, _ uint32) (Ticket, error) {
@@ -116,7 +114,7 @@ func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket,
 	return signed[0], nil
 }
 
-// ticket returns the catalog.Target that resolves a signed ticket or a ticket's id. Resolving it also writes the ticket to t.
+// ticket returns a Target for a signed ticket or a ticket's id. Resolving it writes the ticket to t.
 func (e *instance) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
 		ref, *t, err = tickets.Find(ctx, c, e.access, text)
@@ -124,8 +122,7 @@ func (e *instance) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
 	}
 }
 
-// addTickets adds the attendees' names of one night to a booking and, if withTickets is true, that night's tickets. index is the night's
-// index in money.Nights, and v is the view of its event.
+// addTickets adds the names and, with withTickets, the tickets of money.Nights[index], whose event v shows.
 func addTickets(booking *Booking, v txn.View, money *account.Booking, index int, order *boxoffice.Order, withTickets bool) {
 	withTickets = withTickets && !v.Settings.IsStock()
 	if !withTickets && len(order.Names) == 0 {

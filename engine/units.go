@@ -87,7 +87,7 @@ func (eng *Engine) Assign(ctx context.Context, r AssignRequest) (Booking, error)
 	})
 }
 
-// unitError explains ErrUnitUnavailable and ErrTooFewUnits. The latter can be about an area of a new chart, which ref lacks.
+// unitError allows for ErrTooFewUnits about an area of a new chart, which ref lacks.
 func unitError(ref *catalog.Event, res *shard.Result) error {
 	areas := ref.Chart.Areas()
 	units := catalog.UnitsOf(ref.Chart)
@@ -113,7 +113,6 @@ type unitsOfNight struct {
 	units []string
 }
 
-// assignedUnits groups the nights of a booking by unit.
 func assignedUnits(nights []unitsOfNight) (all []AssignedUnit) {
 	slices.SortFunc(nights, func(a, b unitsOfNight) int { return catalog.InOrder(a.event, b.event) })
 	for _, night := range nights {
@@ -132,8 +131,8 @@ func assignedUnits(nights []unitsOfNight) (all []AssignedUnit) {
 // NightUnits says which stay has which unit on one night.
 type NightUnits struct {
 	EventID string `json:"event_id"`
-	// EndsAt is when the night is over, and the next becomes the current one. That is the end of its sale, but not before 04:00 and not
-	// after 12:00 on the next day. It is zero if the event has no units.
+	// EndsAt is when the next night becomes the current one: the end of this night's sale, but between 04:00 and 12:00 on the
+	// next day. It is zero if the event has no units.
 	EndsAt     time.Time    `json:"ends_at,omitzero"`
 	Units      []Unit       `json:"units"`      // in chart order
 	Unassigned []Unassigned `json:"unassigned"` // in the order of their sale
@@ -198,7 +197,6 @@ func (s *Spans) Units(ctx context.Context, eventID string) (NightUnits, error) {
 	return night, nil
 }
 
-// stayOfNight is a booking record with places in areas that have units.
 type stayOfNight struct {
 	record     uint32
 	units      []string

@@ -13,13 +13,11 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A voucher either comes with the event's settings, or is added later. Package vouchers stores and finds both kinds.
-
 // VoucherUse is an event's voucher with its usage.
 type VoucherUse struct {
 	Code string `json:"code"`
 	Voucher
-	Used int `json:"used"` // the number of holds and bookings that currently use it; a use is freed when one ends
+	Used int `json:"used"` // the holds and bookings that use it now
 	// TicketsUsed is the number of their tickets. A ticket is freed when it is cancelled or resold.
 	TicketsUsed int `json:"tickets_used"`
 }
@@ -38,8 +36,7 @@ type VoucherQuery struct {
 	Limit   int    // 1…1000; 0 means 1000, or all that are in the event's settings if these are more
 }
 
-// VoucherPage is a page of vouchers. Those in the event's settings come first, by code, and then the others in the order in
-// which they were added.
+// VoucherPage lists the vouchers of the event's settings first, by code, and then the others in the order of their addition.
 type VoucherPage struct {
 	Items []VoucherUse `json:"items"`
 	Next  string       `json:"next,omitempty"` // empty: there are no more
@@ -48,7 +45,6 @@ type VoucherPage struct {
 // ListVouchers returns a page of an event's vouchers. Errors: *InvalidError, ErrUnknownEvent, read errors.
 func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPage, error) {
 	return read(ctx, instanceOf(eng), catalog.EventID(q.EventID), func(v txn.View, _ uint32) (page VoucherPage, err error) {
-		// Read a page of all vouchers, or only the voucher with the given code.
 		var list []pricing.CodedVoucher
 		if code := pricing.Code(q.Code); q.Code == "" {
 			list, page.Next, err = vouchers.Page(v, q.After, cmp.Or(q.Limit, max(1000, len(v.Settings.Vouchers))))
@@ -56,7 +52,6 @@ func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPag
 			list = append(list, pricing.CodedVoucher{Code: code, Voucher: one})
 		}
 
-		// Add how often each voucher has been used.
 		page.Items = make([]VoucherUse, len(list))
 		for i, one := range list {
 			used := vouchers.Usage(v, &one)
@@ -81,10 +76,10 @@ type AddedVouchers struct {
 	Warnings []chart.Problem        `json:"warnings"` // about codes that are easy to guess; never nil
 }
 
-// AddVouchers adds vouchers to an event, at any time. They work like the vouchers in the event's settings. An event's prices can be
-// changed only a limited number of times, but adding vouchers does not count as such a change. Nothing is added if one is invalid. A
-// long list takes several log entries, so after an error with OutcomeUnknown a part of it may have been added: retry. Errors:
-// *InvalidError, ErrUnknownEvent, ErrTooManyVouchers, *quota.Error, idempotency errors, and consensus errors.
+// AddVouchers adds vouchers to an event, at any time. They work like those in the event's settings, but do not count toward the
+// limit on changes of prices. Nothing is added if one is invalid. A long list takes several log entries, so after an error with
+// OutcomeUnknown a part of it may have been added: retry. Errors: *InvalidError, ErrUnknownEvent, ErrTooManyVouchers,
+// *quota.Error, idempotency errors, and consensus errors.
 func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVouchers, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
@@ -125,9 +120,9 @@ type VoucherWithdrawal struct {
 	IdempotencyKey string   // as in EventSpec
 }
 
-// WithdrawVouchers withdraws vouchers, whether they came with the event's settings or from AddVouchers, and returns how many of
-// them the event had. No limit prevents that. Holds and bookings keep their discounts. Errors: ErrUnknownEvent, idempotency errors,
-// and consensus errors, as for AddVouchers.
+// WithdrawVouchers withdraws vouchers of the event's settings or of AddVouchers, regardless of any limit, and returns how many of
+// them the event had. Holds and bookings keep their discounts. Errors: ErrUnknownEvent, idempotency errors, and consensus errors,
+// as for AddVouchers.
 func (eng *Engine) WithdrawVouchers(ctx context.Context, r VoucherWithdrawal) (int, error) {
 	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
 	if err != nil {

@@ -20,8 +20,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// When seats that suit a party become free, the log holds them for it; that hold is the party's offer. A waiting list is not a waiting
-// room, which is the queue before a sale.
+// The hold that the log makes for a waiting party is its offer.
 
 // Errors of waiting lists.
 var (
@@ -74,15 +73,15 @@ type WaitRequest struct {
 
 // WaitChoices are a party's acceptable categories and its maximum price, as in SeatRequest.
 type WaitChoices struct {
-	// Categories take the place of WaitRequest.Category. Categories that cost more than MaxPrice when the party joins are dropped, so
-	// a WaitlistEntry lists only the remaining ones.
+	// Categories replaces WaitRequest.Category. Those that cost more than MaxPrice at the join are dropped, and missing from the
+	// WaitlistEntry.
 	Categories []string `json:"categories,omitempty"`
 	// MaxPrice is compared with the prices and ticket types at the time of the join.
 	MaxPrice *Money `json:"max_price,omitempty"`
 }
 
-// OfferTickets are the ticket types and the voucher for a party's offer. They are checked like those of a claim for the best
-// seats. The prices are those at the time of the offer, and the voucher is not used, or kept for the party, before then.
+// OfferTickets are the ticket types and the voucher for a party's offer, checked as in a claim for the best seats. Prices are
+// those at the time of the offer, and the voucher is neither used nor kept before then.
 type OfferTickets struct {
 	Types    map[string]int // how many of the party are of each ticket type; the others have none
 	Voucher  string
@@ -150,21 +149,21 @@ type WaitlistEntry struct {
 	BookingID  string     `json:"booking_id,omitempty"`      // that the offer became
 	Email      string     `json:"email,omitempty"`
 
-	// Tickets is nil if the party has asked for no ticket types and no voucher. In JSON it has another name than the tickets of a
-	// booking, because readers of the feed may decode both into one type.
+	// Tickets is nil without ticket types or a voucher. Its JSON name differs from that of a booking's tickets, because readers
+	// of the feed may decode both into one type.
 	Tickets *EntryTickets `json:"pricing,omitempty"`
 	// Choices is nil unless the party has several categories or a maximum price. Category is then the first one.
 	Choices *WaitChoices `json:"choices,omitempty"`
 }
 
-// JoinWaitlist puts a party on the waiting list of an event. When enough matching seats become free, and no earlier party can use
-// them, they are held for the party's holder. The hold lasts for the event's HoldSeconds, but not beyond the end of the sale. Such a
-// hold needs no admission. If the holder does not book it, the seats go to the next party.
+// JoinWaitlist puts a party on an event's waiting list. When matching seats become free that no earlier party can use, they are
+// held for it without an admission, for the event's HoldSeconds but not beyond the end of the sale. Unless they are booked, they
+// go to the next party.
 //
-// If the event has a waiting room, the party joins on the same conditions as in Join, and gets no offer before everybody who
-// is in the room now has left it. Errors: *InvalidError, ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError,
-// ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, ErrRoomClosed, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed,
-// guest.ErrNetworkLimit, a claim's errors about ticket types and vouchers, idempotency errors, and consensus errors.
+// If the event has a waiting room, the party joins on the same conditions as in Join, and gets no offer before everybody who is
+// in the room now has left it. Errors: *InvalidError, ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError, ErrWaitlistFull,
+// ErrNotOnSale, ErrNoPlan, ErrRoomClosed, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed, guest.ErrNetworkLimit,
+// a claim's errors about ticket types and vouchers, idempotency errors, and consensus errors.
 func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
@@ -176,7 +175,6 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		return WaitlistEntry{}, err
 	}
 
-	// Build what the command needs apart from the event's settings: the holder, the contact and the maximum price.
 	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000, Mark: markOf(ctx, e.replicas)}
 	cmd.Contact.Email, err = billing.Email(r.Email)
 	if err != nil {
@@ -202,23 +200,20 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		return WaitlistEntry{}, err
 	}
 
-	// The rules of the event's waiting room apply to the party too.
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
 
-	// In a txn.Op, Command builds the command, Rejected turns a rejection into an error, and ReadBack builds the response. Fields and
-	// NumberedFields are two forms of the request's fingerprint: with the category's name, and with its number in the chart.
+	// Fields identifies the request by its category's name, and NumberedFields by its number.
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
 		Fields: r.fingerprint(holder, cmd.Contact.Email, strconv.Quote(r.Category)), // a retry may come after the category was renamed
 		NumberedFields: func(ref *catalog.Event) (_ []string, err error) {
-			cmd.Wish, err = waitCriteria(ref, &r) // the seats that the party waits for, which Command needs too
+			cmd.Wish, err = waitCriteria(ref, &r) // Command needs this too
 			return r.fingerprint(holder, cmd.Contact.Email, fmt.Sprint(cmd.Wish.Category)), err
 		},
-		// With a voucher, ticket types or an invitation, the checks in Command may fail. Optimistic makes sure that a wrong code
-		// costs no log entry, and that a retry gets its first response even if the code was withdrawn since.
+		// A wrong code must cost no log entry, and a retry must get its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
 			checkJoin := func(v txn.View) error {
@@ -250,8 +245,6 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 	})
 }
 
-// fingerprint returns the fields that tell a retry from another request with the same idempotency key. holder and email are in their
-// canonical forms, and category stands for r.Category.
 func (r *WaitRequest) fingerprint(holder, email, category string) []string {
 	seats := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
 	if r.Choices != nil {
@@ -304,8 +297,7 @@ func (t *OfferTickets) isEmpty() bool {
 	return len(t.Types) == 0 && t.Voucher == ""
 }
 
-// fingerprint returns the fields that tell a retry from another request. It leaves out Channels, which describe the caller and not
-// the request.
+// fingerprint leaves out Channels, which describe the caller and not the request.
 func (t *OfferTickets) fingerprint() (fields []string) {
 	if t.isEmpty() {
 		return nil
@@ -316,7 +308,6 @@ func (t *OfferTickets) fingerprint() (fields []string) {
 	return append(fields, t.Voucher)
 }
 
-// offerTerms checks the tickets of a party as those of a claim for the best seats, and converts them to the log's form.
 func offerTerms(ctx context.Context, tickets *OfferTickets, ref *catalog.Event, quantity int) (none boxoffice.Terms, err error) {
 	if tickets.isEmpty() {
 		return none, nil
@@ -334,7 +325,6 @@ func offerTerms(ctx context.Context, tickets *OfferTickets, ref *catalog.Event, 
 		}
 	}
 
-	// hideReserved removes the ticket types that the caller may not buy. build then checks the request, and fills in builder.terms.
 	var noChannelKey [16]byte
 	if err = builder.hideReserved(identityFrom(ctx), tickets.Channels, noChannelKey); err == nil {
 		err = withoutBest(builder.build(quantity))
@@ -342,7 +332,7 @@ func offerTerms(ctx context.Context, tickets *OfferTickets, ref *catalog.Event, 
 	return boxoffice.Terms{Events: []boxoffice.EventTerms{*builder.terms}}, err
 }
 
-// withoutBest converts an error about a claim for the best seats to one about a party, whose fields are not nested.
+// withoutBest renames an error's field for a party, whose fields are not nested.
 func withoutBest(err error) error {
 	if bad, ok := errors.AsType[*InvalidError](err); ok {
 		return input.Invalid(strings.TrimPrefix(bad.Field, "best."), "%s", bad.Problem)
@@ -350,8 +340,7 @@ func withoutBest(err error) error {
 	return err
 }
 
-// joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. It returns nil if there
-// is no room.
+// joinThroughRoom adds to cmd what the waiting room must know of the party. It returns nil if there is no room.
 func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
 	if ref.Settings.WaitingRoom == nil { // a room may have been added that this replica does not know yet
 		current, err := e.catalog.Current(ctx, ref)

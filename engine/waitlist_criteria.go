@@ -12,16 +12,14 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// The log stores what a party asks for as a boxoffice.Wish. It knows a category by its number in the chart, from 1; 0 means any. The
-// preferred category is in Category, and the others in Fallbacks, which is padded with zeros.
+// A boxoffice.Wish numbers categories from 1, and 0 means any. The preferred one is in Category, and the others in Fallbacks,
+// padded with zeros.
 
-// waitCriteria converts what a party wants to the log's form.
 func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 	if err := input.InRange("quantity", r.Quantity, 1, MaxParty); err != nil {
 		return boxoffice.Wish{}, err
 	}
 
-	// Validate the criteria as those of a claim for the best available seats, which has the same fields.
 	builder := itemBuilder{ref: ref, in: ItemRequest{Best: &BestRequest{
 		Quantity: r.Quantity, Category: r.Category, Apart: r.Apart, Accessible: r.Accessible, Companion: r.Companion,
 	}}}
@@ -38,8 +36,7 @@ func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 	return withChoices(ref, wish, r)
 }
 
-// withChoices adds a party's acceptable categories to wish, without those that cost more than its maximum price now. It chooses them
-// as a waiting room would for the same request.
+// withChoices adds the acceptable categories that are now within the maximum price, chosen as a waiting room would.
 func withChoices(ref *catalog.Event, wish boxoffice.Wish, r *WaitRequest) (boxoffice.Wish, error) {
 	offer := boxoffice.QueueOffer{Party: wish}
 	names := r.Choices.Categories
@@ -53,9 +50,8 @@ func withChoices(ref *catalog.Event, wish boxoffice.Wish, r *WaitRequest) (boxof
 		names = []string{r.Category}
 	}
 
-	// Convert the categories to their numbers.
 	for i, name := range names {
-		number := uint32(1 + slices.IndexFunc(inChart, func(c chart.Category) bool { return c.Name == name })) // 0 if not found
+		number := uint32(1 + slices.IndexFunc(inChart, func(c chart.Category) bool { return c.Name == name }))
 		if number == 0 {
 			return wish, input.Invalid(fmt.Sprintf("categories[%d]", i), "the chart has no category %q", name)
 		} else if slices.Contains(offer.Categories, number) {
@@ -77,7 +73,6 @@ func withChoices(ref *catalog.Event, wish boxoffice.Wish, r *WaitRequest) (boxof
 		}
 	}
 
-	// Keep the categories that are within the maximum price.
 	wish, ok := offer.Wish(ref.Prices.OfferRules(), uint16(len(inChart)))
 	if !ok {
 		return wish, input.Invalid("max_price", "is below the price of every wanted category")
@@ -85,7 +80,6 @@ func withChoices(ref *catalog.Event, wish boxoffice.Wish, r *WaitRequest) (boxof
 	return wish, nil
 }
 
-// entryChoices returns a party's categories and maximum price, or nil if it has neither several categories nor a maximum.
 func entryChoices(ref *catalog.Event, party *boxoffice.Party) *WaitChoices {
 	if party.MaxPrice == nil && party.Wish.Fallbacks[0] == 0 {
 		return nil
@@ -102,8 +96,7 @@ func entryChoices(ref *catalog.Event, party *boxoffice.Party) *WaitChoices {
 	return choices
 }
 
-// checkParty rejects a party that the event's limits do not allow, or that the event could not seat even if all its seats were
-// free.
+// checkParty rejects a party that the event could not seat even if all its seats were free.
 func checkParty(v txn.View, r *WaitRequest, wish *boxoffice.Wish) error {
 	if err := cmp.Or(checkClaimSize(v.Event, r.Quantity), checkCompanions(v.Event, r.Accessible, r.Companion)); err != nil {
 		return err

@@ -67,8 +67,7 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 		after = binary.BigEndian.Uint32(b)
 	}
 
-	// Scan the parties in batches until the page is full. The lock is released between batches, and only the first waits for the
-	// replica to be current.
+	// The lock is released between batches, and only the first waits for the replica to be current.
 	page := WaitlistPage{Items: []WaitlistEntry{}}
 	more := true
 	reader := txn.Fresh
@@ -96,7 +95,7 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 	return page, nil
 }
 
-// partyID returns the catalog.Target that resolves and verifies an entry's id. The log calls an entry a party.
+// partyID resolves an entry's id. The log calls an entry a party.
 func partyID(id string) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		if id == "" {
@@ -108,7 +107,7 @@ func partyID(id string) catalog.Target {
 			return nil, 0, err
 		}
 
-		// The id must have been made with the party's own cipher, or it is forged.
+		// An id that was not made with the party's own cipher is forged.
 		return ref, raw.Number, txn.Read(ctx, ref, func(v txn.View) error {
 			party, found := v.Office.Party(v.No, raw.Number)
 			if !found {
@@ -123,12 +122,10 @@ func partyID(id string) catalog.Target {
 	}
 }
 
-// localParty reads entry n of an event's waiting list from this replica.
 func localParty(ctx context.Context, ref *catalog.Event, n uint32) (WaitlistEntry, error) {
 	return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, n) })
 }
 
-// partyOf returns entry n of the waiting list in v, or ErrUnknownEntry.
 func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
 	p, found := v.Office.Party(v.No, n)
 	if !found {
@@ -138,14 +135,13 @@ func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
 	return waitlistEntry(v.Event, &p), nil
 }
 
-// expireAfterSale brings a party's status up to date. The stored status may be old, because no log entry marks the end of a sale.
+// expireAfterSale corrects the stored status, because no log entry marks the end of a sale.
 func expireAfterSale(v txn.View, p *boxoffice.Party) {
 	if p.Status == boxoffice.PartyWaiting && v.Inventory().SaleOver(v.Now) {
 		p.Status = boxoffice.PartyLapsed
 	}
 }
 
-// waitlistEntry converts the log's record of a party.
 func waitlistEntry(ref *catalog.Event, party *boxoffice.Party) WaitlistEntry {
 	ciphers := ref.Ciphers.At(party.FirstHold, party.Salt)
 	entry := WaitlistEntry{
@@ -153,7 +149,7 @@ func waitlistEntry(ref *catalog.Event, party *boxoffice.Party) WaitlistEntry {
 		Quantity: int(party.Wish.Quantity), Apart: party.Wish.Apart, Accessible: int(party.Wish.Accessible), Companion: int(party.Wish.Companion),
 		Status: waitStatus[party.Status], JoinedAt: unixMilli(party.JoinedAt), Tickets: entryTickets(party), Choices: entryChoices(ref, party), Email: party.Contact.Email,
 	}
-	if party.Wish.Category > 0 { // categories count from 1, and 0 means any
+	if party.Wish.Category > 0 {
 		entry.Category = ref.Chart.Chart().Categories[party.Wish.Category-1].Name
 	}
 	if party.Status == boxoffice.PartyWaiting {
@@ -171,14 +167,13 @@ func waitlistEntry(ref *catalog.Event, party *boxoffice.Party) WaitlistEntry {
 	return entry
 }
 
-// entryTickets returns a party's ticket types and the state of its voucher, or nil if it has asked for neither.
 func entryTickets(party *boxoffice.Party) *EntryTickets {
 	tickets := EntryTickets{TypesDropped: party.TypesLost}
 	switch {
 	case party.Terms.Voucher == "" && len(party.Terms.Types) == 0 && !party.TypesLost:
 		return nil
-	case party.Terms.Voucher == "": // only ticket types
-	case party.Hold == 0: // no offer yet
+	case party.Terms.Voucher == "":
+	case party.Hold == 0:
 		tickets.Voucher = VoucherPending
 	case party.VoucherLost:
 		tickets.Voucher = VoucherRejected

@@ -12,23 +12,19 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Nothing is queued for a watcher. It remembers the version that its caller knows, and reads the net change since then from this node's
-// replica.
-
-// Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one
-// larger delta. It must not be used concurrently, except for Close.
+// Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one larger delta. Only Close
+// may be called concurrently.
 type Watcher struct {
-	impl any // *eventWatcher, hidden to keep builds fast: see instance.go
+	impl any // *eventWatcher: see instance.go
 }
 
-// eventWatcher is the state behind a Watcher.
 type eventWatcher struct {
 	e       *instance
-	ref     *catalog.Event // the event as it was when the watch began, with its epoch at that time
+	ref     *catalog.Event // as it was when the watch began
 	at      uint64         // the version up to which the caller knows the event
-	changed *watch.One     // the subscription that signals changes of the event
-	closed  chan struct{}  // is closed with the watcher
-	once    sync.Once      // makes close idempotent
+	changed *watch.One
+	closed  chan struct{}
+	once    sync.Once
 }
 
 // Watch follows an event's seats from a version on. With the zero Cursor, the first delta has every seat
@@ -46,14 +42,13 @@ func (eng *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Wat
 	return &Watcher{e.watch(ref, from.Version)}, nil
 }
 
-// watch returns a watcher for a caller who knows an event up to the version at.
 func (e *instance) watch(ref *catalog.Event, at uint64) *eventWatcher {
 	return &eventWatcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.Group, No: ref.No}), closed: make(chan struct{})}
 }
 
-// Next waits until the event has changed since the last delta, and returns the net change. It returns an
-// error if ctx ends, the watcher is closed (ErrClosed), or the engine ends. The error is ErrEpochChanged if the event
-// has moved to another chart: read its SeatMap, and watch it from there. It is ErrUnknownEvent if the event was deleted.
+// Next waits for a change since the last delta, and returns the net change. Errors: that of ctx or of the ended engine;
+// ErrClosed; ErrUnknownEvent if the event was deleted; ErrEpochChanged if it has moved to another chart: read its SeatMap, and
+// watch from there.
 func (watcher *Watcher) Next(ctx context.Context) (Delta, error) {
 	w := watcher.impl.(*eventWatcher)
 	for {
@@ -81,7 +76,6 @@ func (watcher *Watcher) Next(ctx context.Context) (Delta, error) {
 	}
 }
 
-// cursor returns the event's current epoch and version.
 func (w *eventWatcher) cursor() (c Cursor, err error) {
 	var epoch [16]byte
 	deleted := false
@@ -101,12 +95,10 @@ func (w *eventWatcher) cursor() (c Cursor, err error) {
 	return c, err
 }
 
-// wait blocks until the event may have changed.
 func (w *eventWatcher) wait(ctx context.Context) error {
 	return w.e.awaitChange(ctx, w.changed.Signal, w.closed)
 }
 
-// awaitChange waits for the signal of a watcher. closed is closed with the watcher.
 func (e *instance) awaitChange(ctx context.Context, signal, closed <-chan struct{}) error {
 	select {
 	case <-signal:
@@ -138,8 +130,7 @@ func (w *eventWatcher) close() {
 	})
 }
 
-// Holdings names what one holder has at an event. A hold or a booking that covers several events is listed in the Holdings of each of
-// these events.
+// Holdings names what one holder has at an event. A hold or a booking over several events is listed at each.
 type Holdings struct {
 	HolderID  string
 	Holds     []Holding // the active ones
@@ -151,9 +142,9 @@ type Holdings struct {
 // Holding is a hold, a booking or an entry of a waiting list.
 type Holding struct {
 	ID string // its hold_id, booking_id or entry_id
-	// Revision is opaque, and the same on all replicas. A hold's revision changes when the hold is extended or paid for. A booking's
-	// changes whenever the feed reports the booking. An entry's changes when the entry does, including the number of parties ahead of
-	// it. Above 8 parties, however, a change of that number by less than a fifth may leave the revision as it is.
+	// Revision is opaque, and the same on all replicas. It changes when a hold is extended or paid for, when the feed reports a
+	// booking, and when an entry or the number of parties ahead of it changes. Above 8 parties, a change of that number by less
+	// than a fifth may not count.
 	Revision string
 }
 
@@ -161,7 +152,7 @@ type Holding struct {
 // number of changes, plus one scan of the event for all holders that are new to it. Claims do no work for it. It must not be used
 // concurrently, and need not be closed.
 type HolderWatcher struct {
-	impl any // *holderWatcher, hidden to keep builds fast: see instance.go
+	impl any // *holderWatcher: see instance.go
 }
 
 type holderWatcher struct {
@@ -177,8 +168,8 @@ func (eng *Engine) WatchHolders(eventID string) *HolderWatcher {
 	return &HolderWatcher{&holderWatcher{e: instanceOf(eng), eventID: eventID}}
 }
 
-// Follow starts to follow a holder. The next Poll returns the holder's holdings, even if they are empty or were returned before. Later
-// polls return them only if they have changed. holderID must be as CanonicalHolderID returns it.
+// Follow adds a holder, whose id must be canonical: see CanonicalHolderID. The next Poll returns the holdings even if they are
+// empty or unchanged.
 //
 //go:noinline
 func (watcher *HolderWatcher) Follow(holderID string) {

@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// An AllWatcher is told which events have changed, remembers the version of each that its caller knows, and reads the net change since
-// then. A halted group cannot be read until it resumes.
-
 // EventDelta is the net change of one of the events that an AllWatcher follows.
 type EventDelta struct {
 	EventID string
@@ -50,34 +47,32 @@ func (d *EventDelta) AreasByID() iter.Seq2[string, int] {
 	}
 }
 
-// AllWatcher follows the seats of many events on the local replica. Like a Watcher it has no queue of changes:
-// a slow reader gets fewer and larger deltas. It must not be used concurrently, except for Close.
+// AllWatcher follows the seats of many events on the local replica. A slow reader gets fewer and larger deltas. Only Close may be
+// called concurrently.
 type AllWatcher struct {
-	impl any // *allWatcher, hidden to keep builds fast: see instance.go
+	impl any // *allWatcher: see instance.go
 }
 
-// allWatcher is the state behind an AllWatcher.
 type allWatcher struct {
 	e       *instance
 	filter  EventFilter
-	from    map[string]Cursor        // the caller's cursors by event id; used only for events that are not in at yet
+	from    map[string]Cursor        // the caller's, for events that are not in at yet
 	at      map[watch.Event]uint64   // the version up to which the caller knows an event
 	epochs  map[watch.Event][16]byte // the epoch of that version
-	changed *watch.All               // the set of events that have changed and were not read yet
-	closed  chan struct{}            // is closed with the watcher
-	once    sync.Once                // makes Close idempotent
+	changed *watch.All               // changed, and not read yet
+	closed  chan struct{}
+	once    sync.Once
 }
 
-// notSelected is the version in allWatcher.at of an event that the filter leaves out. No real version is higher, so such an event
-// never seems to have changed.
+// notSelected is the version in allWatcher.at of an event that the filter leaves out, which thus never seems to have changed.
 const notSelected = math.MaxUint64
 
-// WatchAll follows the seats of all events that the filter selects, including those created later. from says, by event id, how far the
-// caller already knows each event. Take these cursors from EventDelta.Cursor to resume, or from Cursors to start at the present. If an
-// event has no cursor in from, its first delta has From 0 and lists every seat that ever changed. The same happens if its cursor is
-// from another epoch; discard what you know of that event. The caller must close the watcher.
+// WatchAll follows the seats of all events that the filter selects, including those created later. from says, by event id, how
+// far the caller knows each event: use EventDelta.Cursor to resume, or Cursors to start at the present. An event without a
+// cursor, or with one from another epoch, gets a first delta from 0 with every seat that ever changed. Discard what you know of
+// such an event. The caller must close the watcher.
 //
-// Errors: *InvalidError if the filter is invalid, or if it sets Limit, After, Status, Own, Unpublished, Descending or a chart.
+// Errors: *InvalidError if the filter is invalid, or sets Limit, After, Status, Own, Unpublished, Descending or a chart.
 func (eng *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
@@ -104,7 +99,6 @@ func (eng *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[st
 	}}, nil
 }
 
-// countEvents returns how many events a group has.
 func (e *instance) countEvents(group int) (n uint32) {
 	_ = txn.Group(e.replicas, group, func(s *shard.State) { n = uint32(s.Events()) }) // a halted group has none to report
 	return n
@@ -147,7 +141,6 @@ func (watcher *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 
 // read returns what has changed in an event, or nil if the caller knows it or does not want it.
 func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
-	// Compare the event's version and epoch with what the caller knows.
 	var version uint64
 	var epoch [16]byte
 	err := txn.Group(w.e.replicas, ev.Group, func(s *shard.State) {
@@ -166,17 +159,16 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 		return nil, err
 	}
 
-	// Choose the version to report from, and read the changes since then.
 	var changes Changes
 	switch {
-	case newEpoch: // the caller's version means nothing any more
+	case newEpoch:
 		ref, changes, err = changesSince(ctx, ref, txn.AsIs, 0)
 	case known:
 		ref, changes, err = changesSince(ctx, ref, txn.AsIs, knownVersion)
 		if err == nil && ref.RawEpoch != w.epochs[ev] { // the epoch has changed just now, after it was read above
 			ref, changes, err = changesSince(ctx, ref, txn.AsIs, 0)
 		}
-	default: // the event is new to the watcher, so the filter and the caller's cursor decide
+	default:
 		first := w.begin(ref)
 		if version <= first {
 			w.at[ev] = first
@@ -189,13 +181,11 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 		return nil, err
 	}
 
-	// Remember how far the caller now knows the event.
 	w.at[ev] = changes.Version
 	w.epochs[ev] = ref.RawEpoch
 	return &EventDelta{EventID: ref.ID, Cursor: Cursor{Epoch: ref.Epoch, Version: changes.Version}, Delta: changes.Deltas[0], Chart: ref.Chart.Shown()}, nil
 }
 
-// begin returns the version from which an event's changes are first reported, or notSelected if the filter leaves the event out.
 func (w *allWatcher) begin(ref *catalog.Event) uint64 {
 	if f := &w.filter; !catalogFilter(f).Selects(ref) || !filterFinds(f, ref) {
 		return notSelected

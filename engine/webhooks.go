@@ -50,7 +50,7 @@ func (h *Hook) Host() string { return (*webhooks.Hook)(h).Host() }
 // ID returns what identifies the hook in the log: a hash of its URL.
 func (h *Hook) ID() (id [16]byte) { return (*webhooks.Hook)(h).ID() }
 
-// maxHooks is the greatest number of Config.Hooks: each group's log has room for as many.
+// maxHooks is what each group's log has room for.
 const maxHooks = shard.MaxSubscribers
 
 func checkHooks(all []Hook) error {
@@ -71,9 +71,8 @@ func checkHooks(all []Hook) error {
 	return nil
 }
 
-// FailedMessage is a webhook message that its receiver rejected. It is dead-lettered, so that later messages are
-// still sent. It stays in the list until it is sent again, is dropped, or its booking changes: that change
-// has its own message.
+// FailedMessage is a webhook message that was rejected and dead-lettered. It stays listed until it is resent or dropped, or its
+// booking changes, which has its own message.
 type FailedMessage struct {
 	Hook      int       `json:"hook"` // index in Config.Hooks
 	Host      string    `json:"host"`
@@ -96,7 +95,7 @@ type FailedMessageQuery struct {
 type FailedMessagePage struct {
 	Items []FailedMessage `json:"items"`
 	Next  string          `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	// Incomplete means that items may be missing: see ErrHalted.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -137,7 +136,6 @@ func (a *Admin) FailedMessages(ctx context.Context, q FailedMessageQuery) (Faile
 	}
 	page := FailedMessagePage{Items: []FailedMessage{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
-		// Aside is the log's record of the rejection.
 		page.Items = append(page.Items, FailedMessage{
 			Hook: f.Hook, Host: e.cfg.Hooks[f.Hook].Host(), MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,
 			Status: int(f.Aside.Status), Since: unixMilli(f.Aside.Since), Retrying: f.Aside.Retry,
@@ -146,9 +144,8 @@ func (a *Admin) FailedMessages(ctx context.Context, q FailedMessageQuery) (Faile
 	return page, nil
 }
 
-// RetryMessages resends dead-lettered messages. Each is sent once; while its receiver is unreachable, Usher keeps
-// trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
-// It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
+// RetryMessages resends dead-lettered messages once each, waiting for an unreachable receiver. Those rejected again return to the
+// list. It returns how many will be sent, without those that are unlisted or already being sent, so it can be retried. Errors:
 // *InvalidError, consensus errors.
 func (a *Admin) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
 	return instanceOf(a.eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
@@ -160,7 +157,6 @@ func (a *Admin) DropMessages(ctx context.Context, which FailedMessageChoice) (in
 	return instanceOf(a.eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
 }
 
-// changeFailedMessages resends or drops the chosen messages, as action says, and returns how many it has changed.
 func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, action shard.AsideStep) (int, error) {
 	if err := e.check(ctx); err != nil {
 		return 0, err
