@@ -9,15 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file divides the money of a night, which is a booking's share in one event, among its tickets, for reports. A ledger does not
-// say which ticket an entry is for, so the shares are inferred from each ticket's amount and state, and from each refund's reason.
-// docs/reference/reports.md lists these rules.
-//
-// A "move" changes a ticket's place or type within its night. An "exchange" takes it to another night: the old ticket has "departed",
-// the new ticket has "arrived", and their money is "transferred". Money is "kept" if the organizer did not refund it.
-//
-// Every step has the same form: divide(amount, weight, give) splits an amount in proportion to each ticket's weight, and calls give
-// with each ticket's share. divideUpTo also treats the weight as a limit, and returns what is left over.
+// A ledger does not say which ticket an entry is for, so the tickets' shares are inferred from each ticket's amount and state,
+// and from each refund's reason. docs/reference/reports.md lists these rules.
 
 // TicketFigures is one ticket's share of its night's money.
 type TicketFigures struct {
@@ -32,7 +25,6 @@ type TicketFigures struct {
 	weight   int64 // in the division that is in progress
 }
 
-// amountLeft returns how much of the ticket's amount has not been taken back so far.
 func (f *TicketFigures) amountLeft() int64 {
 	refunded := f.Refunded - f.forMoves // a move has already lowered the ticket's amount by its refund
 	return f.ticket.Amount - refunded - f.Kept - f.ChargedBack + f.Transferred
@@ -41,8 +33,8 @@ func (f *TicketFigures) amountLeft() int64 {
 // noTicket stands in for the tickets of a night that has lost its list, so that the night's money can still be assigned.
 var noTicket = Ticket{Charges: NoCharges}
 
-// TicketFigures returns the figures of a night's tickets, in their order, and at least one element. They add up to the totals of
-// share, which is the result of LedgerOf. The night must be loaded.
+// TicketFigures returns the figures of a loaded night's tickets, in their order, and at least one element. They add up to share,
+// the result of LedgerOf.
 func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures {
 	n := &b.Nights[night]
 	all := make(division, max(len(n.Tickets), 1))
@@ -65,7 +57,6 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 		}
 	}
 
-	// Add each ticket's share of the fees per booking, and of the ledger's totals.
 	all.ofSale().divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, share int64) { f.Fees += share })
 	if share != nil {
 		all.divideLedger(share, b.refundedByExchanges(night), b.wasEdited(night))
@@ -73,9 +64,8 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 	return all
 }
 
-// feesPerBooking returns the night's remaining fees per booking, which are those that were neither refunded nor kept. The fees belong
-// to the sale, not to a ticket. They therefore count until the booking ends, even if the night's tickets were cancelled or exchanged.
-// OwnFees are refunded with the night, and PackageFees only with the whole booking.
+// feesPerBooking returns the fees that were neither refunded nor kept. They belong to the sale, so they count until the booking
+// ends, even if the night's tickets have gone.
 func (b *Booking) feesPerBooking(night int) int64 {
 	n := &b.Nights[night]
 	switch {
@@ -83,14 +73,13 @@ func (b *Booking) feesPerBooking(night int) int64 {
 		return 0
 	case n.Admits() || n.End != 0:
 		return b.OwnFees(night) + n.PackageFees
-	case b.NightsLeft() > 1: // this night's event was cancelled without ending its bookings, and other nights remain
+	case b.NightsLeft() > 1: // the event was cancelled without ending its bookings
 		return n.PackageFees
 	}
 	return 0
 }
 
-// refundedByExchanges returns what a night has refunded for tickets that went to cheaper nights. The ledger lists these refunds under
-// the same reason as the refunds for moves, so they are read from the booking's journal.
+// refundedByExchanges reads the journal, because the ledger gives these refunds the same reason as those for moves.
 func (b *Booking) refundedByExchanges(night int) (sum int64) {
 	for i := range b.Journal {
 		if r := &b.Journal[i]; r.Reason == shard.RefundForExchange && int(r.Night) == night {
@@ -115,19 +104,18 @@ func (b *Booking) wasEdited(night int) bool {
 	return false
 }
 
-// division lists the tickets among which amounts are divided, in proportion to weights.
 type division []TicketFigures
 
 type (
-	weigher func(*TicketFigures) int64          // returns a ticket's weight in a division
-	giver   func(f *TicketFigures, share int64) // adds a ticket's share to one of its figures
+	weigher func(*TicketFigures) int64
+	giver   func(f *TicketFigures, share int64)
 )
 
 func byAmount(f *TicketFigures) int64 { return f.ticket.Amount }
 func byPaid(f *TicketFigures) int64   { return f.Paid }
 
-// ofSale returns the tickets that the night has sold, which come first in its list, or all tickets if it has sold none. Only these
-// share the fees per booking: a ticket that has left and come back would otherwise count twice.
+// ofSale returns the tickets that the night has sold, or all if it has sold none. Only these share the fees per booking, or a
+// ticket that has left and come back would count twice.
 func (d division) ofSale() division {
 	if first := slices.IndexFunc(d, func(f TicketFigures) bool { return f.ticket.Arrived() }); first > 0 {
 		return d[:first]
@@ -135,7 +123,6 @@ func (d division) ofSale() division {
 	return d
 }
 
-// onlyIf returns a weight if a condition holds, and otherwise 0.
 func onlyIf(applies bool, weight int64) int64 {
 	if applies {
 		return weight
@@ -143,15 +130,12 @@ func onlyIf(applies bool, weight int64) int64 {
 	return 0
 }
 
-// divideLedger gives each ticket its share of a night's totals. forExchanges is what the night refunded for tickets that went to
-// cheaper nights.
 func (d division) divideLedger(l *ledger.Ledger, forExchanges int64, wasEdited bool) {
 	if len(d) == 1 {
 		d[0].Figures = FiguresOf(l)
 		return
 	}
 
-	// Add up the transfers, and the refunds by their reason.
 	var transferredIn, transferredOut, forMoves, forResales int64
 	for i := range l.Entries {
 		e := &l.Entries[i]
@@ -161,7 +145,7 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64, wasEdited b
 		forMoves += onlyIf(isRefund && e.Reason == ledger.Move, e.Amount)
 		forResales += onlyIf(isRefund && e.Reason == ledger.Resale, e.Amount)
 	}
-	// An exchange for another night ends its old tickets with their amounts, so its refund counts like that of a cancellation.
+	// An exchange ends its old tickets with their amounts, so its refund counts like that of a cancellation.
 	forExchanges = min(forExchanges, forMoves)
 	forMoves -= forExchanges
 
@@ -176,16 +160,14 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64, wasEdited b
 	forExchanges -= ofMoved - outOfMoved
 	forMoves += ofMoved - outOfMoved
 
-	// Divide what came in. Tickets from other nights get their amounts. The rest, which includes the fees per booking, goes to the
-	// sale's tickets in proportion.
+	// Divide what came in: tickets from other nights get their amounts, and the sale's tickets the rest.
 	pay := func(f *TicketFigures, share int64) { f.Paid += share }
 	sold := d.ofSale()
 	arrived := d[len(sold):]
 	rest := arrived.divideUpTo(l.Paid+transferredIn-forMoves-toOtherNights, byAmount, pay)
 	sold.divide(rest, byAmount, pay)
 
-	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money evenly. It counts
-	// as both paid and refunded.
+	// The tickets' amounts exclude what moves have refunded, so the moved tickets share that evenly, as both paid and refunded.
 	moved := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }
 	payAndRefund := func(f *TicketFigures, share int64) {
 		f.Paid += share
@@ -194,25 +176,22 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64, wasEdited b
 	}
 	d.divide(forMoves, moved, payAndRefund)
 
-	// A resale refunds its own ticket.
+	// Resales and exchanges take the money of their own tickets.
 	refund := func(f *TicketFigures, share int64) { f.Refunded += share }
 	resold := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Resale == Resold, f.ticket.Amount) }
 	excess := d.divideUpTo(forResales, resold, refund)
 
-	// An exchange transfers or refunds the money of the tickets that it has ended.
 	transferOut := func(f *TicketFigures, share int64) { f.Transferred -= share }
 	departed := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Departed, f.amountLeft()) }
 	transferredOut = d.divideUpTo(transferredOut, departed, transferOut)
 	excess += d.divideUpTo(forExchanges, departed, refund)
 
-	// All other money that has left the night, and the excess of the steps above, is taken back from any tickets, the cancelled
-	// tickets first.
+	// Any ticket may give the other money that has left the night.
 	d.takeBack(l.Refunded-forMoves-forExchanges-forResales+excess, refund)
 	d.takeBack(transferredOut, transferOut)
 	d.takeBack(l.Kept, func(f *TicketFigures, share int64) { f.Kept += share })
 	d.takeBack(l.ChargedBack, func(f *TicketFigures, share int64) { f.ChargedBack += share })
 
-	// What is still to be paid out by hand follows the refunds.
 	d.divide(l.Owed, func(f *TicketFigures) int64 { return f.Refunded }, func(f *TicketFigures, share int64) { f.Owed += share })
 
 	// So far, money from other nights has counted as paid. It belongs to the tickets that have arrived with it.
@@ -225,7 +204,6 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64, wasEdited b
 	d.divide(-toOtherNights, moved, transfer)
 }
 
-// amountDeparted adds up the tickets that have left for other nights.
 func (d division) amountDeparted() (sum int64) {
 	for i := range d {
 		sum += onlyIf(d[i].ticket.Departed, d[i].ticket.Amount)
@@ -233,14 +211,13 @@ func (d division) amountDeparted() (sum int64) {
 	return sum
 }
 
-// takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is left
-// of each ticket's payment. Only a chargeback can exceed that: it then draws on what was kept, and last on all that was paid.
+// takeBack divides money that was refunded, kept or charged back, the cancelled tickets first. Only a chargeback can exceed what
+// is left of the tickets' payments.
 func (d division) takeBack(amount int64, give giver) {
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return onlyIf(f.Cancelled, f.amountLeft()) }, give)
 	unkept := func(f *TicketFigures) int64 { return f.Net() - f.Kept }
 	if sold := d.ofSale(); !slices.ContainsFunc(sold, func(f TicketFigures) bool { return f.Valid }) {
-		// None of the originally sold tickets is valid. What remains of their money is the fees per booking. Take that first, before
-		// the money of tickets that came from other nights.
+		// What remains of the sold tickets' money is the fees per booking, which go before the money of tickets from other nights.
 		amount = sold.divideUpTo(amount, unkept, give)
 	}
 	amount = d.divideUpTo(amount, unkept, give)
@@ -271,7 +248,6 @@ func (d division) divide(amount int64, weight weigher, give giver) {
 	d.spread(amount, sum, give)
 }
 
-// weigh sets each ticket's weight, counting a negative weight as 0, and returns the sum of the weights.
 func (d division) weigh(weight weigher) (sum int64) {
 	for i := range d {
 		d[i].weight = max(weight(&d[i]), 0)
@@ -280,8 +256,7 @@ func (d division) weigh(weight weigher) (sum int64) {
 	return sum
 }
 
-// spread gives each ticket its share of amount, by the weights that weigh has set and that add up to sum. It rounds the running total,
-// and not each share, so that no minor unit is lost.
+// spread rounds the running total, and not each share, so that no minor unit is lost.
 func (d division) spread(amount, sum int64, give giver) {
 	if amount == 0 {
 		return
@@ -294,7 +269,7 @@ func (d division) spread(amount, sum int64, give giver) {
 	for i := range d {
 		weightSoFar += d[i].weight
 
-		// Compute weightSoFar * |amount| / sum in 128 bits, because the product of two large amounts overflows 64 bits.
+		// The product can overflow 64 bits.
 		high, low := bits.Mul64(uint64(weightSoFar), uint64(sign*amount))
 		dueSoFar, _ := bits.Div64(high, low, uint64(sum))
 		give(&d[i], sign*(int64(dueSoFar)-given))
@@ -302,11 +277,10 @@ func (d division) spread(amount, sum int64, give giver) {
 	}
 }
 
-// DivideTax divides a night's tax among its tickets, in proportion to their net money. The result has an element for each ticket.
+// DivideTax divides a night's tax among its tickets, in proportion to their net money.
 func DivideTax(whole *tax.Breakdown, tickets []TicketFigures) []tax.Breakdown {
 	d := division(tickets)
 	shares := make([]tax.Breakdown, len(d))
-	// each divides one value of the breakdown, and calls set with each ticket's breakdown and its share of the value.
 	each := func(value int64, set func(portion *tax.Breakdown, share int64)) {
 		i := 0
 		d.divide(value, func(f *TicketFigures) int64 { return f.Net() }, func(_ *TicketFigures, share int64) {

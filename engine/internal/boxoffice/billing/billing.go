@@ -1,9 +1,9 @@
-// Package billing works out what a hold costs, and what was paid for each place of a booking. The log stores only totals and terms
-// (ticket types, voucher and channel), so both are computed from the price list that the hold was made with. Package pricing has
-// the arithmetic. A code is a seat's number, or an area with a count: see inventory.SplitCode.
+// Package billing works out what a hold costs, and what was paid for each place of a booking. The log stores only totals and
+// terms, so both are computed from the price list that the hold was made with. Package pricing has the arithmetic. Billing also
+// loads bookings for package account, and validates orders.
 //
-// load.go reads a booking from the state, for package account to work out its money. reprice.go prices a move, reprice_night.go an
-// exchange for another night, and orders.go validates what a shop stores with a booking.
+// A code is a seat's number, or an area with a count: see inventory.SplitCode. A hold's seats are codes in ascending order, so
+// its areas come last.
 package billing
 
 import (
@@ -21,12 +21,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file prices a hold. A "place" is room for one person: a seat, or one unit of a standing area. A hold's "seats" are codes in
-// ascending order: the numbers of its seats, and then one code for each area, which packs the area's number with a count of places. A
-// hold in several events has one "part" in each. Such events may be sold as a "package", at one price, or as a "span" of consecutive
-// events.
-
-// Sale is the price of some places.
 type Sale struct {
 	codes []uint32 // one code for each place, so an area has several
 	*pricing.Bill
@@ -44,7 +38,6 @@ func Compute(event *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) 
 		return sale, nil
 	}
 
-	// Give each place its channel and ticket type, and price the places.
 	places := AppendPlaces(make([]pricing.Place, 0, 6), list.Chart, sale.codes)
 	for i, code := range sale.codes {
 		if _, inChannel := slices.BinarySearch(terms.Channel.Seats, code); inChannel {
@@ -65,13 +58,11 @@ func Compute(event *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) 
 	return sale, nil
 }
 
-// PriceOn returns the price of places with a hold's terms.
 func PriceOn(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.HoldTerms) *pricing.Bill {
 	return listFor(list, places, terms).PriceWith(places, VoucherOf(list.Settings, terms))
 }
 
-// listFor adapts an event's price list to one hold of these places. The result has the fees that the hold pays and, in a package or a
-// span, prices only this event's share.
+// listFor adapts a price list to one hold. In a package or a span, it prices only this event's share.
 func listFor(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.HoldTerms) *pricing.List {
 	if terms.Package.IsSpan() {
 		return list.ForSpan(terms)
@@ -82,7 +73,6 @@ func listFor(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.H
 	return list.For(terms)
 }
 
-// VoucherOf returns the voucher that a hold's terms name, or the zero value if they name none.
 func VoucherOf(s *pricing.Settings, terms *boxoffice.HoldTerms) pricing.CodedVoucher {
 	if terms.Discount.Listed { // the voucher is from a list of codes outside the event's settings
 		return listedVoucher(terms)
@@ -92,7 +82,6 @@ func VoucherOf(s *pricing.Settings, terms *boxoffice.HoldTerms) pricing.CodedVou
 	return pricing.CodedVoucher{}
 }
 
-// listedVoucher rebuilds a voucher that is not in the event's settings from the discount that the hold's terms store.
 func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
 	v := pricing.CodedVoucher{Code: t.Voucher, Percent: pricing.Percent(t.Discount.Percent)}
 	if v.Percent == 0 {
@@ -101,7 +90,6 @@ func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
 	return v
 }
 
-// OfHold returns the price of a hold, given its seats.
 func OfHold(ctx context.Context, event *catalog.Event, hold uint32, seats []uint32) (s Sale, err error) {
 	err = txn.Local(ctx, event, func(v txn.View) (err error) {
 		terms := v.Office.PriceTerms(v.No, hold)
@@ -141,9 +129,9 @@ func RefuseUnpriced(ctx context.Context, event *catalog.Event, hold uint32, seat
 	})
 }
 
-// OfParts returns the price of a hold, which is nil if nothing costs anything. Only if the hold has several parts do the price's lines
-// name their events, and amounts has the amount of each part, followed by a package's fees per booking. The error is ErrUnknownHold if
-// one of several parts ended so long ago that its seats are unknown.
+// OfParts returns the price of a hold, nil if nothing costs anything. Only for several parts do the price's lines name their
+// events, and amounts has each part's amount, followed by a package's fees per booking. The error is ErrUnknownHold if one of
+// several parts ended so long ago that its seats are unknown.
 func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {
 	if len(parts) == 1 {
 		sale, err := OfHold(ctx, parts[0].Event, parts[0].Hold, parts[0].Seats)
@@ -174,7 +162,7 @@ func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, pr
 	return total, price, amounts, nil
 }
 
-// AppendPlaces appends the places of a chart with these codes, which eachPlace has returned. It leaves their channels empty.
+// AppendPlaces takes codes from eachPlace, and leaves the places' channels empty.
 func AppendPlaces(places []pricing.Place, index *chart.Index, codes []uint32) []pricing.Place {
 	for _, code := range codes {
 		if area, _, ok := inventory.SplitCode(code); ok {
@@ -187,11 +175,9 @@ func AppendPlaces(places []pricing.Place, index *chart.Index, codes []uint32) []
 	return places
 }
 
-// assignTypes sets the ticket types of places. codes has their codes, as eachPlace returns them. A type that was requested for a
-// specific seat goes to that seat, if the hold has it. Every other type goes to the last place that has no type yet. Seats are filled
-// before standing places.
+// assignTypes gives a type that was requested for a seat to that seat, if the hold has it. Every other type goes to the last
+// place without one, seats before standing places. codes come from eachPlace.
 func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
-	// Assign the types that name one of the seats.
 	rest := make([]boxoffice.TicketType, 0, 4)
 	for _, ticketType := range types {
 		i, ok := slices.BinarySearch(codes, ticketType.Seat)
@@ -202,7 +188,6 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 		rest = append(rest, ticketType)
 	}
 
-	// Assign the other types. Seats come before the codes of areas.
 	seats := len(SeatsOf(codes))
 	for _, ticketType := range rest {
 		left := assignBackwards(places[:seats], codes[:seats], ticketType, int(ticketType.Count))
@@ -210,7 +195,6 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 	}
 }
 
-// assignBackwards gives a type to at most count places that have none, beginning with the last. It returns what is left of count.
 func assignBackwards(places []pricing.Place, codes []uint32, ticketType boxoffice.TicketType, count int) (left int) {
 	for i := len(places) - 1; i >= 0 && count > 0; i-- {
 		if places[i].Type == "" && typeFits(ticketType, codes[i]) {
@@ -221,7 +205,6 @@ func assignBackwards(places []pricing.Place, codes []uint32, ticketType boxoffic
 	return count
 }
 
-// typeFits reports whether a place may get a ticket type. A type that was requested for an area fits only the places of that area.
 func typeFits(ticketType boxoffice.TicketType, code uint32) bool {
 	area, _, namesArea := inventory.SplitCode(ticketType.Seat)
 	if !ticketType.OfSeat || !namesArea {
@@ -231,8 +214,7 @@ func typeFits(ticketType boxoffice.TicketType, code uint32) bool {
 	return inArea && areaOfPlace == area
 }
 
-// eachPlace returns one code for each place. It expands the code for n places in an area into n codes, numbered from 1. If there are
-// no areas, it returns codes itself.
+// eachPlace expands the code for n places in an area into n codes, numbered from 1. Without areas it returns codes itself.
 func eachPlace(codes []uint32) []uint32 {
 	if len(SeatsOf(codes)) == len(codes) {
 		return codes
@@ -251,7 +233,6 @@ func eachPlace(codes []uint32) []uint32 {
 	return out
 }
 
-// SeatsOf returns the codes that are numbers of seats. It cuts off the codes of areas, which come last.
 func SeatsOf(codes []uint32) []uint32 {
 	for i, c := range codes {
 		if _, _, area := inventory.SplitCode(c); area {
@@ -261,7 +242,7 @@ func SeatsOf(codes []uint32) []uint32 {
 	return codes
 }
 
-// Add adds the sale of one event to the total and the itemized price of a hold's other events, and returns both. price may be nil.
+// Add adds the sale of one event to the total and the price, which may be nil, of a hold's other events.
 func Add(total payment.Money, price *pricing.Price, eventID string, sale Sale) (payment.Money, *pricing.Price) {
 	if price == nil {
 		price = new(pricing.Price)
@@ -290,14 +271,11 @@ func Add(total payment.Money, price *pricing.Price, eventID string, sale Sale) (
 	return total, price
 }
 
-// TermsForLatePayment copies the pricing terms of an expired hold, for the hold that replaces it when its payment arrives
-// late. The result is nil if the new hold needs none.
+// TermsForLatePayment copies the terms of an expired hold for the hold that replaces it; nil if that needs none.
 func TermsForLatePayment(ctx context.Context, event *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
 	err = txn.Local(ctx, event, func(v txn.View) error {
 		was := v.Office.PriceTerms(v.No, expired)
-		// The new hold needs terms if the expired hold had any, if the event requires them, or if the event's settings have changed, so
-		// that its prices may differ from those of the expired hold. v.Version counts the versions of the settings from 1. Instead
-		// names the hold whose prices the new hold gets.
+		// If the settings have changed (Version counts from 1), the new hold needs terms to get the expired hold's prices.
 		hasOwnTerms := len(was.Types) > 0 || was.Voucher != "" || was.Package != nil
 		if hasOwnTerms || v.Prices.NeedsTerms || v.Version > 1 {
 			terms = &boxoffice.EventTerms{Event: v.No, HoldTerms: was.HoldTerms, Instead: was.Hold}
@@ -307,7 +285,7 @@ func TermsForLatePayment(ctx context.Context, event *catalog.Event, expired uint
 	return terms, err
 }
 
-// Money converts an amount in the log. It returns nil without a currency.
+// Money returns nil without a currency.
 func Money(amount int64, currency [3]byte) *payment.Money {
 	if currency == [3]byte{} {
 		return nil

@@ -9,12 +9,10 @@ import (
 // hiddenCode stands for every voucher's code. Codes can be short, so anything derived from one would give it away.
 const hiddenCode = "(hidden)"
 
-// maySeeCodes reports whether a caller gets the voucher's code of a hold or a booking. Callers with the permission to run sales
-// (access.Run) get the code. So do buyers, because a buyer can read only their own holds and bookings.
+// maySeeCodes includes buyers, because a buyer can read only their own holds and bookings.
 func maySeeCodes(i *access.Identity) bool { return i.May(access.Run) || i.Role == access.Buyer }
 
-// HideInLedger removes from a ledger, which may be nil, what the caller may not see: the codes of vouchers, and for a buyer the names
-// of staff.
+// HideInLedger removes what the caller may not see. l may be nil.
 func HideInLedger(l *ledger.Ledger, caller *access.Identity) {
 	if l == nil {
 		return
@@ -36,7 +34,6 @@ func HideInLedger(l *ledger.Ledger, caller *access.Identity) {
 	}
 }
 
-// HideVouchers masks the codes in a price, which may be nil, unless the caller may see them.
 func HideVouchers(p *pricing.Price, caller *access.Identity) {
 	if p == nil {
 		return

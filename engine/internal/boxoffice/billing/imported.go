@@ -12,13 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ImportedTicket is what the other system knows about one ticket. It has the same fields as engine.ImportTicket.
+// ImportedTicket has the same fields as engine.ImportTicket.
 type ImportedTicket struct {
 	EventID, SeatID, AreaID, TicketType, Name string
 	Amount                                    *payment.Money
 }
 
-// importedPlaces lists the places of an imported booking, night by night.
 type importedPlaces struct {
 	nights            []*catalog.Event
 	starts            []int // the index of each night's first place, and then the number of places
@@ -27,8 +26,8 @@ type importedPlaces struct {
 	sum               payment.Money // of the priced places
 }
 
-// ImportTickets adds the types, names and amounts of the tickets to booking, whose seats and Order must be set. nights are its events.
-// total is the amount of the whole booking; if it is nil, the sum of the tickets' amounts counts.
+// ImportTickets adds the tickets' types, names and amounts to booking, whose seats and Order must be set. A nil total means the
+// sum of the tickets' amounts.
 func ImportTickets(nights []*catalog.Event, tickets []ImportedTicket, total *payment.Money, booking *boxoffice.ImportedBooking) error {
 	if len(tickets) == 0 && total == nil {
 		return nil
@@ -51,7 +50,6 @@ func ImportTickets(nights []*catalog.Event, tickets []ImportedTicket, total *pay
 		}
 	}
 
-	// The places without an amount share the rest of the total evenly.
 	if total == nil {
 		total = &all.sum
 	}
@@ -87,7 +85,6 @@ func paidFor(places []boxoffice.Place) (sum int64) {
 	return sum
 }
 
-// describe copies a ticket's type, name and amount to its place: on its night, or on every night that has the place.
 func (all *importedPlaces) describe(field string, ticket *ImportedTicket, order *boxoffice.Order) error {
 	if !input.Printable(ticket.TicketType, boxoffice.MaxTypeName) {
 		return input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
@@ -124,7 +121,7 @@ func (all *importedPlaces) describe(field string, ticket *ImportedTicket, order 
 	return nil
 }
 
-// checkImportedAmount validates the amount of a ticket. currency is that of the booking, or empty if that is not known yet.
+// checkImportedAmount takes an empty currency if the booking's is not known yet.
 func checkImportedAmount(field string, amount payment.Money, currency string) error {
 	isInRange := amount.Amount >= 0 && amount.Amount <= pricing.MaxAmount
 	isOtherCurrency := currency != "" && amount.Currency != currency
@@ -134,7 +131,7 @@ func checkImportedAmount(field string, amount payment.Money, currency string) er
 	return nil
 }
 
-// shareEvenly divides an amount among the places that are not marked as priced. The last of them gets any remainder of the rounding.
+// shareEvenly divides an amount among the unpriced places. The last gets the remainder.
 func shareEvenly(places []boxoffice.Place, priced []bool, amount int64, currency string) {
 	var unpriced int64
 	for _, hasAmount := range priced {
@@ -156,8 +153,6 @@ func shareEvenly(places []boxoffice.Place, priced []bool, amount int64, currency
 	}
 }
 
-// find returns the index in places of the ticket's place, skipping the places that are marked as taken. It returns -1 if there is no
-// such place.
 func (t *ImportedTicket) find(event *catalog.Event, places []boxoffice.Place, taken []bool) int {
 	seat, isSeat := event.Chart.Find(t.SeatID)
 	area, isArea := event.Chart.FindArea(t.AreaID)

@@ -21,15 +21,11 @@ import (
 //   - A bundle: one record in each of several events, which may be in several groups. The first record has the payment.
 //   - A split bundle, whose nights change alone and whose journal names them: see shard/nights.go.
 //
-// The load_ files turn each shape into an account.Booking, so that no other code for money needs to know them.
-//
-// A "night" is a booking's share in one event. A "surcharge" is a later payment for more expensive tickets, and has a booking record
-// of its own. The "journal" lists the refunds, kept money and transfers of the payments. v is a locked view of one event and its
-// group's state: v.No is the event's number, v.Seats() holds the group's bookings, and v.Office holds the terms of their sales.
+// A surcharge has a booking record of its own. The load_ files turn each shape into an account.Booking, so that no other code for
+// money needs to know them.
 
-// Load returns the booking that record n belongs to. A night gets its Detail only if its event is loaded in v. An ordinary view has
-// loaded only its own event. A view from txn.WithNights has also loaded the booking's other events in the group. The booking's payments
-// must be in v's group.
+// Load returns the booking that record n belongs to, whose payments must be in v's group. A night gets its Detail only if its
+// event is loaded in v: see txn.WithNights.
 func Load(v txn.View, n uint32) (*account.Booking, error) {
 	b, err := LoadMoney(v, n)
 	if err != nil {
@@ -48,14 +44,12 @@ func Load(v txn.View, n uint32) (*account.Booking, error) {
 	return b, nil
 }
 
-// LoadMoney returns the payments, the journal and the list of nights of the booking that record n belongs to. It loads no night's
-// details, so the result has no tickets and no tax.
+// LoadMoney is Load without any night's Detail, and so without tickets and tax.
 func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 	v, n = v.First(n)
 	b := newBooking()
 	bundle := v.Bundle(n)
 
-	// Read the journal of the sale and of the surcharges, which are the later payments for moves to more expensive tickets.
 	surcharges := v.Office.PaymentsOf(v.No, n)
 	for _, r := range v.Office.JournalOfAll(v.No, append([]uint32{n}, surcharges...)) {
 		note, err := account.ParseNote(r.Tax)
@@ -65,13 +59,12 @@ func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 		b.Journal = append(b.Journal, account.Record{JournalEntry: r.JournalEntry, Tax: note, Resold: r.Resold})
 	}
 
-	// Read the payments, the sale first.
 	b.Payments = append(b.Payments, loadPayment(v, b, n, &bundle))
 	sale := b.Sale()
 	sale.Entry.Reason = ledger.Sale
 	sale.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Voucher
 	sale.Spent = true
-	spent := v.Seats().ExtraPayments(v.No, n) // the surcharges whose moves were made
+	spent := v.Seats().ExtraPayments(v.No, n)
 	noBundle := new(shard.BundleInfo)
 	for _, number := range surcharges {
 		surcharge := loadPayment(v, b, number, noBundle)
@@ -84,7 +77,7 @@ func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 	return b, nil
 }
 
-// newBooking returns an empty booking with room for one night and one payment. That saves reports two allocations per booking.
+// newBooking has room for one night and one payment, which saves reports two allocations per booking.
 func newBooking() *account.Booking {
 	memory := new(struct {
 		account.Booking
@@ -96,9 +89,8 @@ func newBooking() *account.Booking {
 	return &memory.Booking
 }
 
-// addNights lists the nights of a booking whose first event is that of v.
 func addNights(v txn.View, b *account.Booking, bundle *shard.BundleInfo) {
-	if bundle.Number == 0 { // the booking is not a bundle
+	if bundle.Number == 0 {
 		sale := b.Sale()
 		b.Nights = append(b.Nights, account.Night{EventID: v.ID, Group: v.Group, Event: v.No, Record: sale.Number, Sold: true, Share: sale.Entry.Amount})
 		return
@@ -117,8 +109,7 @@ func addNights(v txn.View, b *account.Booking, bundle *shard.BundleInfo) {
 	b.Pooled = !bundle.IsSplit()
 }
 
-// loadPayment reads the payment in booking record n, which is a sale or a surcharge. The journal of b must be loaded already. bundle
-// describes the bundle that the record belongs to, and is zero if there is none.
+// loadPayment reads the sale or surcharge in record n. The journal of b must be loaded. bundle is zero if there is none.
 func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleInfo) account.Payment {
 	state := v.Seats()
 	record := v.Inventory().Booking(n)
@@ -134,7 +125,7 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 	checkout, _ := state.Checkout(record.Checkout)
 	payment.Refused = checkout.RefundRefused && !disputes.Withholds()
 
-	// Describe the payment as a ledger entry. The record stores its method and id as "METHOD:ID".
+	// The record stores the method and the id as "METHOD:ID".
 	payment.Entry = ledger.Entry{
 		Type: ledger.Payment, State: ledger.Succeeded, Amount: state.PaidAmount(record), At: localtime.FromLog(record.BookedAt),
 		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
@@ -146,8 +137,7 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 		payment.Entry.Method = correction.Method
 	}
 
-	// Work out whether the money was actually collected. A payment is voided if it was authorized and then released without being
-	// taken. MoneyElsewhere marks a booking that was imported from another system.
+	// A payment is voided if it was authorized, and then released without being taken.
 	hasNoRefunds := state.Refunded(record) == 0 && disputes.Covered == 0
 	wasVoided := record.Money == inventory.MoneyReturned && record.Amount > 0 && hasNoRefunds
 	awaitsVoid := checkout.State == shard.CheckoutUnwinding && !checkout.Taken
@@ -160,9 +150,8 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 		payment.Entry.State = ledger.Pending
 	}
 
-	// Work out how much was refunded. For most payments, the record stores that total. There are two exceptions, for which it is
-	// computed. An imported or confirmed booking stores no total. In a bundle that is not split, the total stops at the first night's
-	// share. disputes.Covered is subtracted because a lost chargeback has replaced those refunds, so they were never made.
+	// Most records store the refunded total. An imported or confirmed booking stores none, and in a bundle that is not split the
+	// total stops at the first night's share. Covered refunds were never made.
 	journaled, kept := b.Journaled(&payment)
 	isCapped := bundle.Number != 0 && !bundle.IsSplit()
 	switch {

@@ -14,24 +14,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file loads the tickets of one "night", which is a booking's record in one event. The state stores little more than each
-// ticket's place and amount. The fees, taxes, voucher and sales channel are recovered here from the "terms" that were stored with the
-// hold of the sale. A ticket has "arrived" if an exchange or a change of a stay brought it to this night.
-//
-// A "code" identifies a place: a seat's number, or a standing area with an ordinal. A ticket's Seat is its present place, and its Key
-// is the code of the place that it was sold with.
-//
-// v is a locked view of one event and its group's state: v.No is the event's number, v.Seats() holds the group's bookings, and v.Office
-// holds the terms of their sales.
-
-// loadDetail reads one night of a booking from its record n in v's event. It needs the settings of no other event.
+// loadDetail reads one night from its record n. The state stores little more than each ticket's place and amount, so the rest is
+// recovered from the terms of the sale. It needs the settings of no other event.
 func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	stored, err := TicketsToChange(v, n)
 	if err != nil {
 		return nil, err
 	}
 
-	// Find the terms, the fees and the taxes of the sale.
 	record := v.Inventory().Booking(n)
 	terms := v.Office.PriceTerms(v.No, stored.SoldAs)
 	detail := &account.Detail{
@@ -42,7 +32,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	if err != nil {
 		return nil, err
 	}
-	if record.Money != inventory.MoneyElsewhere { // MoneyElsewhere marks an imported booking, whose fees and taxes are unknown
+	if record.Money != inventory.MoneyElsewhere { // an import's fees and taxes are unknown
 		detail.Charges = chargesOfSale(prices, &terms)
 	}
 	detail.Currency, err = currencyOfTickets(v, record, stored.List)
@@ -50,7 +40,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 		return nil, err
 	}
 
-	// Assume that each ticket was sold on this night, and then correct that for the tickets that have changed.
+	// Assume that each ticket was sold on this night. addOrigins corrects that.
 	night := int(v.Seats().NightOf(v.No, n).Index)
 	for i, t := range stored.List {
 		detail.Tickets[i] = account.Ticket{Ticket: t, Charges: detail.Charges, Voucher: terms.Voucher, SoldOn: night, SoldAs: i}
@@ -68,7 +58,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 
 	// Tax is traced from the sale onwards, so a taxed night also needs its tickets as they were sold.
 	if detail.Charges.Taxed() {
-		// Office.Places has a list if an import or a change by an older release has stored what was paid for each place.
+		// An import, or a change by an older release, has stored what was paid for each place.
 		_, hasPlaces := v.Office.Places(v.No, n)
 		hasChanged := stored.Revision != 0 || hasPlaces || slices.ContainsFunc(stored.List, func(t boxoffice.Ticket) bool { return t.Ended })
 		if !hasChanged {
@@ -80,10 +70,8 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	return detail, err
 }
 
-// currencyOfTickets returns the currency of a night's tickets, or "" if they have no prices. Usually that is the currency of the price
-// list of the record's current hold, which is the hold of the last move if there was one. That does not work for an imported booking,
-// which has its own currency. Nor does it work for a free night whose tickets came from another night with their fees. In both cases
-// the record's currency is used, provided that a valid ticket has an amount.
+// currencyOfTickets returns "" if the tickets have no prices. The price list of the record's current hold usually tells, but not
+// for an imported booking, nor for a free night whose tickets came from another night with their fees.
 func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.TicketList) (string, error) {
 	prices, err := v.PricesAt(v.Office.PriceTerms(v.No, record.Hold).Hold)
 	switch {
@@ -99,7 +87,7 @@ func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.
 	return prices.Currency, nil
 }
 
-// chargesOfSale returns the fees and taxes of a sale with these terms. list holds the prices at the time of its hold.
+// chargesOfSale needs the price list from the time of the sale's hold.
 func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) account.Charges {
 	var places []pricing.Place
 	if terms.Package.IsNamed() { // a package's fees per booking depend on all the places that were sold
@@ -110,7 +98,6 @@ func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) account
 	return account.Charges{List: listFor(list, places, &terms.HoldTerms)}
 }
 
-// ticketsOfSale returns the types and amounts with which a night was sold.
 func ticketsOfSale(v txn.View, terms *boxoffice.PriceTerms, d *account.Detail) ([]account.Ticket, error) {
 	seats := terms.Seats
 	if seats == nil { // a ticket's key is the place that it was sold with
@@ -133,7 +120,6 @@ func ticketsOfSale(v txn.View, terms *boxoffice.PriceTerms, d *account.Detail) (
 	return tickets, nil
 }
 
-// addChannels sets the channels that a night's own tickets were sold from. A channel reserves places for some buyers, as in a presale.
 func addChannels(event *inventory.Event, hold uint32, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
 	var counted map[uint32]uint32 // for each area, how many tickets have been given its channel
 	for i := range tickets {
@@ -142,17 +128,16 @@ func addChannels(event *inventory.Event, hold uint32, terms *boxoffice.PriceTerm
 			ticket.Channel = terms.Channel.Name
 			continue
 		}
-		// If the sale stored its seats, every other ticket is from the general sale. A ticket that has arrived gets its channel in
-		// addOrigins.
+		// With stored seats, every other ticket is from the general sale. addOrigins handles the tickets that have arrived.
 		if terms.Seats != nil || ticket.Arrived() {
 			continue
 		}
 
-		// The sale has stored no terms, so ask the inventory. A seat remembers its channel even after the ticket has ended. An area
-		// only knows how many of the hold's present places are from a channel, so the first valid tickets get that channel.
+		// Without stored terms, ask the inventory. A seat remembers its channel even after the ticket has ended. An area only
+		// counts the hold's present places from a channel, so the first valid tickets get it.
 		area, _, inArea := inventory.SplitCode(ticket.Seat)
 		switch {
-		case ticket.Key < event.Seats(): // the key is the number of a seat
+		case ticket.Key < event.Seats():
 			ticket.Channel = event.Channel(ticket.Key)
 		case inArea && !ticket.Ended:
 			places, channel := event.PlacesOfChannel(hold, area)
@@ -167,8 +152,8 @@ func addChannels(event *inventory.Event, hold uint32, terms *boxoffice.PriceTerm
 	}
 }
 
-// addMoves marks the tickets that have another place or type than they were sold with. A changed Code does not prove a move, because
-// reissuing a ticket changes its Code too. The types with which imported tickets were sold are unknown, so only their places count.
+// addMoves cannot go by a ticket's Code, which reissuing changes too. The types with which imported tickets were sold are
+// unknown, so only their places count.
 func addMoves(record *inventory.Booking, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
 	codes := eachPlace(terms.Seats)
 	sold := make([]pricing.Place, len(codes))
@@ -184,12 +169,10 @@ func addMoves(record *inventory.Booking, terms *boxoffice.PriceTerms, tickets []
 	}
 }
 
-// addListings notes which tickets were given back for resale.
 func addListings(listings []boxoffice.Listing, d *account.Detail) {
 	for _, listing := range listings {
 		ticket := account.Ticket{Type: listing.Type, Amount: listing.Amount, Charges: d.Charges}
-		// listing.Ticket is the index of the listed ticket plus 1. It is 0 in listings by an early release, for which a stand-in
-		// ticket is used.
+		// listing.Ticket is the ticket's index plus 1, and 0 in listings by an early release.
 		t := &ticket
 		if listing.Ticket != 0 {
 			t = &d.Tickets[listing.Ticket-1]
@@ -204,8 +187,7 @@ func addListings(listings []boxoffice.Listing, d *account.Detail) {
 	}
 }
 
-// addOrigins marks the tickets that have left for other nights, and gives the tickets that have arrived the terms of their sales. An
-// origin is the stored link from arrived tickets to their sale.
+// addOrigins marks the tickets that have left for other nights, and gives those that have arrived the terms of their sales.
 func addOrigins(v txn.View, n uint32, detail *account.Detail) error {
 	origins, departed := v.Office.Origins(v.No, n)
 	for _, i := range departed {
@@ -216,8 +198,7 @@ func addOrigins(v txn.View, n uint32, detail *account.Detail) error {
 		return nil
 	}
 
-	// Apply the origins that the exchanges have recorded, and guess the missing ones.
-	isKnown := make(map[int]bool) // by the index of the ticket
+	isKnown := make(map[int]bool)
 	for _, origin := range origins {
 		charges, err := withFees(detail.Charges, origin.Fees)
 		if err != nil {
@@ -246,12 +227,11 @@ func addOrigins(v txn.View, n uint32, detail *account.Detail) error {
 	return nil
 }
 
-// guessOrigin sets the terms of a ticket that an earlier release brought from another night without recording its sale. The ticket is
-// assumed to have been sold on the booking's first night.
+// guessOrigin handles a ticket that an earlier release exchanged without recording its sale, by assuming the booking's first night.
 func guessOrigin(v txn.View, n uint32, t *account.Ticket) {
 	terms := TermsOfSale(v.First(n))
 	t.SoldOn = 0
-	t.SoldAs = -1 // the sold ticket is unknown
+	t.SoldAs = -1
 	t.Voucher = ""
 	if t.Off > 0 || terms.Package != nil {
 		t.Voucher = terms.Voucher
@@ -265,8 +245,7 @@ func guessOrigin(v txn.View, n uint32, t *account.Ticket) {
 	}
 }
 
-// withFees returns a night's charges with their fees per ticket replaced by the fees in note, which is JSON. An empty note changes
-// nothing.
+// withFees replaces the fees per ticket with those in note, unless that is empty.
 func withFees(c account.Charges, note string) (account.Charges, error) {
 	if note == "" {
 		return c, nil
@@ -278,7 +257,6 @@ func withFees(c account.Charges, note string) (account.Charges, error) {
 	return account.Charges{List: c.WithFees(fees)}, nil
 }
 
-// TermsOfSale returns the terms that a booking's record was sold on.
 func TermsOfSale(v txn.View, n uint32) *boxoffice.PriceTerms {
 	return new(v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)))
 }

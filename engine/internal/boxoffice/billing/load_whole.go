@@ -12,13 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file loads a booking with all its "nights", which are its records in one or more events. A booking over several events is a
-// "bundle". Its first event stores the payments, and the other events may be in other Raft groups.
-//
-// The group of the first event is the bundle's "home". In a shard.BundleInfo, Number is 0 if the booking is no bundle, and Home is 0
-// if the group that was read is the home. A txn.View shows one event, v.No, under its group's read lock. It reaches other events of
-// the group only if txn.WithNights has loaded them.
-
 // Whole is a booking with all its nights loaded.
 type Whole struct {
 	*account.Booking
@@ -27,8 +20,8 @@ type Whole struct {
 	Items, ItemsAsSold []records.Part
 }
 
-// Visitor reads more of a night of b, under the lock in which the night was loaded. v is the view of the night's event. The nights
-// come in their order. If the booking changes during the read, the visits begin again with night 0.
+// Visitor reads more of a night of b, under the lock in which the night was loaded. The nights come in their order. If the
+// booking changes during the read, the visits begin again with night 0.
 type Visitor func(v txn.View, b *account.Booking, night int) error
 
 // Read loads a booking with all its nights, in whichever groups they are. Nights of one group are read at one moment. A night that
@@ -41,13 +34,12 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 		visit = func(txn.View, *account.Booking, int) error { return nil }
 	}
 
-	// read finds out whether the booking is a bundle, and loads the nights whose events are in v. In two cases it loads nothing, and
-	// the code below tries again: if v is not the booking's first event, or if the booking has other events in this group that v has
-	// not loaded yet.
+	// One read is enough for an ordinary booking. For a bundle, read loads nothing unless v is its first event and has its other
+	// events in this group.
 	var whole Whole
 	var bundle shard.BundleInfo
-	var isLaterNight bool // set by read: record n is not in the booking's first event
-	var withNights bool   // tells read that its view has all the booking's events
+	var isLaterNight bool
+	var withNights bool
 	read := func(v txn.View) (err error) {
 		bundle, err = bundleToRead(v, n)
 		if err != nil {
@@ -62,10 +54,9 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 		return err
 	}
 
-	// One read is enough for an ordinary booking. For a bundle, start again at its first night, or load its other events.
 	err := reader.View(ctx, event, read)
 	switch {
-	case err != nil || bundle.Number == 0: // there is nothing more to read
+	case err != nil || bundle.Number == 0:
 	case isLaterNight:
 		first, err := event.Catalog.ByNumber(ctx, event.Group, bundle.Parts[0].Event)
 		if err != nil {
@@ -73,7 +64,7 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 		}
 		return Read(ctx, first, bundle.Parts[0].Booking, reader, visit)
 	case bundle.InOneGroup():
-		withNights = true // again, now that it is known which events to load
+		withNights = true
 		err = txn.WithNights(ctx, event, n, nil, read)
 	default:
 		err = whole.readOtherGroups(ctx, event, &bundle, visit)
@@ -94,8 +85,7 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 	return whole, nil
 }
 
-// HolderOf returns the holder of the booking that Read reads from record n, and whether the booking is a bundle. It loads nothing else.
-// The error is inventory.ErrUnknownBooking.
+// HolderOf returns only the holder of the booking that Read would load. The error is inventory.ErrUnknownBooking.
 func HolderOf(v txn.View, n uint32) (holderID string, isBundle bool, _ error) {
 	bundle, err := bundleToRead(v, n)
 	if err != nil {
@@ -105,13 +95,12 @@ func HolderOf(v txn.View, n uint32) (holderID string, isBundle bool, _ error) {
 	return info.Holder, bundle.Number != 0, nil
 }
 
-// bundleToRead returns the bundle of record n, which is zero for a booking with one event. The error is inventory.ErrUnknownBooking if
-// a booking cannot be read from that record.
+// bundleToRead returns a zero bundle for a booking with one event.
 func bundleToRead(v txn.View, n uint32) (bundle shard.BundleInfo, _ error) {
 	if n == 0 || n > v.Inventory().Bookings() {
 		return bundle, inventory.ErrUnknownBooking
 	}
-	if v.Seats().PaidFor(v.No, n) != 0 { // the record holds only a later payment for another booking
+	if v.Seats().PaidFor(v.No, n) != 0 { // the record is a surcharge
 		return bundle, inventory.ErrUnknownBooking
 	}
 	bundle = v.Bundle(n)
@@ -122,7 +111,6 @@ func bundleToRead(v txn.View, n uint32) (bundle shard.BundleInfo, _ error) {
 	return bundle, nil
 }
 
-// readGroup loads and visits the nights whose events are loaded in v.
 func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (Whole, error) {
 	b, err := Load(v, n)
 	if err != nil {
@@ -147,7 +135,6 @@ func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (W
 	return whole, nil
 }
 
-// readOtherGroups loads and visits the remaining nights of a booking over several groups, one after the other.
 func (w *Whole) readOtherGroups(ctx context.Context, home *catalog.Event, bundle *shard.BundleInfo, visit Visitor) (err error) {
 	w.Items, err = records.BookedParts(ctx, new(records.OfBundle(home, bundle)))
 	if err != nil {

@@ -17,13 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms), and converts it
-// to its form in the log.
-//
-// A name belongs to one place: a seat, or one unit of a standing area. A request refers to a seat by its id, and to a place in an area
-// as AREA#N. A "fingerprint" is the digest of a request, by which a retry with the same idempotency key is recognized.
-
-// OrderDetails is what a request wants stored with a booking. It has the same fields as engine.OrderDetails.
+// OrderDetails has the same fields as engine.OrderDetails.
 type OrderDetails struct {
 	OrderReference string
 	Names          map[string]string
@@ -34,23 +28,20 @@ type OrderDetails struct {
 	Language       string
 }
 
-// IsZero reports whether no field is set.
 func (d *OrderDetails) IsZero() bool {
 	hasNoTexts := d.OrderReference == "" && d.Email == "" && d.BuyerName == "" && d.Language == ""
 	hasNoLists := len(d.Names) == 0 && len(d.Metadata) == 0 && len(d.AcceptedTerms) == 0
 	return hasNoTexts && hasNoLists
 }
 
-// WithoutNames returns the details that do not refer to seats.
 func (d *OrderDetails) WithoutNames() *OrderDetails {
 	rest := *d
 	rest.Names = nil
 	return &rest
 }
 
-// ConvertOrder returns the details in their form in the log. seats are those that can have names, by event.
-// Empty names, and metadata without a value, remove what is there. If the address is new, the caller must pass it to
-// input.CheckRecipient.
+// ConvertOrder returns the details in their form in the log. Empty names, and metadata without a value, remove what is there. If
+// the address is new, the caller must pass it to input.CheckRecipient.
 func ConvertOrder(ctx context.Context, c *catalog.Catalog, details *OrderDetails, seats []OrderSeats) (order boxoffice.Order, err error) {
 	order.Reference, err = orderText("order_reference", details.OrderReference, boxoffice.MaxOrderReference)
 	if err != nil {
@@ -77,7 +68,7 @@ func ConvertOrder(ctx context.Context, c *catalog.Catalog, details *OrderDetails
 		return order, err
 	}
 
-	// Convert the metadata in the order of its keys, so that equal requests give equal orders.
+	// The keys are sorted so that equal requests give equal orders.
 	if len(details.Metadata) > boxoffice.MaxOrderFields {
 		return order, input.Invalid("metadata", "has %d fields, at most %d are allowed", len(details.Metadata), boxoffice.MaxOrderFields)
 	}
@@ -107,8 +98,7 @@ type OrderSeats struct {
 // PlaceInArea returns how requests name the nth place that a hold or a booking has in an area, from 1.
 func PlaceInArea(areaID string, n int) string { return areaID + "#" + strconv.Itoa(n) }
 
-// key returns the key under which the name on a place is stored. id is the place as a request names it. ok is false if there is no
-// such place.
+// key returns the key under which the name on a place is stored.
 func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (key uint32, ok bool, err error) {
 	if s.EventID == "" { // a booking lists its keys
 		key, ok = s.Keys[id]
@@ -128,7 +118,6 @@ func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (ke
 		return key, ok, nil
 	}
 
-	// The id has the form AREA#N.
 	areaID := id[:hashAt]
 	n, _ := strconv.Atoi(id[hashAt+1:])
 	area, isArea := event.Chart.FindArea(areaID)
@@ -137,7 +126,6 @@ func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (ke
 	return inventory.AreaCode(uint32(area), uint32(n)), isArea && isHeld && isCanonical, nil
 }
 
-// Email returns a new e-mail address as it is stored. It may be empty.
 func Email(text string) (string, error) {
 	email, err := StoredEmail(text)
 	if err != nil {
@@ -159,11 +147,8 @@ func StoredEmail(text string) (string, error) {
 	return email, err
 }
 
-// ErrOrderTooLarge means that a booking would have more names or metadata than fit.
 var ErrOrderTooLarge = input.Invalid("metadata", "the booking would have more than %d fields, or with its names more than %d KB", boxoffice.MaxOrderFields, boxoffice.MaxOrder>>10)
 
-// orderText normalizes a text for storage: to Unicode NFC, with single spaces between words. It returns an error about field if the
-// text has more than limit bytes, or unprintable characters.
 func orderText(field, v string, limit int) (string, error) {
 	v = input.NFC(v)
 	if hasOddSpace(v) {
@@ -175,9 +160,8 @@ func orderText(field, v string, limit int) (string, error) {
 	return v, nil
 }
 
-// hasOddSpace reports whether a text has any white space other than single spaces between words.
 func hasOddSpace(v string) bool {
-	last := ' ' // so that a leading space counts as a repeated space
+	last := ' '
 	for _, r := range v {
 		isSingleSpace := r == ' ' && last != ' '
 		if unicode.IsSpace(r) && !isSingleSpace {
@@ -188,8 +172,7 @@ func hasOddSpace(v string) bool {
 	return strings.HasSuffix(v, " ")
 }
 
-// seatNames converts names, which are keyed by the ids of places, to their stored form. If several events of the booking have a seat
-// with one id, each of these seats gets the name.
+// seatNames converts names to their stored form. If several events have a seat with one id, each gets the name.
 func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string, seats []OrderSeats) (list []boxoffice.SeatName, err error) {
 	list = slices.Grow(list, len(names))
 	for _, id := range input.SortedKeys(names) {
@@ -216,7 +199,6 @@ func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string,
 	return list, nil
 }
 
-// metadataField converts a field of the metadata. Without a value it is to be removed.
 func metadataField(key string, v any) (f boxoffice.OrderField, err error) {
 	field := "metadata." + key
 	f.Key, err = orderText(field, key, boxoffice.MaxOrderKey)
@@ -285,8 +267,7 @@ func OrderFingerprint(o *boxoffice.Order) string {
 	return string(b)
 }
 
-// AppendOrderAsSent appends an order to the fields of a request's fingerprint. It uses names, keyed by seat id as in the request,
-// instead of o.Names, which is keyed by seat number.
+// AppendOrderAsSent appends an order to a fingerprint's fields, with names keyed by seat id, as in the request, in place of o.Names.
 func AppendOrderAsSent(fields []string, o boxoffice.Order, names map[string]string) []string {
 	o.Names = nil
 	fields = append(fields, OrderFingerprint(&o))
@@ -314,7 +295,6 @@ func OrderQuery(reference, email, name, metadata string) (o boxoffice.OrderQuery
 	return o, nil
 }
 
-// setName puts a name on one place of an order. An empty name changes nothing.
 func setName(o *boxoffice.Order, field string, n boxoffice.SeatName) (err error) {
 	n.Name, err = orderText(field, n.Name, boxoffice.MaxOrderName)
 	if err != nil || n.Name == "" {

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file checks an order against what an event's checkout asks of buyers: an e-mail address, names, and accepted terms.
-
-// acceptedTerms validates the URLs of the terms and conditions that a buyer has accepted. It returns them sorted, each once.
 func acceptedTerms(addresses []string) (list []string, _ error) {
 	if len(addresses) > shard.MaxItems {
 		return nil, input.Invalid("accepted_terms", "has %d addresses, at most %d are allowed", len(addresses), shard.MaxItems)
@@ -31,8 +28,8 @@ func acceptedTerms(addresses []string) (list []string, _ error) {
 	return slices.Compact(list), nil
 }
 
-// CheckAsked returns an error for the first field that an event's checkout requires and that an order lacks. part is the event's
-// index among the hold's events, and seats are the hold's seats and areas in that event.
+// CheckAsked returns an error for the first field that an event's checkout requires and the order lacks. part is the event's
+// index in the hold.
 func CheckAsked(order *boxoffice.Order, event *catalog.Event, part int, seats []uint32) error {
 	checkout := event.Settings.Checkout
 	missing := func(field string) error {
@@ -57,12 +54,10 @@ func CheckAsked(order *boxoffice.Order, event *catalog.Event, part int, seats []
 	return nil
 }
 
-// firstUnnamed returns the id of the first place for which the order has no name, or "" if all places have names.
 func firstUnnamed(order *boxoffice.Order, event *catalog.Event, part int, seats []uint32) string {
-	// The event may have got a new chart since it was read. Covering returns a version of the event that knows all the seats.
+	// The event may have got a new chart since it was read.
 	event, seats = event.Covering(seats)
 
-	// A code is either the number of a seat, or a standing area with a count of places, which are numbered from 1.
 	for _, code := range seats {
 		area, places, inArea := inventory.SplitCode(code)
 		if !inArea {

@@ -2,9 +2,6 @@ package billing
 
 import "github.com/usherhq/usher/engine/pricing"
 
-// This file prices packages. A package is several events ("nights") that are sold together at one price. Each night is billed for its
-// share, and the shares are merged here, so that the buyer sees each seat, fee and voucher once.
-
 // packageFees returns the fees per booking in the bill of a package's night, with their taxes.
 func (s Sale) packageFees() int64 {
 	if s.share == nil {
@@ -17,7 +14,7 @@ func (s Sale) packageFees() int64 {
 	return fees
 }
 
-// addNight adds the price of one night to that of a package, which has one item for each place, fee and voucher.
+// addNight merges the price of one night into that of a package, so that the buyer sees each place, fee and voucher once.
 func addNight(sum, night *pricing.Price) {
 	sum.Places = mergeItems(sum.Places, night.Places, func(to *pricing.PlacePrice, p pricing.PlacePrice) bool {
 		if to.SeatID != p.SeatID || to.AreaID != p.AreaID || to.TicketType != p.TicketType {
@@ -40,8 +37,8 @@ func addNight(sum, night *pricing.Price) {
 	})
 }
 
-// mergeItems merges items into sum, and returns the result. add must merge an item into an element of sum if the two match, and report
-// whether they did. Each element of sum takes at most one item, and items without a match are appended.
+// mergeItems merges each item into the first element of sum for which add succeeds, or else appends it. An element takes at most
+// one item.
 func mergeItems[T any](sum, items []T, add func(to *T, item T) bool) []T {
 	used := make([]bool, len(sum))
 next:

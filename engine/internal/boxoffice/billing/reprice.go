@@ -11,18 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file prices a "move": a change of tickets' places or types within one night, which is a booking's share in one event. PriceMove
-// is the entry point. A ticket's "price" excludes fees and added taxes, and its "amount" includes them. A ticket has "arrived" if it
-// came to this night after the sale, as by an exchange.
-//
-// A ticket's SoldOn is the index of the night that sold it, and SoldAs its index in that night, or -1 if that is unknown. A "channel"
-// reserves places for buyers who know its key, and may have its own prices; "" is general sale. A "package" is several nights at one
-// price, and a "stay" is a booking of consecutive nights. A voucher takes off either a percentage, or a fixed Amount that its tickets
-// share.
-
-// PriceMove completes a command that changes places or types within one night. It sets the amounts in cmd.Changes, and cmd.Tax. taken
-// lists the seats and places that come from cmd.Channel. granted tracks the voucher discounts of the whole request, so the calls for
-// all its nights must get the same map. The result is how much more the booking then costs, which may be negative.
+// PriceMove sets the amounts in cmd.Changes, and cmd.Tax, for a move within one night. taken lists the places that come from
+// cmd.Channel. All nights of a request must share granted. The result is how much more the booking costs, which may be negative.
 func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32, granted Granted) (more int64, err error) {
 	p, err := newPricer(v, b, night)
 	if err != nil {
@@ -35,7 +25,6 @@ func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeT
 		return 0, err
 	}
 
-	// Price the tickets, and put the differences into the command.
 	p.followChannels(after, cmd.Channel, taken)
 	more, err = p.reprice(after)
 	if err != nil {
@@ -46,7 +35,7 @@ func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeT
 	return more, nil
 }
 
-// exchanged returns a copy of the night's tickets with new places and types, and still with their old amounts.
+// exchanged returns a copy of the night's tickets with new places and types, but their old amounts.
 func (p *pricer) exchanged(changes []boxoffice.TicketChange) ([]account.Ticket, error) {
 	after := slices.Clone(p.tickets)
 	for _, change := range changes {
@@ -67,40 +56,36 @@ func (p *pricer) exchanged(changes []boxoffice.TicketChange) ([]account.Ticket, 
 	return after, nil
 }
 
-// pricer works out what the tickets of one night would cost with other places or types: at today's prices, with the fees, the taxes
-// and the voucher of their sale.
+// pricer prices one night's tickets in other places or types: at today's prices, with the fees, taxes and voucher of their sale.
 type pricer struct {
 	txn.View // of the night's event, from txn.WithNights
 	booking  *account.Booking
-	night    int              // the index in booking.Nights
-	tickets  []account.Ticket // the night's tickets before the change
+	night    int
+	tickets  []account.Ticket // before the change
 
-	// These fields describe the night's sale.
-	charges account.Charges      // its fees and taxes, or today's if foreign
-	terms   boxoffice.PriceTerms // its ticket types, voucher, channel and package
-	atSale  *pricing.List        // the event's prices at the time of the sale
+	charges account.Charges // of the sale, or today's if foreign
+	terms   boxoffice.PriceTerms
+	atSale  *pricing.List
 	// foreign means that the tickets were not sold at this event's prices: they were imported, or the event had no prices then.
 	foreign   bool
-	inPackage bool // the booking was sold as a package, whose prices do not depend on channels
+	inPackage bool // a package's prices do not depend on channels
 
-	// These fields are filled while a change is priced.
-	channels []ticketChannels // for each ticket, its channels before and after the change
-	others   map[int]*pricer  // a cache of the pricers of the booking's other nights, by index
-	granted  Granted          // nil in an exchange, which prices all its tickets at once
+	channels []ticketChannels
+	others   map[int]*pricer
+	granted  Granted // nil in an exchange, which prices all its tickets at once
 }
 
-// Granted maps the night of a sale to the additional discount that a request has so far given to that sale's tickets. One request can
-// move tickets that share a voucher on several nights, and the later nights must not grant the same money again.
+// Granted maps the night of a sale to the further discount that a request has so far given to that sale's tickets, so that the
+// request's later nights do not grant the same money again.
 type Granted map[int]int64
 
-// add notes the new discount of a ticket.
 func (g Granted) add(old, changed *account.Ticket) {
 	if changed.SoldAs >= 0 {
 		g[changed.SoldOn] += changed.Discount() - old.Discount()
 	}
 }
 
-// newPricer returns the pricer of one of a booking's nights. v is the view of any of them.
+// newPricer takes the view of any of the booking's nights.
 func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 	n := &b.Nights[night]
 	v = v.At(n.Event)
@@ -123,7 +108,6 @@ func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 	return p, nil
 }
 
-// storedForm returns the tickets as the state stores them, without the terms of their sales.
 func storedForm(tickets []account.Ticket) boxoffice.TicketList {
 	list := make(boxoffice.TicketList, len(tickets))
 	for i := range tickets {
@@ -143,14 +127,12 @@ func (p *pricer) checkNewType(name string) error {
 	return nil
 }
 
-// reprice gives the tickets in after, which have their new places and types, their new amounts. It returns how much more the booking
-// then costs.
+// reprice sets the amounts in after, and returns how much more the booking costs.
 func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 	prices := p.newPrices(after)
 
-	// Turn the new prices into amounts, with discounts and fees.
 	switch {
-	case len(prices) == 0: // no price changes
+	case len(prices) == 0:
 	case p.foreign: // such a booking has paid no fees per booking, so none may be refunded
 		p.keepDiscounts(after, prices)
 	default:
@@ -159,8 +141,7 @@ func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 		}
 		p.applyVoucher(after, prices)
 
-		// The fees per booking follow the new prices. Earlier releases did not charge these fees on a move, so a fee may fall by more
-		// than was paid. The refund is limited to the fees that the night has.
+		// Earlier releases did not charge fees per booking on a move, so a fee may fall by more than was paid.
 		feeChange := p.charges.BookingFees(after) - p.charges.BookingFees(p.tickets)
 		more = max(feeChange, -p.booking.OwnFees(p.night))
 	}
@@ -189,8 +170,7 @@ func (p *pricer) newPrices(after []account.Ticket) map[int]int64 {
 func (p *pricer) hasSold(t *account.Ticket) bool { return t.SoldOn == p.night && t.SoldAs >= 0 }
 
 // newPrice returns today's price of a changed ticket before discount and fees, and whether it differs from today's price of the
-// old ticket. If not, the ticket keeps the price that it was bought at. It also keeps that price if it leaves the channel of its
-// sale for a place with the same general price.
+// old ticket. If not, the ticket keeps the price that it was bought at.
 func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels) (price int64, differs bool) {
 	if p.terms.Package.IsNamed() && !old.Arrived() {
 		return p.newShare(old, changed)
@@ -198,9 +178,8 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 	price = p.priceOf(changed, channels.after)
 	general := p.priceOf(changed, "")
 
-	// The new place counts as equal to the old place if both have the same general price. There are two exceptions, both about
-	// channels. Either an earlier move has put the ticket into a channel (joined), or this move takes a place from a channel that has a
-	// different price for it.
+	// Places with the same general price are equal, unless an earlier move has put the ticket into a channel, or this one takes a
+	// place at a channel's own price.
 	takesChannelPrice := channels.takes && price != general
 	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && !takesChannelPrice
 	isSameOrEqualPlace := old.Seat == changed.Seat || isEqualPlace
@@ -210,9 +189,8 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 	return price, price != p.priceOf(old, channels.before)
 }
 
-// newShare returns this night's share of the package price for a changed ticket of a package, and whether it differs from the old
-// ticket's. The ticket may move to a category that the package does not sell. Its share then changes by the difference between the two
-// places' prices outside the package. A move to a cheaper place never lowers the share below that place's own price.
+// newShare is newPrice for this night's share of a package price. In a category that the package does not sell, the share changes
+// by the difference between the places' single prices. A move to a cheaper place never lowers it below that place's own price.
 func (p *pricer) newShare(old, changed *account.Ticket) (price int64, differs bool) {
 	pkg, stillSold := p.Prices.Packages[p.terms.Package.Name]
 	if !stillSold {
@@ -229,7 +207,6 @@ func (p *pricer) newShare(old, changed *account.Ticket) (price int64, differs bo
 	return max(old.FullPrice()+more, min(old.FullPrice(), single)), more != 0
 }
 
-// priceOf returns today's price of a ticket's place and type, in a channel or on general sale.
 func (p *pricer) priceOf(t *account.Ticket, channel string) int64 {
 	places := AppendPlaces(nil, p.Chart, []uint32{t.Seat})
 	places[0].Type = t.Type
@@ -239,9 +216,8 @@ func (p *pricer) priceOf(t *account.Ticket, channel string) int64 {
 	return p.Prices.Price(places, "").Places[0].Price.Amount
 }
 
-// keepDiscounts prices foreign tickets. Their voucher is unknown, so a ticket's discount is estimated from what was paid for it. The
-// ticket keeps that discount in its new place. If the discount exceeds the new price, the ticket is free, and the full discount is
-// still stored for later moves.
+// keepDiscounts prices foreign tickets. Their voucher is unknown, so the discount is estimated from what was paid. It is stored
+// in full for later moves, even if it exceeds the new price.
 func (p *pricer) keepDiscounts(after []account.Ticket, prices map[int]int64) {
 	for i, price := range prices {
 		t := &after[i]
@@ -250,13 +226,11 @@ func (p *pricer) keepDiscounts(after []account.Ticket, prices map[int]int64) {
 	}
 }
 
-// seemingDiscount returns how much less was paid for a foreign ticket than it would cost today.
 func (p *pricer) seemingDiscount(t *account.Ticket) int64 {
 	return max(t.Off, p.charges.AmountOf(p.priceOf(t, ""), t.Type)-t.Amount)
 }
 
-// applyVoucher gives new prices to tickets that have never left the night, less their share of its voucher. A voucher for a fixed
-// amount is spread over all such tickets again.
+// applyVoucher prices the tickets that have never left the night. A voucher for a fixed amount is spread over all of them again.
 func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
 	var valid []int // in the order of a sale, which decides how a discount is rounded
 	for i := range after {
@@ -266,7 +240,6 @@ func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
 	}
 	slices.SortStableFunc(valid, func(a, b int) int { return cmp.Compare(after[a].Seat, after[b].Seat) })
 
-	// Deduct what is left of the voucher from the tickets' full prices.
 	full := make([]int64, len(valid))
 	for n, i := range valid {
 		price, isNew := prices[i]
@@ -286,8 +259,6 @@ func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
 	}
 }
 
-// priceArrivals gives new prices to tickets that have come from another night. Each becomes a "journey", which priceJourneys prices
-// from the ticket that was originally sold. prices holds today's prices, by the ticket's index.
 func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) error {
 	var journeys []journey
 	for i := range after {
@@ -304,9 +275,9 @@ func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) err
 	return nil
 }
 
-// voucherLeft returns the voucher of p's sale, reduced to what is available to the given tickets. tickets holds their indexes in the
-// night with the index night. A percentage is returned as it is. A fixed amount is reduced by what the sale's other tickets have used,
-// on any night. Cancelled tickets count as having used their share, so that it is not granted again.
+// voucherLeft returns what the tickets with these indexes in a night can use of the voucher of p's sale. A fixed amount is
+// reduced by what the sale's other tickets have used, on any night. Cancelled tickets count, so that their share is not granted
+// again.
 func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 	voucher := VoucherOf(p.charges.Settings, &p.terms.HoldTerms).Voucher
 	if voucher.Amount == nil {
@@ -327,8 +298,7 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 		total = p.charges.PackageDiscount()
 	}
 
-	// Add up the discounts of the sale's tickets, wherever they are now. A Departed ticket was exchanged for another night, where its
-	// successor is counted instead.
+	// A Departed ticket counts only through its successor.
 	var ofThese, ofOthers int64
 	ticketsFound := 0
 	for i, n := range p.booking.Nights {
@@ -352,8 +322,8 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}
 }
 
-// taxNote returns ChangeTickets.Tax for the results of reprice. The tax that was paid on foreign tickets is unknown, so for them the
-// note covers only the surcharge. The surcharge is taxed like the tickets that became more expensive.
+// taxNote returns ChangeTickets.Tax. The tax paid on foreign tickets is unknown, so their note covers only the surcharge, taxed
+// like the tickets that became more expensive.
 func (p *pricer) taxNote(after []account.Ticket, more int64) string {
 	if !p.charges.Taxed() {
 		return ""

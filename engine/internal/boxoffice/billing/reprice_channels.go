@@ -9,28 +9,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides which channel's prices apply to each ticket before and after a move to other seats. A channel reserves places for
-// buyers who know its key, and may have its own prices. A ticket's Key identifies the place that it was sold with.
-//
-// A move never gives a channel's price to a "foreign" ticket, which was imported or sold before the event had prices, because the next
-// move would mistake that price for a discount.
-//
-// A pricer holds the tickets of one night, which is a booking's share in one event. A ticket's Seat is its present place. All tickets
-// in one standing area have the same Seat, but their Keys tell them apart; boxoffice.TicketPlace turns a Key into such a Seat. A
-// ticket's Code differs from its Key once it has changed, and it has "arrived" if it came from another night.
-
-// ticketChannels names the channels whose prices apply to a ticket before and after a move. An empty name means general sale.
+// ticketChannels names the channels whose prices apply to a ticket before and after a move; empty means general sale.
 type ticketChannels struct {
 	before, after string
-	takes         bool // the move takes a free seat or place from the channel named by after
-	joined        bool // the ticket entered the channel named by before through an earlier move, not through its sale
+	takes         bool // the move takes a free place from the new channel
+	joined        bool // an earlier move, not the sale, put the ticket into its old channel
 }
 
-// findChannels works out the channel that each ticket is in before the move.
 func (p *pricer) findChannels() {
-	// Start with the places that the sale bought through a channel.
 	p.channels = make([]ticketChannels, len(p.tickets))
-	counted := make(map[uint32]uint32) // for each Ticket.Seat, how many valid tickets are known to be in a channel
+	counted := make(map[uint32]uint32) // valid tickets in a channel, by Ticket.Seat
 	for i := range p.tickets {
 		ticket := &p.tickets[i]
 		p.channels[i].before = p.soldThrough(ticket.Seat, ticket.Key)
@@ -42,9 +30,8 @@ func (p *pricer) findChannels() {
 		return
 	}
 
-	// Add the channels that tickets have moved into since. A seat knows its channel. A standing area stores only how many of the hold's
-	// places are in a channel, not which tickets have them. If that count is higher than the sale bought through the channel, the extra
-	// places are assigned to the first tickets that have changed since the sale.
+	// Add the channels that tickets have moved into since the sale. An area stores only how many of the hold's places are in a
+	// channel, so any extra places go to the first tickets that have changed.
 	event := p.Inventory()
 	hold := event.Booking(p.booking.Nights[p.night].Record).Hold
 	for i := range p.tickets {
@@ -63,7 +50,6 @@ func (p *pricer) findChannels() {
 			}
 		}
 
-		// Note whether the ticket is in another channel than it was sold through.
 		firstPlace := boxoffice.TicketPlace(ticket.Key)
 		ownChannel := p.soldThrough(firstPlace, ticket.Key)
 		if ticket.Arrived() {
@@ -73,10 +59,9 @@ func (p *pricer) findChannels() {
 	}
 }
 
-// followChannels sets the channel that each ticket is in after a move. after holds the tickets with their new places, and taken lists
-// the seats and places that the move takes from channel.
+// followChannels sets each ticket's channel after a move that takes the places in taken from channel.
 func (p *pricer) followChannels(after []account.Ticket, channel string, taken []uint32) {
-	left := make(map[uint32]int) // for each Ticket.Seat, how many taken places no ticket has got yet
+	left := make(map[uint32]int) // taken places without a ticket yet, by Ticket.Seat
 	for _, code := range eachPlace(taken) {
 		left[boxoffice.TicketPlace(code)]++
 	}
@@ -85,7 +70,7 @@ func (p *pricer) followChannels(after []account.Ticket, channel string, taken []
 		channels := &p.channels[i]
 		channels.after = p.soldThrough(ticket.Seat, ticket.Key)
 		switch {
-		case p.foreign: // never gets a channel's price from a move
+		case p.foreign: // never gets a channel's price, which the next move would mistake for a discount
 		case ticket.Seat == p.tickets[i].Seat:
 			channels.after = channels.before
 		case left[ticket.Seat] > 0:
@@ -98,8 +83,7 @@ func (p *pricer) followChannels(after []account.Ticket, channel string, taken []
 	}
 }
 
-// soldThrough returns the channel through which the night's sale bought a place, or "" if there is none. key is the Key of the ticket
-// on that place.
+// soldThrough returns the channel through which the night's sale bought the place of the ticket with key, or "".
 func (p *pricer) soldThrough(place, key uint32) string {
 	if boxoffice.TicketPlace(key) == place {
 		place = key // tells the places of an area apart
@@ -110,9 +94,8 @@ func (p *pricer) soldThrough(place, key uint32) string {
 	return ""
 }
 
-// costsAsMuch reports whether the place of ticket i has the same current price as some other place. The parameter today is the current
-// price of that other place. For a ticket that was sold through a channel, both the channel's price and the general price count. For a
-// ticket that has only moved into a channel, only the channel's price counts.
+// costsAsMuch reports whether the current price of ticket i's place equals today. For a ticket that was sold through a channel,
+// the channel's and the general price both count. For one that has moved into a channel, only the channel's does.
 func (p *pricer) costsAsMuch(i int, today int64) bool {
 	ticket := &p.tickets[i]
 	channels := p.channels[i]

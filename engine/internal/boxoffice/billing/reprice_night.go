@@ -15,27 +15,17 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file prices the exchange of tickets for another event of a series, or "night". A ticket keeps the voucher, the package and the
-// fees of its sale, and gets the prices and the taxes of its new night. Each price is derived from the ticket that was originally
-// sold, and not from the last exchange, so the route that a ticket has taken does not matter.
-//
-// An "origin" is the stored link from a new ticket to that sale. A pricer prices the tickets of one night. Its tickets are "foreign"
-// if they were not sold at the event's prices, as after an import.
-//
-// A ticket's SoldOn is the index of the night that sold it, and SoldAs its index there, or -1 if no sold ticket is known. A "stay" is a
-// booking of consecutive nights. Tickets that a change of a stay added were never sold, so AddedOn and AddedAs (an index plus 1, or 0)
-// trace them instead. A ticket's "price" excludes fees and added taxes, its "amount" includes them, and Off is how much its discount
-// has lowered the amount.
+// In an exchange, a ticket keeps the voucher, the package and the fees of its sale, and gets the prices and the taxes of its new
+// night. Each price is derived from the ticket that was originally sold, so the route that a ticket has taken does not matter.
 
-// Exchange is an exchange of one night's tickets for another night.
 type Exchange struct {
 	Leave    *boxoffice.ChangeTickets // ends the old tickets
 	Arrival  *boxoffice.Arrival       // holds the new places and types, in the order of the old tickets
 	Channels []string                 // for each new ticket, the channel that it takes its place from
 }
 
-// PriceExchange completes the two commands of an exchange. It prices the new tickets, and divides the old tickets' money into a
-// transfer and a refund. The fees per booking do not change. to is the view of the new night.
+// PriceExchange prices the new tickets, and divides the old tickets' money into a transfer and a refund. The fees per booking do
+// not change.
 func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	if paid := b.Currency(); paid != "" && to.Prices.Currency != "" && paid != to.Prices.Currency {
 		return input.Refused(invalid.OtherCurrency, "event_id", "%s costs %s, and the booking was paid in %s. Cancel it and book again", to.ID, to.Prices.Currency, paid)
@@ -44,16 +34,14 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	if err != nil {
 		return err
 	}
-	// The new night inherits the sale's Counter, which lists the fees that staff have waived at the counter.
+	// The new night inherits the fees that staff have waived.
 	exchange.Arrival.Counter = source.terms.Counter
 	target, err := source.pricerOfTarget(to)
 	if err != nil {
 		return err
 	}
 
-	// Give each new ticket its fees and its price. An imported ticket has rules of its own. Any other ticket keeps its price if the new
-	// place costs today what the old place does. The remaining tickets become "journeys", which are priced together because they may
-	// share a voucher.
+	// Tickets that need a new price are priced together afterwards, because they may share a voucher.
 	changes := exchange.Arrival.Night.Changes
 	old := make([]account.Ticket, len(changes))
 	arrived := make([]account.Ticket, len(changes))
@@ -86,7 +74,6 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 		return err
 	}
 
-	// Transfer the old tickets' money to the new tickets. The difference is charged or refunded.
 	var oldTotal, newTotal int64
 	for i := range changes {
 		changes[i].Amount = arrived[i].Amount
@@ -108,7 +95,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	return nil
 }
 
-// pricerOfTarget returns the pricer of the night that an exchange leads to. The booking may not have that night yet.
+// pricerOfTarget also works for a night that the booking does not have yet.
 func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 	if night := p.booking.NightOf(to.No); night >= 0 {
 		return p.pricerOf(night)
@@ -117,11 +104,9 @@ func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 	return &pricer{View: to, charges: charges, inPackage: p.inPackage}, nil
 }
 
-// saleOf traces ticket index back to its sale. sale is the pricer of the night that sold the ticket, and knows its voucher and its
-// package. soldIn.tickets[soldAs] is the ticket as it was when it left that night, so soldIn is usually sale.
-//
-// There are two exceptions. If an earlier release did not record the sold ticket, the present ticket stands in for it, and soldIn is
-// p. If a change of a stay added the ticket, soldIn is the night on which it was added.
+// saleOf traces a ticket back to the night that sold it. soldIn.tickets[soldAs] is the ticket as it left that night, so soldIn is
+// usually sale. If a change of a stay added the ticket, soldIn is the night on which it was added. If an earlier release did not
+// record the sold ticket, the present one stands in for it.
 func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error) {
 	ticket := &p.tickets[index]
 	sale = p
@@ -131,7 +116,7 @@ func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error)
 	switch {
 	case err != nil, ticket.SoldAs >= 0:
 		return sale, sale, ticket.SoldAs, err
-	case ticket.AddedAs == 0: // nothing was recorded, so the ticket stands in for itself
+	case ticket.AddedAs == 0:
 		return sale, p, index, nil
 	case ticket.AddedOn == p.night:
 		return sale, p, ticket.AddedAs - 1, nil
@@ -140,7 +125,6 @@ func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error)
 	return sale, soldIn, ticket.AddedAs - 1, err
 }
 
-// pricerOf returns the pricer of another night of the booking.
 func (p *pricer) pricerOf(night int) (other *pricer, err error) {
 	if known := p.others[night]; known != nil {
 		return known, nil
@@ -154,8 +138,8 @@ func (p *pricer) pricerOf(night int) (other *pricer, err error) {
 	return other, nil
 }
 
-// forwardTerms gives the new ticket t the fees with which the old ticket, p.tickets[index], was sold, and records that sale as an
-// origin in the arrival. target is the pricer of the new night, and newIndex is the index that t will have in that night's list.
+// forwardTerms gives t the fees with which p.tickets[index] was sold, and records that sale as an origin in the arrival. newIndex
+// is t's index in the new night.
 func (p *pricer) forwardTerms(index int, t *account.Ticket, target *pricer, newIndex uint32, arrival *boxoffice.Arrival) error {
 	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {
@@ -171,8 +155,7 @@ func (p *pricer) forwardTerms(index int, t *account.Ticket, target *pricer, newI
 			t.Charges = account.Charges{List: target.charges.WithFees(fees)}
 		}
 	}
-	// A descent links the new ticket to the sold ticket, by that ticket's index plus 1. In a stay, a ticket that was never sold is
-	// linked to the ticket that was added instead.
+	// In a stay, a ticket that was never sold is linked to the ticket that was added.
 	descent := boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)}
 	if was.SoldAs < 0 && p.booking.IsStay() {
 		descent.AddedOn = uint8(soldIn.night)
@@ -182,7 +165,6 @@ func (p *pricer) forwardTerms(index int, t *account.Ticket, target *pricer, newI
 	return nil
 }
 
-// addOrigin records the sale of one new ticket. Tickets with the same terms share an element of the arrival's Origins.
 func addOrigin(arrival *boxoffice.Arrival, origin boxoffice.Origin, ticket boxoffice.Descent) {
 	at := slices.IndexFunc(arrival.Origins, func(o boxoffice.Origin) bool {
 		return o.Night == origin.Night && o.Voucher == origin.Voucher && o.Channel == origin.Channel && o.Fees == origin.Fees
@@ -194,8 +176,7 @@ func addOrigin(arrival *boxoffice.Arrival, origin boxoffice.Origin, ticket boxof
 	arrival.Origins[at].Tickets = append(arrival.Origins[at].Tickets, ticket)
 }
 
-// withOwnTaxes changes the fees of another night, in place, to the taxes that they have on p's night. A fee gets the taxes of this
-// night's fee with the same name, or no taxes if this night is untaxed.
+// withOwnTaxes changes the fees of another night, in place, to the taxes that they have on p's night.
 func (p *pricer) withOwnTaxes(fees map[string]pricing.Fee) map[string]pricing.Fee {
 	for name, fee := range fees {
 		if own, exists := p.charges.Fees[name]; exists {
@@ -208,16 +189,14 @@ func (p *pricer) withOwnTaxes(fees map[string]pricing.Fee) map[string]pricing.Fe
 	return fees
 }
 
-// feesNote encodes fees for boxoffice.Origin.Fees. Equal fees have equal notes, because JSON sorts the keys of a map.
+// feesNote gives equal fees equal notes, because JSON sorts the keys of a map.
 func feesNote(fees map[string]pricing.Fee) string {
 	text, _ := json.Marshal(fees) // it cannot fail for an event's settings
 	return string(text)
 }
 
-// priceImported prices t, the successor of the imported ticket p.tickets[index]. The fees of an import are unknown, so an existing
-// amount is reused where possible. If the new place costs the same today as the old place, t gets the old ticket's amount. If it costs
-// the same as the place that was originally sold, t gets the sold ticket's amount. Otherwise t costs today's amount, less the old
-// ticket's estimated discount.
+// priceImported prices t, the successor of p.tickets[index]. The fees of an import are unknown, so an existing amount is reused
+// where possible.
 func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) error {
 	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {
@@ -238,19 +217,18 @@ func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) err
 	return nil
 }
 
-// journey is a ticket that needs a new price because it is exchanged for another night, or because it moves after such an exchange.
+// journey is a ticket that needs a new price in an exchange, or in a move after one.
 type journey struct {
-	index int             // of the old ticket, in the pricer's night
-	to    *account.Ticket // the new ticket, with its place, type and charges
-	today int64           // the price of its new place
+	index int // of the old ticket, in the pricer's night
+	to    *account.Ticket
+	today int64 // the price of its new place
 
 	full         int64 // its new price before the discount
-	discountSold int64 // the discount that it was sold with
+	discountSold int64
 }
 
-// priceJourneys sets the amounts of the new tickets.
 func (p *pricer) priceJourneys(journeys []journey) error {
-	sharing := make(map[*pricer][]journey) // the tickets that share a voucher for a fixed amount, by their sale
+	sharing := make(map[*pricer][]journey) // tickets that share a fixed amount, by their sale
 	isStay := p.booking.IsStay()
 	var firstSharer *pricer // in a stay, the one key of sharing
 	for _, j := range journeys {
@@ -259,7 +237,6 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			return err
 		}
 
-		// Find the price before the discount. It stays as it was sold if the new place costs the same as the sold place.
 		sold := &soldIn.tickets[soldAs]
 		isEqualPlace := soldIn.costsAsMuch(soldAs, j.today)
 		j.discountSold = sold.Discount()
@@ -268,13 +245,12 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			j.full = sale.fullPriceElsewhere(j.full, soldIn.singlePriceOf(sold), j.today)
 		}
 
-		// Apply the voucher.
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
 		isSamePercentage := isEqualPlace && voucher.Amount == nil
 		switch {
 		case isSamePercentage || !sale.canReapply(&voucher, sold):
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
-		case voucher.Amount == nil: // a percentage applies to each ticket alone
+		case voucher.Amount == nil:
 			discounted := []int64{j.full}
 			sale.charges.Deduct(&voucher, discounted)
 			j.to.SetPrice(j.full, j.full-discounted[0])
@@ -286,23 +262,21 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		}
 	}
 
-	// Divide each fixed amount among the tickets that share it.
 	for sale, group := range sharing {
 		sale.shareVoucher(p.night, group)
 	}
 	return nil
 }
 
-// canReapply reports whether the voucher of p's sale can be applied again to the successor of a sold ticket. If not, the successor
-// keeps the discount of that ticket.
+// canReapply reports whether the voucher of p's sale can be applied again to the successor of a sold ticket.
 func (p *pricer) canReapply(voucher *pricing.Voucher, sold *account.Ticket) bool {
 	lacksOrigin := sold.SoldAs < 0
 	switch {
-	case sold.Voucher == "" || p.foreign: // no voucher is known
+	case sold.Voucher == "" || p.foreign:
 		return false
 	case lacksOrigin && p.terms.Package.IsNamed(): // the package's voucher is folded into the ticket's price
 		return false
-	case voucher.Amount == nil: // a percentage does not depend on the other tickets
+	case voucher.Amount == nil:
 		return true
 	}
 
@@ -310,18 +284,15 @@ func (p *pricer) canReapply(voucher *pricing.Voucher, sold *account.Ticket) bool
 	return !lacksOrigin || p.booking.IsStay()
 }
 
-// singlePriceOf returns today's general price of a ticket's place. If the place has none any more, as after its section was closed,
-// the price at the time of the sale stands in for it.
+// singlePriceOf returns today's general price of a ticket's place, or its price at the sale if it has none any more.
 func (p *pricer) singlePriceOf(t *account.Ticket) int64 {
 	places := AppendPlaces(nil, p.Chart, []uint32{t.Seat})
 	places[0].Type = t.Type
 	return cmp.Or(p.priceOf(t, ""), p.atSale.Price(places, "").Places[0].Price.Amount)
 }
 
-// fullPriceElsewhere returns the price, before its discount, that one of the night's tickets has in another place. paid is the ticket's
-// present price before its discount. single and today are the current prices of a single ticket in the old place and in the new place.
-// A package ticket that was cheaper than a single ticket keeps its saving as a percentage. Other package tickets and foreign tickets
-// change by the difference between the two places. All other tickets cost today's price.
+// fullPriceElsewhere returns a ticket's price in another place, before its discount. paid is its present full price. single and
+// today are the current prices of a single ticket in the old and the new place.
 func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
 	switch {
 	case p.terms.Package.IsNamed() && paid < single: // a percentage, since a fixed saving could make a cheaper night free
@@ -332,9 +303,8 @@ func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
 	return today
 }
 
-// shareVoucher divides what is left of the fixed-amount voucher of p's sale among a group of tickets from that sale. night is the
-// index of the night that the old tickets are on. If the discounts that the tickets were sold with still fit, the tickets get exactly
-// these, so that an exchange there and back changes nothing.
+// shareVoucher divides what is left of the fixed amount of p's sale among tickets whose predecessors are on night. They keep the
+// discounts that they were sold with if these still fit, so that an exchange there and back changes nothing.
 func (p *pricer) shareVoucher(night int, group []journey) {
 	slices.SortStableFunc(group, func(a, b journey) int { return cmp.Compare(a.to.Seat, b.to.Seat) })
 	var indexes []int

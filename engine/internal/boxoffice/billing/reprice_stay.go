@@ -13,15 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file prices a change of a stay: a booking of consecutive events ("nights"), as in a hotel, that gains or drops nights. An added
-// night costs today's price, less the voucher of the sale. A dropped night gives back what its tickets cost. The fees per booking do
-// not change, and a voucher for a fixed amount counts once for all nights.
-//
-// The work is to fill in the command. Command.Nights starts with the dropped nights, and Command.Stay.Added has an "arrival" for each
-// added night. The money of dropped nights is "transferred" to added nights, and only the difference is charged or refunded. A pricer
-// prices the tickets of one night, and an "origin" records the voucher, channel and fees of new tickets. A voucher is a percentage if
-// its Amount is nil.
-
 // StayChange is a change of a stay without its money.
 type StayChange struct {
 	// Command lists the dropped nights, and the places and types on the added nights.
@@ -32,26 +23,28 @@ type StayChange struct {
 	Kept     []boxoffice.ChangeTickets // for each night that stays as it is, a command that changes nothing yet
 }
 
-// stayPricer holds the state that the steps of PriceStay share.
 type stayPricer struct {
 	StayChange
 	first   *pricer // of the night that has the booking's voucher
 	voucher pricing.CodedVoucher
 	added   []pricedNight // in the order of Command.Stay.Added
 
-	// freed lists the uses of the voucher that dropped tickets give up, and that added tickets can take over. Uses are counted per
-	// night, so each element is the index of a night.
+	// freed lists, by their nights' indexes, the uses of the voucher that dropped tickets give up and no added ticket has taken
+	// over yet.
 	freed []uint8
 }
 
-// pricedNight holds the tickets of a night that is added or edited.
 type pricedNight struct {
-	arrived  []account.Ticket  // the new tickets
+	arrived  []account.Ticket
 	edited   []account.Ticket  // the tickets that the night had, as its edit leaves them; nil without an edit
 	repriced []*account.Ticket // the elements of edited that have got today's price
 }
 
-// PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
+// PriceStay completes the command that changes a stay, and returns its currency. v is from txn.WithNights.
+//
+// An added night costs today's price, less the voucher of the sale, and a dropped night gives back what its tickets cost. Only
+// the difference is charged or refunded. The fees per booking do not change, and a voucher for a fixed amount counts once for all
+// nights.
 func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency string, err error) {
 	s := stayPricer{StayChange: change}
 	s.first, err = newPricer(v, b, 0)
@@ -61,7 +54,6 @@ func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency stri
 	s.voucher = VoucherOf(b.Nights[0].Charges.Settings, &s.first.terms.HoldTerms)
 	s.freed = s.droppedUses()
 
-	// Price the added nights without a discount.
 	currency = b.Currency()
 	for i := range change.Command.Stay.Added {
 		to := v.At(change.Command.Stay.Added[i].Night.Event)
@@ -77,7 +69,7 @@ func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency stri
 		}
 	}
 
-	// Apply the voucher. What the added nights cannot use of a fixed amount goes to the nights that stay.
+	// What the added nights cannot use of a fixed amount goes to the nights that stay.
 	if s.voucher.Amount == nil {
 		for _, night := range s.added {
 			s.deduct(s.voucher.Voucher, withVoucher(night.atTodaysPrices()))
@@ -92,16 +84,14 @@ func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency stri
 	}
 	s.settle()
 
-	// The fees per booking were paid with the first night, but must not be refunded if that night is dropped. Stay.Fees turns them into
-	// PackageFees, which are refunded only with the whole booking. That is needed only once.
+	// The fees per booking must not be refunded with the first night, so Stay.Fees turns them into PackageFees, once.
 	if b.Nights[0].PackageFees == 0 {
 		change.Command.Stay.Fees = b.OwnFees(0)
 	}
 	return currency, nil
 }
 
-// priceAdded prices the tickets of Command.Stay.Added[index], whose event is to. They get today's prices and fees, without a discount,
-// and their origins are recorded in the command.
+// priceAdded prices the tickets of an added night without a discount, and records their origins.
 func (s *stayPricer) priceAdded(index int, to txn.View) error {
 	arrival := &s.Command.Stay.Added[index].Arrival
 	arrival.Counter = s.first.terms.Counter
@@ -110,8 +100,7 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 		return err
 	}
 
-	// If the booking has had this night before, the night's charges still hold the fees of that time. The new tickets pay today's
-	// fees, so their origin must record these if they differ.
+	// If the booking has had this night before, its charges hold the fees of that time. New tickets pay today's.
 	charges := target.charges
 	var feesOfOrigin string
 	fees := target.withOwnTaxes(to.Prices.For(&boxoffice.HoldTerms{Counter: arrival.Counter}).TicketFees())
@@ -120,7 +109,6 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 		charges = account.Charges{List: charges.WithFees(fees)}
 	}
 
-	// Price each ticket, and record its origin. The first len(voucherNights) tickets get the voucher.
 	voucherNights := s.voucherNights(index, to)
 	tickets := make([]account.Ticket, len(arrival.Night.Changes))
 	for i, change := range arrival.Night.Changes {
@@ -143,7 +131,7 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 	return nil
 }
 
-// priceEdit prices the tickets that Command.Stay.Added[index] exchanges, as a move within the night would, but without a discount.
+// priceEdit prices the tickets that an added night exchanges like a move, but without a discount.
 func (s *stayPricer) priceEdit(index int, to txn.View) error {
 	added := &s.Command.Stay.Added[index]
 	if added.Edit == nil {
@@ -189,7 +177,6 @@ func withVoucher(tickets []*account.Ticket) []*account.Ticket {
 	return slices.DeleteFunc(tickets, func(t *account.Ticket) bool { return t.Voucher == "" })
 }
 
-// ending returns the tickets that the change ends, on all nights.
 func (s *stayPricer) ending() (tickets []*account.Ticket) {
 	b := s.first.booking
 	for _, dropped := range s.Command.Nights {
@@ -206,7 +193,7 @@ func (s *stayPricer) ending() (tickets []*account.Ticket) {
 	return tickets
 }
 
-// voucherLeft returns how much of the voucher's fixed amount no ticket uses once tickets have ended or got new prices.
+// voucherLeft returns how much of the fixed amount is unused once tickets have ended or got new prices.
 func (s *stayPricer) voucherLeft() int64 {
 	b := s.first.booking
 	left := s.voucher.Amount.Amount - b.Discounts()
@@ -223,8 +210,8 @@ func (s *stayPricer) voucherLeft() int64 {
 	return max(left, 0)
 }
 
-// spread divides a discount among the tickets of some nights as the original sale of a stay does: first among the nights, by the
-// sums of their prices, and then among each night's tickets. It returns what the tickets cannot take.
+// spread divides a discount as the sale of a stay does: among the nights, and then among each night's tickets. It returns what
+// the tickets cannot take.
 func (s *stayPricer) spread(discount int64, nights [][]*account.Ticket) (left int64) {
 	sums := make([]int64, len(nights))
 	for night, tickets := range nights {
@@ -243,7 +230,6 @@ func (s *stayPricer) spread(discount int64, nights [][]*account.Ticket) (left in
 	return max(left, 0)
 }
 
-// deduct takes a voucher off the prices of one night's tickets, on top of the discounts that they have.
 func (s *stayPricer) deduct(voucher pricing.Voucher, tickets []*account.Ticket) {
 	prices := make([]int64, len(tickets))
 	for i, t := range tickets {

@@ -37,7 +37,6 @@ func (s *stayPricer) settle() {
 		pool += g.worth
 	}
 
-	// Each added night takes what it can from that money, and the buyer pays the rest.
 	var transferred int64
 	for i, tickets := range bought {
 		arrival := &cmd.Stay.Added[i].Arrival
@@ -51,7 +50,7 @@ func (s *stayPricer) settle() {
 		cmd.Payment.Amount += arrival.Night.Payment.Amount
 	}
 
-	// The givers supply the transferred money in their order, and refund what they have left. So a night that stays refunds last.
+	// The givers supply the transfers in their order, so a night that stays refunds last.
 	for _, g := range givers {
 		*g.transfer = min(g.worth, transferred)
 		*g.refund = g.worth - *g.transfer
@@ -59,8 +58,7 @@ func (s *stayPricer) settle() {
 	}
 }
 
-// completeEdit puts the amounts of a night's edited tickets into the command, and reverses the tax of the old ones. It returns what
-// the old tickets are worth, and the exchanged tickets that must be paid for anew.
+// completeEdit returns what a night's old tickets are worth, and the exchanged tickets that must be paid for anew.
 func (s *stayPricer) completeEdit(added *boxoffice.AddedNight, edited []account.Ticket) (worth int64, exchanged []account.Ticket) {
 	b := s.first.booking
 	index := b.NightOf(added.Night.Event)
@@ -80,7 +78,6 @@ func (s *stayPricer) completeEdit(added *boxoffice.AddedNight, edited []account.
 	return min(amountOf(old), b.WorthOf(index)), exchanged
 }
 
-// completeDropped reverses the tax of the dropped nights, and returns them as givers.
 func (s *stayPricer) completeDropped() (givers []giver) {
 	b := s.first.booking
 	cmd := s.Command

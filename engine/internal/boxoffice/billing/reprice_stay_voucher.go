@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A stay is a booking of consecutive events ("nights"), as in a hotel. When a stay gains nights, this file decides which of the new
-// tickets get the voucher of its sale. A voucher's uses are counted per event, so it also decides on which night each such ticket
-// counts as a use.
-
-// droppedUses returns, for each ticket with the voucher that the change ends, the index of the night on which it counts.
+// droppedUses returns, for each ticket with the voucher that ends, the night on which it counts as a use.
 func (s *stayPricer) droppedUses() (nights []uint8) {
 	for _, t := range withVoucher(s.ending()) {
 		nights = append(nights, uint8(t.SoldOn))
@@ -20,14 +16,12 @@ func (s *stayPricer) droppedUses() (nights []uint8) {
 	return nights
 }
 
-// voucherNights decides which tickets of an added night get the voucher. Element i of the result is the night on which ticket i counts
-// as a use. Tickets beyond the end of the result do not get the voucher.
+// voucherNights decides which tickets of an added night get the voucher: the first len(result), each counting as a use on the
+// night given.
 //
-// A new ticket takes over the use of a dropped ticket if it can, so that shifting a stay keeps the voucher and frees no uses. There may
-// be more new tickets than dropped tickets. If the voucher is a fixed amount, the extra tickets count as uses on night 0, the night of
-// the sale. If it is a percentage, each extra ticket costs the organizer more money. These tickets then get the discount only if the
-// added night offers the same voucher and has enough uses left. index is the night's position in Stay.Added, and to is its event.
-// s.freed holds the results of droppedUses that no new ticket has taken over yet.
+// A new ticket takes over the use of a dropped one if it can, so that shifting a stay keeps the voucher and frees no uses. With a
+// fixed amount, further tickets count on night 0. With a percentage, each costs the organizer more, so the added night must offer
+// the same voucher and have enough uses left.
 func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 	if s.voucher.Code == "" {
 		return nil
@@ -48,9 +42,8 @@ func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 	return nights
 }
 
-// takeVoucher tries to use the voucher of the added night, whose view is to, for a number of tickets of a booking record. It adds that
-// use to the command and returns true if the night has the same code with the same percentage, and grants it for all the tickets.
-// others is how many more of the night's tickets have the voucher, and so belong to the same use.
+// takeVoucher adds a use of the added night's voucher to the command, if the night grants the same code and percentage for all
+// the tickets. others counts the night's further tickets in the same use.
 func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets, others int) bool {
 	voucher, found := vouchers.Entry(to, s.voucher.Code)
 	if !found || voucher.Percent != uint32(s.voucher.Percent) {
@@ -68,7 +61,6 @@ func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets, others int
 	return true
 }
 
-// keptWithVoucher returns how many tickets with the voucher stay on the night Stay.Added[index].
 func (s *stayPricer) keptWithVoucher(index int) int {
 	added := &s.Command.Stay.Added[index]
 	if added.Edit == nil {
@@ -92,6 +84,5 @@ func (s *stayPricer) recordIndex(event uint32) uint8 {
 		return uint8(known)
 	}
 
-	// New nights are appended in order. NewRecordsThrough counts them up to and including this event.
 	return uint8(len(b.Nights) + s.Command.Stay.NewRecordsThrough(event) - 1)
 }

@@ -8,20 +8,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads the tickets of a booking record, given by its number in the event of the view v. To save memory, the state stores a
-// list of tickets only once they have changed; Revision is 0 until then. Otherwise the tickets are computed from the "terms" of the
-// hold that was booked: its ticket types, voucher and channel. A "code" identifies a place: a seat, or one unit of a standing area.
-
-// Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If
-// the state stores no ticket list for the booking, the list is derived from the sale: Revision and SoldAs are then 0, and the
-// valid tickets come first, in the order of their codes.
+// Tickets returns the tickets that a booking has or had. Callers must not change them. To save memory, the state stores a list
+// only once the tickets have changed. Until then Revision and SoldAs are 0, and the valid tickets come first, in the order of
+// their codes.
 func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	const withOff = false
 	return ticketsOf(v, booking, withOff)
 }
 
-// TicketsToChange returns a booking's tickets in the form in which a change stores them. Unlike Tickets, it always sets SoldAs (the
-// hold of the sale) and each ticket's Off (its discount).
+// TicketsToChange is like Tickets, but always sets SoldAs and each ticket's Off.
 func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	const withOff = true
 	tickets, err := ticketsOf(v, booking, withOff)
@@ -31,8 +26,6 @@ func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	return tickets, err
 }
 
-// ticketsOf reads a booking's tickets from the best source that the state has: a stored ticket list, a list of what was paid for each
-// place, as an import stores it, or else the terms of the sale. withOff asks for the discounts to be computed in the last case.
 func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, error) {
 	ev := v.Inventory()
 	if booking == 0 || booking > ev.Bookings() {
@@ -57,8 +50,7 @@ func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, err
 	return tickets, err
 }
 
-// ticketsAsSold computes the tickets of a booking from the terms of its hold. seats lists what the booking still has, and the tickets
-// for its other seats are marked as ended.
+// ticketsAsSold computes tickets from the terms of the hold. Those that are not in seats have ended.
 func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff bool) (boxoffice.TicketList, error) {
 	terms := v.Office.PriceTerms(v.No, b.Hold)
 	if terms.Seats == nil {
@@ -69,7 +61,6 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 		return nil, err
 	}
 
-	// A ticket's discount is the difference from the same sale without its voucher.
 	undiscounted := sale
 	if withOff && terms.Voucher != "" {
 		terms.Voucher = ""
@@ -80,7 +71,6 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 		}
 	}
 
-	// Make a ticket for each place that was sold.
 	booked := eachPlace(seats)
 	valid := make(boxoffice.TicketList, 0, len(sale.codes))
 	ended := boxoffice.TicketList(nil)

@@ -1,10 +1,9 @@
-// Package bookings implements what a box office does with a booking after the sale: find it ([Search]), show its [History], and change
-// it.
+// Package bookings implements what a box office does with a booking after the sale: find it ([Search]), show its [History], and
+// change it.
 //
-// A change cancels some tickets, moves them, changes their types, lists them for resale, takes them back, or reissues them. All
-// changes take the same steps, in [PlanChange]: select the tickets (change_pick.go), compute the refund or the surcharge
-// (change_money.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets command for the log. A
-// booking over several events of a series, its "nights", takes these steps for each night (change_nights.go).
+// All changes take the same steps, in [PlanChange]: select the tickets, compute the refund or the surcharge, and check the
+// event's rules. The result is one command for the log. A booking over several events of a series takes these steps for each
+// night.
 package bookings
 
 import (
@@ -26,17 +25,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file holds the request for a change, and PlanChange, which turns the request into a command for the Raft log.
-//
-// A booking has one numbered "record" in each of its events. A txn.View is one event with the state of its Raft group, read under the
-// group's lock; its field No is the event's number in that group.
-
-// Change is a change of some tickets of a booking. Among the actions, ActionGiveBack lists tickets for resale, ActionTakeBack withdraws
-// them from resale, and ActionReissue replaces their codes.
+// Change is a change of some tickets of a booking. ActionGiveBack lists tickets for resale, and ActionTakeBack withdraws them.
 type Change struct {
 	Action  boxoffice.Action
-	Booking uint32 // the number of the booking's record in the event
-	// IfRevision, if set, is the revision that the booking must still have. The engine checks it, not PlanChange.
+	Booking uint32
+	// IfRevision is checked by the engine, not by PlanChange.
 	IfRevision string
 	// Prepaid means that the caller has taken Payment itself. The change is then planned again if any night of the booking changes first.
 	Prepaid bool
@@ -46,43 +39,40 @@ type Change struct {
 
 	// Resolve, which may be nil, sets Selection.Places or Best from an event's chart.
 	Resolve func(*catalog.Event) error
-	// Night is an output. PlanChange sets it to each event that it examines, so after an error it is the event that caused the error.
+	// Night is an output: after an error, it is the event that caused it.
 	Night *catalog.Event
 
-	// In a cancellation, the organizer keeps the amount Keep instead of refunding it, or everything with KeepAll.
+	// Keep is what the organizer does not refund in a cancellation.
 	Keep    *payment.Money
 	KeepAll bool
 	// WriteOff means that the cancelled places leave their areas. The engine sees to that, not PlanChange.
 	WriteOff bool
 
 	// These fields describe an exchange. The maps' keys are seat ids or ticket ids. In Seats, an area's id stands for one place.
-	Seats   map[string]string // the new seat of each ticket
+	Seats   map[string]string
 	Areas   []AreaMove
-	Types   map[string]string // the new ticket type of each ticket
+	Types   map[string]string
 	Payment boxoffice.Payment // how to pay a surcharge; the caller sets Method, Options, Grace and Seller
 	To      *catalog.Event    // the night of the new seats; nil if the tickets stay on their night
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string          // the tickets that move to the best available seats
-	Stay    *Stay             // the nights that a booking of consecutive nights is to have
-	// Channel names a channel, which is a set of seats reserved for some buyers, as in a presale. The tickets may take its seats.
-	// Without it, staff may move them to the seats of the channels that they are in.
+	Stay    *Stay             // the nights that a stay is to have
+	// Channel lets the tickets take that channel's seats. Without it, staff may move them within the channels that they are in.
 	Channel string
 
-	Buyer    bool // the caller is a buyer
-	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
+	Buyer    bool
+	Override bool // break the event's rules; buyers cannot
 
-	booking *account.Booking // the booking's tickets and payments; load sets it for all actions but a reissue
-	granted billing.Granted  // the voucher discounts given so far, which the plans of all nights share
+	booking *account.Booking // nil in a reissue
+	granted billing.Granted  // shared by the plans of all nights
 }
 
-// AreaMove moves places from one area to another.
 type AreaMove struct {
 	AreaID, ToAreaID string
 	Quantity         int
 }
 
-// ErrWholeBooking means that a request to cancel one event of a booking amounts to cancelling the whole booking. The booking has no
-// other event, and the event is not in a series.
+// ErrWholeBooking means that a request cancels the only event of a booking, and the event is not in a series.
 var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 
 // PlanChange works out a change. Except for a reissue, v must be from Change.WithNights. The errors are those that the log would give,
@@ -90,7 +80,6 @@ var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	r.Night = v.Event
 
-	// Changes that involve several nights have planners of their own.
 	if r.Stay != nil {
 		return planStay(v, r, key)
 	}
@@ -105,7 +94,6 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		}
 	}
 
-	// Check that the booking allows the change, and load its money and its tickets.
 	if err := cmp.Or(r.resolve(v), RefuseBooking(v, r)); err != nil {
 		return nil, err
 	}
@@ -117,7 +105,6 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		return nil, err
 	}
 
-	// Build the command.
 	planned := &PlannedChange{ChangeTickets: cmd, booking: r.booking, currency: v.Prices.Currency}
 	planned.Key = key
 	planned.Command = &planned.ChangeTickets
@@ -132,8 +119,6 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	return planned, nil
 }
 
-// needsPlanOfNights reports whether a request must be planned night by night, where a night is one event of a series. That is so for a
-// booking with several nights. For a booking with one, it is so if the request cancels that whole night or exchanges it for another.
 func (r *Change) needsPlanOfNights(v txn.View, extent billing.Extent) bool {
 	if extent == billing.OneSeries {
 		return true
@@ -180,7 +165,6 @@ func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
 	return res
 }
 
-// planner holds the state that the steps of PlanChange share.
 type planner struct {
 	txn.View
 	*Change
@@ -188,7 +172,6 @@ type planner struct {
 	to      txn.View          // of the night that has the new seats
 }
 
-// load reads the booking's money, if the change needs it.
 func (r *Change) load(v txn.View) (err error) {
 	if r.Action != boxoffice.ActionReissue {
 		r.booking, err = billing.Load(v, r.Booking)
@@ -197,8 +180,7 @@ func (r *Change) load(v txn.View) (err error) {
 	return err
 }
 
-// newPlanner returns the planner for the record r.Booking, and a command that changes nothing yet. If r.Booking is 0, the booking has
-// no record in this event yet, and the planner has no tickets.
+// newPlanner returns a planner, and a command that changes nothing yet. r.Booking is 0 if the booking has no record in this event yet.
 func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets, err error) {
 	p = &planner{View: v, Change: r, to: v}
 	cmd = boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Settings: v.Version, Override: r.overrides()}
@@ -206,8 +188,7 @@ func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets,
 		return p, cmd, nil
 	}
 
-	// The command names the revision of the ticket list that it was planned for. Revision 0 means that no list is stored yet, so the
-	// command carries the whole list.
+	// At revision 0 no list is stored yet, so the command carries the whole list.
 	p.tickets, err = billing.TicketsToChange(v, r.Booking)
 	if p.tickets.Revision == 0 {
 		cmd.From = p.tickets
@@ -217,7 +198,7 @@ func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets,
 	return p, cmd, err
 }
 
-// plan completes the command for a change within one night. The caller adds the money of a cancellation.
+// plan leaves the money of a cancellation to the caller.
 func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
 	if err := p.pick(cmd); err != nil {
 		return err
@@ -228,7 +209,6 @@ func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
 	return p.checkRules(cmd.After(p.Office, p.Now, p.tickets.List))
 }
 
-// resolve converts the request's seat ids and criteria with the chart of v's event, if the caller has supplied a function for that.
 func (r *Change) resolve(v txn.View) error {
 	if r.Resolve == nil {
 		return nil
@@ -236,18 +216,15 @@ func (r *Change) resolve(v txn.View) error {
 	return r.Resolve(v.Event)
 }
 
-// overrides reports whether staff have asked to break the event's rules.
 func (r *Change) overrides() bool { return r.Override && !r.Buyer }
 
-// RefuseBooking returns an error if the booking does not allow this kind of change, and otherwise nil.
 func RefuseBooking(v txn.View, r *Change) error {
-	// Callers know a booking only by its first record, which is the one that is "shown". A reissue may name any record, because each
-	// event has its own tickets.
+	// A reissue may name any record, not only the first, because each event has its own tickets.
 	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue {
 		return inventory.ErrUnknownBooking
 	}
 
-	// A booking over unrelated events allows no change but a reissue. If the event of an exchange is cancelled, the error says that.
+	// A booking over unrelated events allows no change but a reissue.
 	concernsOneEvent := r.Action == boxoffice.ActionReissue || billing.ExtentOf(v, r.Booking) == billing.OneEvent
 	switch {
 	case concernsOneEvent:
@@ -262,7 +239,6 @@ func RefuseBooking(v txn.View, r *Change) error {
 	return input.Invalid("booking_id", "is a booking over several events, whose tickets cannot be resold unless the events are in one series. Cancel it instead")
 }
 
-// refuseNight returns an error if the state of one night's record, or of its event, forbids the change.
 func refuseNight(v txn.View, r *Change) error {
 	issuesTickets := r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue
 	switch record := v.Inventory().Booking(r.Booking); {
