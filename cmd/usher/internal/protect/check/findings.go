@@ -31,7 +31,6 @@ func judgeMissingGate(got *response) finding {
 	}
 }
 
-// judgeGate takes two responses to the same request.
 func judgeGate(seen, again view, site string) finding {
 	switch {
 	case again.Diagnosis == nil:
@@ -90,7 +89,6 @@ func isPrivate(address netip.Addr) bool {
 	return address.IsLoopback() || address.IsPrivate() || address.IsLinkLocalUnicast()
 }
 
-// judgeRoom takes the response for the queue page, or the error of its request.
 func judgeRoom(seen view, queue *response, queueErr error) finding {
 	const reachQueue = "Route all paths below " + gate.Prefix + " to the gate. With a cluster, give the address that browsers use in --queue-url."
 	page, _, _ := strings.Cut(seen.Queue, "?")

@@ -38,8 +38,8 @@ type response struct {
 	status   int
 	header   http.Header
 	body     []byte
-	location *url.URL       // nil unless it is a redirect
-	from     netip.AddrPort // this machine's end of the connection
+	location *url.URL // nil unless it is a redirect
+	from     netip.AddrPort
 }
 
 func (r *response) leadsToEntrance() bool {
@@ -116,7 +116,7 @@ func (v *visitor) diagnose(ctx context.Context, target, claimed string) (view, e
 	return view{&d, got}, nil
 }
 
-// findGate is like diagnose, but moves the visitor on if the whole site redirects to HTTPS, or between its names with and without www.
+// findGate is like diagnose, but follows a site-wide redirect to HTTPS, or to the name with or without www.
 func (v *visitor) findGate(ctx context.Context) (seen view, err error) {
 	bare := func(u *url.URL) string { return strings.TrimPrefix(strings.ToLower(u.Hostname()), "www.") }
 	for range maxRedirects {
@@ -140,7 +140,7 @@ type probed struct {
 
 func (p *probed) isGuarded() bool { return p.first.leadsToEntrance() }
 
-// gateSaw returns the target that the gate would send the visitor back to, or "" if it is too long for the entrance's URL.
+// gateSaw returns the target to which the gate would send the visitor back, or "" if it is too long for the URL.
 func (p *probed) gateSaw() string {
 	target, _ := base64.RawURLEncoding.DecodeString(p.first.location.Query().Get("to"))
 	return string(target)

@@ -47,7 +47,6 @@ type surveyRow struct {
 	Costs       map[string]*surveyCost `json:"costs"` // by way; without the ways that lack the operation
 }
 
-// surveyCost is the CPU time of one call.
 type surveyCost struct {
 	Small  float64 `json:"small_us"`
 	Large  float64 `json:"large_us"`
@@ -213,5 +212,5 @@ func (r *surveyReport) Print(t *cli.Term) {
 	}
 }
 
-// Verdict returns nil: a failed call ends the run before it has a report, and times are too noisy to judge.
+// Verdict returns nil: a failed call ends the run without a report, and times are too noisy to judge.
 func (*surveyReport) Verdict() error { return nil }

@@ -14,15 +14,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds the steps from which the scenarios of usher bench crowd are built. A step either calls the nodes as the shop, or
-// orders the load processes, which simulate the people, to do something.
-
 // maxSample bounds two samples: the polls that are timed, and the people without a connection who fetch their position again at the
 // end.
 const maxSample = 100_000
 
-// size describes a crowd: its people, how many of them keep a websocket open, how many of those watch the seats, and the polls per
-// second.
+// size describes a crowd. watchers are among the connected, and polls is per second.
 type size struct{ people, connected, watchers, polls int }
 
 // sale is one event with its crowd. After the first error its methods do nothing, so that a scenario reads as a list of steps.
@@ -33,12 +29,11 @@ type sale struct {
 	err  error
 	path string // the event's path in the API
 
-	tally   tally   // since the current phase began
-	phases  []phase // the measurements so far
-	outcome outcome // what people were told and the nodes' final state, for the checks
+	tally   tally // since the current phase began
+	phases  []phase
+	outcome outcome
 }
 
-// These are the values of newSale's argument lobby. In a lobby, people wait for a draw that gives them their positions.
 const (
 	withLobby    = true
 	withoutLobby = false
@@ -49,7 +44,6 @@ const (
 func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lobby bool) *sale {
 	s.events++
 
-	// Create the event. A lobby needs a sale that has not opened yet.
 	spec := bench.RealSpec(bench.Stadium(0)) // only the chart's categories matter here, so it needs no seats
 	spec.VenueID = venue
 	spec.ChartID = venue
@@ -66,7 +60,6 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 		x.setRoom("paused")
 	}
 
-	// Tell the load processes about the new crowd.
 	plan := crowdPlan{
 		Servers: servers.Addrs(), Shop: s.shop, EventID: event.EventID, Seats: s.Seats, People: crowd.people, Connected: crowd.connected,
 		Callers: max(1, s.Callers/len(s.loads.Tier)), Nodes: s.nodes.Addrs(), Browsing: !lobby,
@@ -89,14 +82,12 @@ func (s *site) admitAll(ctx context.Context, crowd size, servers process.Tier) *
 	return x
 }
 
-// try runs step, unless an earlier step has failed.
 func (x *sale) try(step func() error) {
 	if x.err == nil {
 		x.err = step()
 	}
 }
 
-// read returns a measurement of the servers.
 func (x *sale) read(measure func(context.Context) (int64, error)) (value int64) {
 	if x.err == nil {
 		value, x.err = measure(x.ctx)
@@ -104,25 +95,20 @@ func (x *sale) read(measure func(context.Context) (int64, error)) (value int64) 
 	return value
 }
 
-// request calls a node as the shop, and decodes the result into response unless that is nil.
 func (x *sale) request(r client.Request, response any) {
 	x.try(func() error { return x.call(x.ctx, r, response) })
 }
 
-// order sends an order to all load processes, and adds the counts that they return to x.tally.
 func (x *sale) order(o order) { x.try(func() error { return x.loads.order(o, &x.tally) }) }
 
-// runStep has all load processes carry out a step that takes no number, and waits for them.
 func (x *sale) runStep(step step) { x.order(order{Step: step}) }
 
-// runStepN has all load processes carry out a step, and waits for them. The step's constant says what n counts.
 func (x *sale) runStepN(step step, n int) { x.order(order{Step: step, N: n}) }
 
 func (x *sale) setRoom(state string) {
 	x.request(client.Patch(x.path+"/room", map[string]string{"state": state}), nil)
 }
 
-// awaitRoom waits until done is true of the waiting room on every node.
 func (x *sale) awaitRoom(what string, done func(engine.Room) bool) {
 	for _, node := range x.nodes.Alive() {
 		x.try(func() error {
@@ -135,21 +121,18 @@ func (x *sale) awaitRoom(what string, done func(engine.Room) bool) {
 	}
 }
 
-// draw moves the opening to now, and waits until the connected people know their positions. The opening triggers the lottery, after
-// which the room's phase is "line".
+// draw moves the opening to now, and waits until the connected people know their positions.
 func (x *sale) draw() {
 	x.request(client.Patch(x.path, map[string]time.Time{"onsale_at": time.Now()}), nil)
 	x.awaitRoom("the draw", func(r engine.Room) bool { return r.Phase == "line" })
 	x.runStep(stepAwaitDraw)
 }
 
-// open begins the admissions.
 func (x *sale) open() {
 	x.runStepN(stepKeepPolling, x.polls)
 	x.setRoom("open")
 }
 
-// wait lets the crowd go on for --duration.
 func (x *sale) wait() {
 	x.try(func() error {
 		cli.Sleep(x.ctx, x.Duration)
@@ -157,19 +140,16 @@ func (x *sale) wait() {
 	})
 }
 
-// close ends the admissions, and waits until everybody who was admitted has paid.
 func (x *sale) close() {
 	x.setRoom("paused")
 	x.readRoom()
 	x.runStepN(stepAwaitBuyers, x.outcome.admitted())
 }
 
-// readRoom reads the current state of the waiting room into x.outcome.
 func (x *sale) readRoom() {
 	x.request(client.Get(x.path+"/room?consistency=linearizable"), &x.outcome.room)
 }
 
-// readSeats gets the true seat map from a node.
 func (x *sale) readSeats() {
 	x.try(func() error {
 		api, err := x.asShop(x.nodes.Alive()[0]).API()
@@ -190,7 +170,6 @@ func (x *sale) readSeats() {
 	})
 }
 
-// compareMaps waits until the first n people have the true seat map, and records how many never get it.
 func (x *sale) compareMaps(n int) {
 	x.readSeats()
 	x.tally.WrongMaps = 0
@@ -199,14 +178,12 @@ func (x *sale) compareMaps(n int) {
 	x.outcome.wrongMaps = max(x.outcome.wrongMaps, x.tally.WrongMaps)
 }
 
-// recheck has the connected people, and a sample of the others, fetch their positions again.
 func (x *sale) recheck() { x.runStepN(stepRecheck, x.connected+maxSample) }
 
-// verifyPositions checks a sample of queue positions directly at the nodes. The draw is published in chunks, and the sample is
-// large enough to cover each chunk.
+// verifyPositions asks the nodes for a sample that is large enough to cover each chunk of the published draw.
 func (x *sale) verifyPositions() { x.runStepN(stepVerifyPositions, max(2000, x.people/200)) }
 
-// leave disconnects the crowd, and waits until the servers have closed its websockets, so that the next sale does not measure that.
+// leave waits until the servers have closed the crowd's websockets, so that the next sale does not measure that.
 func (x *sale) leave() {
 	x.runStep(stepLeave)
 	x.outcome.records = x.tally.Records
@@ -218,7 +195,6 @@ func (x *sale) leave() {
 	})
 }
 
-// websockets returns how many websockets are open, by the servers' own count.
 func (x *sale) websockets(ctx context.Context) (int64, error) {
 	return x.front().Metrics(ctx, "usher_live_connections")
 }

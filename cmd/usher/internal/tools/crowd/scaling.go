@@ -7,11 +7,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
-// This file is the scenario "scaling" of usher bench crowd. It shows whether a booking costs the nodes more when many more people
-// wait.
-//
-// runStep has the simulated people carry out one step. After the first error, all steps of a sale do nothing.
-
 // scale is how many times the large crowd is larger than the small one.
 const scale = 100
 
@@ -22,8 +17,8 @@ type scalingReport struct {
 	checks
 }
 
-// scaling compares the nodes' CPU time for a small and a large crowd. The small one runs before and after the large one, so that a
-// drift of the machine's speed cancels out.
+// scaling shows whether a booking costs the nodes more when many more people wait. The small crowd runs before and after the
+// large one, so that a drift of the machine's speed cancels out.
 func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 	r := &scalingReport{heading: s.heading()}
 	var cpuPerBooking [3]float64
@@ -31,13 +26,10 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		name    string
 		divisor int
 	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
-		// Bring the crowd into the waiting room, up to the moment before the first admission.
 		scaled := size{
 			people: s.People / crowd.divisor, connected: s.Connected / crowd.divisor,
 			watchers: s.Watchers / crowd.divisor, polls: s.Polls / crowd.divisor,
 		}
-		// Everybody joins the lobby, and some open websockets. After the draw, the others fetch their positions, and those near the
-		// front connect (stepApproach). The watchers then subscribe to the live seat map.
 		sale := s.newSale(ctx, scaled, s.front(), withLobby)
 		sale.runStep(stepJoin)
 		sale.runStep(stepFollowTopics)
@@ -49,14 +41,12 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		sale.runStepN(stepWatch, sale.watchers)
 		sale.read(s.nodes.LiveMemory) // forces a garbage collection before the measurement
 
-		// Measure the sale alone.
 		p := sale.measure(crowd.name, "bookings", &sale.tally.Bookings, func() {
 			sale.open()
 			sale.wait()
 			sale.close()
 		})
 
-		// Check maps and positions, and send the crowd home.
 		sale.compareMaps(sale.watchers)
 		sale.recheck()
 		sale.leave()

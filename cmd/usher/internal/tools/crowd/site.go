@@ -20,8 +20,7 @@ import (
 
 const venue = "bench" // also the chart's id
 
-// noAddressLimits turns off the servers' limits per IP address. The whole crowd connects over loopback, and would be limited as a
-// single caller. The limits per holder stay on.
+// noAddressLimits is needed because the whole crowd connects over loopback, and would be limited as a single caller.
 const noAddressLimits = "--limit=address-calls=off,address-joins=off,address-holds=off,address-sockets=off"
 
 // site is the installation that usher bench crowd measures: nodes and gateways, and the load processes that simulate the people.
@@ -31,14 +30,13 @@ type site struct {
 	dir  string
 	self string // this binary
 
-	nodes, gateways  process.Tier // a Tier is a list of processes of one kind
+	nodes, gateways  process.Tier
 	loads            loads
 	shop             access.Created // the API key with which the benchmark calls the nodes
 	certificate      []byte         // of the gateways, with --tls
 	events, profiles int            // how many were created so far
 }
 
-// start starts the nodes, stores the chart, and then starts the gateways and enough load processes for all sockets.
 func (s *site) start(ctx context.Context, lab *process.Lab) (err error) {
 	s.self, err = os.Executable()
 	if err := cmp.Or(err, os.MkdirAll(s.dir, 0o700)); err != nil {
@@ -61,7 +59,6 @@ func (s *site) start(ctx context.Context, lab *process.Lab) (err error) {
 		}
 	}
 
-	// Start at least two load processes, and enough for all sockets.
 	sockets := max(s.Connected, s.Watchers) + 60*s.Admissions // people connect a minute before their turn
 	return s.loads.start(ctx, lab, s.self, max(2, (sockets+socketsPerProcess-1)/socketsPerProcess))
 }
@@ -72,7 +69,7 @@ func (s *site) startGateways(ctx context.Context, lab *process.Lab) (err error) 
 	}
 	upstreams := s.nodes
 	if s.Scenario == "claims" || s.Scenario == "costs" {
-		// These scenarios compare costs, so their gateways talk only to the leader. A follower would add the cost of forwarding.
+		// These scenarios compare costs, and a follower would add that of forwarding.
 		leader, err := s.leader(ctx)
 		if err != nil {
 			return err
@@ -97,7 +94,6 @@ func (s *site) startGateways(ctx context.Context, lab *process.Lab) (err error) 
 	return err
 }
 
-// front returns the servers that people connect to.
 func (s *site) front() process.Tier {
 	if s.Gateways == 0 {
 		return s.nodes
@@ -114,26 +110,23 @@ func (s *site) createKey(ctx context.Context, role string) (key access.Created, 
 	return key, os.WriteFile(s.keyFile(role), []byte(key.Secret), 0o600)
 }
 
-// operate calls the operations listener of a node.
 func (s *site) operate(ctx context.Context, r client.Request, response any) error {
 	_, err := client.Send(ctx, client.AdminFlag{Admin: s.nodes.Alive()[0].Admin}, r, response)
 	return err
 }
 
-// asShop returns a node's API, with the shop's key.
 func (s *site) asShop(node *process.Process) client.ServerFlag {
 	server := client.ServerFlag{Server: node.Addr}
 	server.KeyFile = s.keyFile("shop")
 	return server
 }
 
-// call calls a node as the shop, and retries while the cluster elects a leader.
 func (s *site) call(ctx context.Context, r client.Request, response any) error {
 	for start := time.Now(); ; {
 		_, err := client.Send(ctx, s.asShop(s.nodes.Alive()[0]), r, response)
 		p, ok := errors.AsType[*client.Problem](err)
 		if !ok || !p.Retryable {
-			return err // nil, or an error that a retry cannot cure
+			return err
 		}
 		if time.Since(start) > bench.CallTimeout || !cli.Sleep(ctx, 100*time.Millisecond) {
 			return err
@@ -141,7 +134,7 @@ func (s *site) call(ctx context.Context, r client.Request, response any) error {
 	}
 }
 
-// leader returns the node that leads Raft group 1, the group of the events. Group 0 is the cluster's directory.
+// leader returns the leader of group 1, which has the events.
 func (s *site) leader(ctx context.Context) (*process.Process, error) {
 	at := -1
 	err := waitFor(ctx, "a leader", func() (bool, error) {
@@ -158,7 +151,6 @@ func (s *site) leader(ctx context.Context) (*process.Process, error) {
 	return s.nodes[at], nil
 }
 
-// waitFor polls done until it returns true or an error, for at most two minutes.
 func waitFor(ctx context.Context, what string, done func() (bool, error)) error {
 	const timeout = 2 * time.Minute
 	for start := time.Now(); ; {

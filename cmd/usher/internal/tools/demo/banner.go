@@ -15,9 +15,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file renders the banner at the top of usher demo's pages, which has a tab for each show and says what is simulated. The
-// engine panel, beside some pages, lets the visitor start a rush, which is a simulated on-sale, and break nodes.
-
 var pageBannerMarkup = template.Must(template.New("").Parse(`<link rel="stylesheet" href="/demo/banner.css">
   {{- if .Panel}}<link rel="stylesheet" href="/demo/panel.css"><script type="module" src="/demo/panel.js"></script>{{end}}
   <aside class="banner" lang="en" dir="ltr" aria-label="About this demo">
@@ -28,12 +25,11 @@ var pageBannerMarkup = template.Must(template.New("").Parse(`<link rel="styleshe
       <a href="/mail">Mail</a><a href="/console/">Console</a><a href="/docs">Docs</a></nav>
   </aside>`))
 
-// banner is the content of the strip on the buyers' page.
 type banner struct {
-	Note       string // what is simulated
+	Note       string
 	Tabs       []tab
 	OnSaleRoom string // the console's screen for the event that the page shows
-	Panel      bool   // the page has the engine panel
+	Panel      bool
 }
 
 type tab struct {
@@ -41,8 +37,8 @@ type tab struct {
 	Current   bool
 }
 
-// frontPage sends a visitor whose address names no event to the one that the panel follows. By itself, the page would show the earliest
-// event of all. A page that is requested while the demo starts waits until the shows are on sale.
+// frontPage redirects to the event that the panel follows, because the page by itself would show the earliest of all. Requests
+// wait until the shows are on sale.
 func (d *demo) frontPage(page http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		select {
@@ -61,7 +57,6 @@ func (d *demo) frontPage(page http.Handler) http.Handler {
 	})
 }
 
-// pageBanner returns the banner for a request of the buyers' page.
 func (d *demo) pageBanner(r *http.Request) template.HTML {
 	b := banner{Note: "Payments are simulated.", Panel: true}
 	if sale := d.onSale.Load(); sale != nil {
@@ -76,11 +71,8 @@ func (b banner) markup() template.HTML {
 	return template.HTML(out.String())
 }
 
-// banner returns the banner for the page with this query. quorum is false while the cluster cannot sell.
-//
-// In the code, home is the first show. The engine panel appears on the page of home, and on the page of a rush. followed is the id of
-// the event that the panel shows: the rush if there is one, and otherwise home. A rush has no tab of its own, so the tab of home links
-// to followed.
+// banner returns the banner for the page with this query. A rush has no tab of its own, so the first show's tab links to
+// followed, the event on the panel.
 func (sale *onSale) banner(ctx context.Context, query url.Values, followed string, quorum bool) banner {
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)
@@ -90,7 +82,6 @@ func (sale *onSale) banner(ctx context.Context, query url.Values, followed strin
 		b.Panel = current == home.id || isRush(current)
 	}
 
-	// Add a tab for each show, by date, which keeps the visitor's language.
 	for _, s := range slices.SortedFunc(slices.Values(sale.shows), func(a, b *show) int { return a.days - b.days }) {
 		link := url.Values{"event": {s.id}}
 		if s == home {
@@ -99,7 +90,7 @@ func (sale *onSale) banner(ctx context.Context, query url.Values, followed strin
 		if query.Has("lang") {
 			link["lang"] = query["lang"]
 		}
-		holdsPanel := s == home && b.Panel // a rush has no tab, and appears under that of home
+		holdsPanel := s == home && b.Panel
 		isCurrent := s.id == current || holdsPanel
 		b.Tabs = append(b.Tabs, tab{Name: s.tab, URL: "/?" + link.Encode(), Current: isCurrent})
 		if s.id == current {
@@ -107,7 +98,6 @@ func (sale *onSale) banner(ctx context.Context, query url.Values, followed strin
 		}
 	}
 
-	// A rush and an outage have notes of their own.
 	if isRush(current) {
 		b.Note = "This rush is over. Its bookings remain."
 	}
@@ -120,7 +110,6 @@ func (sale *onSale) banner(ctx context.Context, query url.Values, followed strin
 	return b
 }
 
-// consoleBanner returns the console's link back to the engine panel.
 func (d *demo) consoleBanner(*http.Request) template.HTML {
 	back := "/"
 	if sale := d.onSale.Load(); sale != nil {
@@ -129,7 +118,7 @@ func (d *demo) consoleBanner(*http.Request) template.HTML {
 	return template.HTML(`<link rel="stylesheet" href="/demo/console.css"><nav class="demo-link" aria-label="Demo"><a href="` + back + `">← Demo</a></nav>`)
 }
 
-// note says what is simulated at a show, and what a visitor can try. c is nil if there are no simulated buyers.
+// note says what is simulated at a show. c is nil if there are no simulated buyers.
 func (s *show) note(ctx context.Context, c *crowd) string {
 	event, err := s.engine().Event(engine.WithConsistency(ctx, engine.Local), s.id)
 	switch {
@@ -141,7 +130,7 @@ func (s *show) note(ctx context.Context, c *crowd) string {
 		return "Payments are simulated." + s.voucherHint(&event)
 	case event.WaitingRoom != nil && !s.gated:
 		return "Payments are simulated. No simulated buyer joins a waiting room that you have added."
-	case s.gated: // the show has a waiting room
+	case s.gated:
 		return "The people in the queue and all payments are simulated. Join them."
 	case s.soldOut() && !event.ResaleClosed:
 		return "Join the waiting list: simulated buyers give tickets back within seconds."
@@ -151,7 +140,6 @@ func (s *show) note(ctx context.Context, c *crowd) string {
 	return "The other buyers and all payments are simulated." + s.voucherHint(&event)
 }
 
-// voucherHint returns a sentence to append to a note, or "" if there is no voucher that a visitor could use.
 func (s *show) voucherHint(event *engine.Event) string {
 	if s.voucher == "" || !event.HasVouchers || s.soldOut() {
 		return ""
@@ -159,7 +147,6 @@ func (s *show) voucherHint(event *engine.Event) string {
 	return fmt.Sprintf(" Try the voucher %s.", s.voucher)
 }
 
-// decimals returns how many decimals a rate needs.
 func decimals(rate float64) int {
 	if rate < 2 {
 		return 1

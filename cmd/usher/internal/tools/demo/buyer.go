@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file simulates one everyday buyer of usher demo. Package buyer decides what the buyer does next, and the methods here carry
-// that out against the engine, and count it in the crowd's statistics.
-
-// How buyers behave.
 const (
 	asksBest  = 0.25 // share of buyers who ask for a section's best available seats instead of choosing
 	smallHall = 2000 // seats; up to this size no buyer asks for the best seats, which are left for the human visitor
@@ -24,14 +20,12 @@ const (
 	leaveTTL  = 20 * time.Second // for abandoned holds; short, so that a visitor can watch them expire
 )
 
-// habits describes all everyday buyers of the demo. Most come in pairs.
 var habits = buyer.Habits{
 	Parties: []uint8{1, 1, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6},
 	Tries:   3, Releases: 0.14, Abandons: 0.12,
 	Deciding: buyer.Thinking(6*time.Second, 50*time.Second),
 }
 
-// shopper is a buyer at one of the shows.
 type shopper struct {
 	buyer.Buyer
 	hold    engine.Hold
@@ -40,21 +34,20 @@ type shopper struct {
 	no      int // index of the show in crowd.shows
 	rng     *rand.Rand
 	name    string
-	token   string // of the admission, if there is a waiting room
+	token   string
 	offered string // the hold that the admission has made, until the buyer has seen it
 }
 
-// visit takes the buyer through the shop. The first buyers decide sooner, so that seats are sold from the first second.
+// visit lets the first buyers decide sooner, so that seats are sold from the first second.
 func (b *shopper) visit(ctx context.Context) {
 	ownHabits := habits
 	ownHabits.Deciding = func(rng *rand.Rand) time.Duration { return min(habits.Deciding(rng), time.Since(b.crowd.begun)) }
 	b.Buyer = ownHabits.New(b.rng)
 	b.crowd.add(func(t *crowdCounts) { t.Buyers++ })
 	err := b.Visit(ctx, &ownHabits, b.rng, func(step buyer.Step) (buyer.Outcome, error) { return b.takeStep(ctx, step) })
-	b.crowd.failed(ctx, err) // counts err unless it is nil
+	b.crowd.failed(ctx, err)
 }
 
-// takeStep carries out one step of the visit. The visit ends after any step but a claim.
 func (b *shopper) takeStep(ctx context.Context, step buyer.Step) (_ buyer.Outcome, err error) {
 	if step == buyer.Claim {
 		if b.offered != "" {
@@ -76,7 +69,6 @@ func (b *shopper) takeStep(ctx context.Context, step buyer.Step) (_ buyer.Outcom
 	return buyer.Done, err
 }
 
-// accept takes the seats that the admission has held for the buyer, who asked for them on joining the waiting room.
 func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 	r := engine.AcceptRequest{HoldID: b.offered, HolderID: b.name}
 	b.offered = ""
@@ -92,9 +84,8 @@ func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 	return buyer.Held, nil
 }
 
-// claim looks at the map, and tries once to get seats.
 func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
-	// Choose seats. Boxes and wheelchair places are left to visitors.
+	// Boxes and wheelchair places are left to visitors.
 	view, err := b.show.look(ctx)
 	if err != nil || view.Seats == 0 { // staff may have left only standing areas
 		return buyer.Done, err
@@ -114,7 +105,6 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 		return buyer.Done, nil
 	}
 
-	// Claim the seats, and report the latency to the demo's plots.
 	begun := time.Now()
 	b.hold, err = b.crowd.engine().Hold(ctx, b.request(m, seats))
 	refused := errors.Is(err, engine.ErrSeatsUnavailable) || errors.Is(err, engine.ErrOrphanSeats)
@@ -135,8 +125,6 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 	return buyer.Held, nil
 }
 
-// request returns the claim that a shop would make for the chosen seats. Some buyers ask instead for the best available seats in the
-// same section. If the show sells child tickets, a family takes one.
 func (b *shopper) request(m *engine.SeatMap, seats []int) engine.HoldRequest {
 	r := engine.HoldRequest{
 		EventID: b.show.id, HolderID: b.name, TTL: shopTTL, AdmissionToken: b.token, Orphans: engine.OrphansAvoid,

@@ -6,17 +6,15 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// ring is the geometry with which usher demo lays out its stadium. It describes the front edge of the stands: a rectangle with
-// round corners, centred on the origin. Each row of seats runs parallel to that edge.
+// ring is the front edge of the stadium's stands: a rectangle with round corners, centred on the origin. Rows run parallel to it.
 //
-// A position in the stands is given by s, the distance along the front, clockwise from the middle of the lower side, and by d, the
-// distance behind the front. Positions with the same s lie on a straight path that is perpendicular to all rows, like an aisle.
+// A position is given by s, the distance along the front, clockwise from the middle of the lower side, and by d, the depth behind
+// the front. Positions with the same s lie on one aisle.
 type ring struct {
 	long, short float64 // lengths of the straight sides
 	radius      float64 // of the corners
 }
 
-// leg is a side or a corner of a ring.
 type leg int
 
 const (
@@ -28,7 +26,6 @@ const (
 // legs are the pieces of a ring from s = 0 on. The lower side is cut in two.
 var legs = [...]leg{longSide, corner, shortSide, corner, longSide, corner, shortSide, corner, longSide}
 
-// length returns the length of piece i of legs, at the distance d behind the front.
 func (r ring) length(i int, d float64) float64 {
 	switch {
 	case legs[i] == corner:
@@ -41,11 +38,10 @@ func (r ring) length(i int, d float64) float64 {
 	return r.long
 }
 
-// around returns the length of a whole row at the distance d.
 func (r ring) around(d float64) float64 { return 2*r.long + 2*r.short + 2*math.Pi*(r.radius+d) }
 
-// find walks the given length along the row at the distance d, and returns where it ends: after how many whole laps, on which piece
-// i of legs, and at what share of that piece. laps is negative for a negative length.
+// find returns where a length along the row at depth d ends: after how many whole laps, which may be negative, on which piece of
+// legs, and at what share of that piece.
 func (r ring) find(length, d float64) (laps float64, i int, share float64) {
 	laps = math.Floor(length / r.around(d))
 	length -= laps * r.around(d)
@@ -55,8 +51,7 @@ func (r ring) find(length, d float64) (laps float64, i int, share float64) {
 	return laps, i, length / r.length(i, d)
 }
 
-// project follows an aisle from one row to another. It converts a length along the row at the distance from into the length along
-// the row at the distance to.
+// project follows an aisle: it converts a length along the row at the depth from into one along the row at the depth to.
 func (r ring) project(length, from, to float64) float64 {
 	laps, i, share := r.find(length, from)
 	length = laps*r.around(to) + share*r.length(i, to)
@@ -66,23 +61,21 @@ func (r ring) project(length, from, to float64) float64 {
 	return length
 }
 
-// legAt returns what kind of piece s lies on.
 func (r ring) legAt(s float64) leg {
 	_, i, _ := r.find(s, 0)
 	return legs[i]
 }
 
-// point returns the position at the given length along the row at the distance d.
+// point returns the position at a length along the row at depth d.
 func (r ring) point(length, d float64) chart.Point {
 	_, i, share := r.find(length, d)
 	x := r.long / 2
 	y := r.short / 2
 
-	// The row is the set of points at the distance radius + d from an inner rectangle with the vertices (±x, ±y). Piece i of legs
-	// runs along that rectangle from path[i] to path[i+1]. A corner piece stays at one vertex, so each vertex is listed twice.
+	// The row lies at radius + d from a rectangle with the vertices (±x, ±y). Piece i runs along it from path[i] to path[i+1], so
+	// a corner's vertex is listed twice.
 	path := [...]chart.Point{{X: 0, Y: y}, {X: -x, Y: y}, {X: -x, Y: y}, {X: -x, Y: -y}, {X: -x, Y: -y}, {X: x, Y: -y}, {X: x, Y: -y}, {X: x, Y: y}, {X: x, Y: y}, {X: 0, Y: y}}
 
-	// Move outwards from the rectangle. The direction turns by a quarter circle along each corner.
 	quarters := float64(i / 2) // the corners before piece i
 	if legs[i] == corner {
 		quarters += share

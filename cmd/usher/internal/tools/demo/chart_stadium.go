@@ -12,16 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/charts/sample"
 )
 
-// This file gives the sample stadium of usher demo its coordinates. The stands form a ring around a football pitch (chart_ring.go
-// has the geometry). Aisles cut the ring into wedges, and each wedge holds one or two blocks of seats.
-//
-// A depth, d, is the distance of a row behind the front of the stands, so the front has depth 0. Rows grow longer with their depth.
-// front.project(length, a, b) follows an aisle: it takes a length along the row at depth a, and returns the length at which the same
-// aisle crosses the row at depth b.
-//
-// A variable named pitch is the length of the football pitch, whereas chart.SeatPitch and widestPitch are distances between seats.
-
-// The stadium's price categories.
 const (
 	categoryClub     = "premium"
 	categoryLongSide = "side"
@@ -40,7 +30,6 @@ const (
 	pitchShape                          = 68.0 / 105 // the pitch's width divided by its length
 )
 
-// block is a section with the distance of each of its rows from the front of the stands.
 type block struct {
 	*chart.Section
 	depths []float64
@@ -52,8 +41,8 @@ type wedge struct {
 	from, to float64 // distances along the front of the stands: see ring
 }
 
-// stadiumChart returns the sample stadium with coordinates, which its CSV lacks. It arranges the seats around a football pitch, with
-// the west stand at the bottom, and sets the categories by the view.
+// stadiumChart gives the sample stadium coordinates, which its CSV lacks, with the west stand at the bottom. It sets the
+// categories by the view.
 func stadiumChart() (*chart.Chart, error) {
 	c, err := charts.Import(sample.Metalist, "csv", "")
 	if err != nil {
@@ -68,7 +57,6 @@ func stadiumChart() (*chart.Chart, error) {
 		{Name: categoryEnd, DisplayName: "Behind the goal", Color: "#1fa38f"},
 	}
 
-	// Size the ring so that all wedges fit, and lay out their seats.
 	stands := standsOf(c)
 	wedges := stands.wedges()
 	front, pitch := fit(wedges)
@@ -82,8 +70,8 @@ func stadiumChart() (*chart.Chart, error) {
 		}
 	}
 
-	// The boxes overlook the middle of the west stand, in two storeys. They span the last wedge and the first two, so the
-	// start of the last wedge is moved back by one lap.
+	// The boxes overlook the middle of the west stand. They span the last wedge and the first two, so the start is moved back by
+	// one lap.
 	const lowerBoxRow, upperBoxRow = 22, 27
 	from := wedges[len(wedges)-1].from - front.around(0)
 	to := wedges[1].to
@@ -92,7 +80,6 @@ func stadiumChart() (*chart.Chart, error) {
 	return c, nil
 }
 
-// categoryAt returns the category of a wedge with this middle.
 func categoryAt(middle chart.Point, pitch float64) string {
 	switch {
 	case math.Abs(middle.Y) < pitch*pitchShape/2:
@@ -103,7 +90,6 @@ func categoryAt(middle chart.Point, pitch float64) string {
 	return categoryCorner
 }
 
-// stands maps the name of each section to the section.
 type stands map[string]*chart.Section
 
 func standsOf(c *chart.Chart) stands {
@@ -144,7 +130,6 @@ func (s stands) block(name string, behind int) block {
 	return b
 }
 
-// wedges returns all wedges, clockwise from the middle of the west stand.
 func (s stands) wedges() (all []wedge) {
 	// The club sections are an upper tier, behind sectors 3 to 7.
 	upper := map[int]block{
@@ -167,9 +152,8 @@ func (s stands) wedges() (all []wedge) {
 	return all
 }
 
-// fit returns the smallest ring that the wedges fit on, and the length of its pitch. It sets the wedges' from and to.
+// fit returns the smallest ring that the wedges fit on, and the length of its football pitch. It sets the wedges' from and to.
 func fit(wedges []wedge) (front ring, pitch float64) {
-	// Find the shortest pitch that fits by bisection, and arrange the wedges for it.
 	small := 1000.0
 	large := 10_000.0
 	for large-small > 0.1 {
@@ -185,13 +169,11 @@ func fit(wedges []wedge) (front ring, pitch float64) {
 	return front, large
 }
 
-// ringAround returns the front of the stands around a football pitch of the given length.
 func ringAround(pitch float64) ring {
 	return ring{long: longFront * pitch, short: shortFront * pitch, radius: cornerRadius * pitch}
 }
 
-// arrangeWedges puts the wedges side by side, with the first one centred on the start of the ring. It reports whether they fit into one
-// lap.
+// arrangeWedges puts the wedges side by side, and reports whether they fit into one lap.
 func arrangeWedges(wedges []wedge, front ring) bool {
 	start := -wedges[0].end(front, 0) / 2
 	next := start
@@ -217,7 +199,7 @@ func (w *wedge) end(front ring, s float64) float64 {
 	return end
 }
 
-// layOut puts the block's seats between the aisles at from and to, and returns its outline.
+// layOut puts the block's seats between two aisles, and returns its outline.
 func (b block) layOut(front ring, from, to float64, category string) chart.Drawing {
 	if strings.HasPrefix(b.Name, "west-VIP_") || slices.Contains([]string{"west-4", "west-5", "west-6"}, b.Name) {
 		category = categoryClub
@@ -239,7 +221,7 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 		}
 	}
 
-	// The outline follows the first and the last row. In a corner, it needs several segments.
+	// In a corner, the outline needs several segments.
 	edge := func(d float64) func(float64) chart.Point {
 		left := front.project(from, 0, d) + aisle/2 - margin
 		right := front.project(to, 0, d) - aisle/2 + margin
@@ -252,8 +234,7 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 	return outline(b.Name, band(edge(b.depths[0]-margin), edge(b.depths[len(b.depths)-1]+margin), pieces))
 }
 
-// layOutBoxes puts the boxes with the given numbers side by side between from and to, on a straight side of the ring, and returns
-// their outlines. The boxes begin at the depth of the given row, and are stretched to fill the width.
+// layOutBoxes stretches the numbered boxes between from and to, which must be on a straight side.
 func (s stands) layOutBoxes(front ring, from, to float64, row int, numbers ...string) (outlines []chart.Drawing) {
 	var boxes []wedge
 	needed := 0.0
@@ -271,7 +252,6 @@ func (s stands) layOutBoxes(front ring, from, to float64, row int, numbers ...st
 	return outlines
 }
 
-// surroundings returns what is drawn besides the sections: the pitch, and the names of the stands.
 func surroundings(front ring, pitch float64) []chart.Drawing {
 	const size = 110
 	x := math.Round(front.long/2 + front.radius + standDepth + 1.2*size)

@@ -9,12 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file builds the seat map of usher demo's theatre.
-//
-// A position is given by the radius of its row, and by a length along that row from its middle, which is negative on the left.
-// chart.SeatPitch is the distance between neighbouring seats.
-
-// The theatre's price categories.
 const (
 	categoryFrontStalls = "front-stalls"
 	categoryRearStalls  = "rear-stalls"
@@ -25,14 +19,13 @@ const (
 // The theatre's rows are arcs about a point behind the stage. The front of the stage is at y = 0.
 const (
 	behindStage   = 420.0
-	rowSpacing    = 15.0 // from one row to the next
+	rowSpacing    = 15.0
 	stallsRadius  = behindStage + 50
 	balconyRadius = stallsRadius + 14*rowSpacing + 26
 	theatreMargin = 10.0 // between a section's seats and its outline
 	labelMargin   = 21.0 // the wider margin on the sides where the map writes section and row names
 )
 
-// theatreChart returns an invented theatre with stalls, six boxes that are sold whole, a balcony and wheelchair places.
 func theatreChart() *chart.Chart {
 	c := &chart.Chart{
 		Name: "Riverside Theatre",
@@ -51,7 +44,6 @@ func theatreChart() *chart.Chart {
 	}
 	addStalls(c)
 
-	// Three boxes stand on each side of the stalls.
 	const left, right = -1, 1
 	addBoxes(c, left, "A", "B", "C")
 	addBoxes(c, right, "D", "E", "F")
@@ -59,13 +51,12 @@ func theatreChart() *chart.Chart {
 	return c
 }
 
-// onArc returns the position at the given length to the right of the middle of a row.
+// onArc returns the position at a length from the middle of a row, which is negative on the left.
 func onArc(radius, length float64) chart.Point {
 	sin, cos := math.Sincos(length / radius)
 	return chart.Point{X: radius * sin, Y: radius*cos - behindStage}
 }
 
-// arcRow returns a row whose seats stand at these lengths from its middle.
 func arcRow(section, name, category string, radius float64, lengths []float64) chart.Row {
 	row := chart.Row{Name: name, Seats: make([]chart.Seat, len(lengths))}
 	for k, length := range lengths {
@@ -75,7 +66,6 @@ func arcRow(section, name, category string, radius float64, lengths []float64) c
 	return row
 }
 
-// centred returns the positions along a row of n adjacent seats, centred on middle.
 func centred(n int, middle float64) (lengths []float64) {
 	for k := range n {
 		lengths = append(lengths, middle+chart.SeatPitch*(float64(k)-float64(n-1)/2))
@@ -83,8 +73,7 @@ func centred(n int, middle float64) (lengths []float64) {
 	return lengths
 }
 
-// arcOutline returns the outline of the rows from frontRadius to backRadius. frontHalf and backHalf are the distances from the
-// middle of the first and of the last row to their outermost seats.
+// arcOutline takes the radii of the first and the last row, and the distances from their middles to their outermost seats.
 func arcOutline(section string, frontRadius, frontHalf, backRadius, backHalf float64) chart.Drawing {
 	edge := func(radius, half float64) func(float64) chart.Point {
 		return func(t float64) chart.Point { return onArc(radius, (2*t-1)*(half+labelMargin)) }
@@ -92,7 +81,6 @@ func arcOutline(section string, frontRadius, frontHalf, backRadius, backHalf flo
 	return outline(section, band(edge(frontRadius-labelMargin, frontHalf), edge(backRadius+theatreMargin, backHalf), 24))
 }
 
-// addStalls adds the rows in front of the stage. The first row has firstWidth seats, and each further row has one more.
 func addStalls(c *chart.Chart) {
 	const names, frontRows, firstWidth = "ABCDEFGHJKLMN", 6, 22 // theatres leave out row I, which reads like 1
 	const lastRow = len(names) - 1
@@ -119,14 +107,13 @@ func addStalls(c *chart.Chart) {
 	c.Drawings = append(c.Drawings, arcOutline(stalls.Name, stallsRadius, frontHalf, backRadius, backHalf))
 }
 
-// addBoxes adds the boxes of one side, from the stage backwards. side is the sign of their x coordinates.
+// addBoxes takes side as the sign of the x coordinates.
 func addBoxes(c *chart.Chart, side float64, names ...string) {
 	for i, name := range names {
 		addBox(c, name, chart.Point{X: side * (184 + 16*float64(i)), Y: 44 + 56*float64(i)})
 	}
 }
 
-// addBox adds a box of four chairs, two by two.
 func addBox(c *chart.Chart, name string, at chart.Point) {
 	box := chart.Section{Name: "box-" + name, DisplayName: "Box " + name, Rows: []chart.Row{{Name: name, Kind: chart.RowBox, Whole: true, Seats: make([]chart.Seat, 4)}}}
 	corners := []chart.Point{{X: -1, Y: -1}, {X: 1, Y: -1}, {X: 1, Y: 1}, {X: -1, Y: 1}}
@@ -140,9 +127,8 @@ func addBox(c *chart.Chart, name string, at chart.Point) {
 	c.Drawings = append(c.Drawings, chart.Drawing{Kind: chart.DrawRect, Role: chart.RoleSection, Section: box.Name, X: &at.X, Y: &at.Y, Width: side, Height: side, CornerRadius: 8})
 }
 
-// addBalcony adds rows of three blocks, with two aisles. The ends of the last row are behind pillars.
 func addBalcony(c *chart.Chart) {
-	// Each row has a middle block and two wings, with these numbers of seats. wingAt is the centre of the right wing.
+	// middle and wing are numbers of seats. wingAt is the centre of the right wing.
 	const names, middle, wing, gangway = "ABCDE", 18, 9, 12.0
 	const wingAt = chart.SeatPitch*(middle+wing)/2 + gangway
 	balcony := chart.Section{Name: "balcony", DisplayName: "Balcony"}

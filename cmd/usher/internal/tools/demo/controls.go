@@ -11,27 +11,23 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// This file implements the buttons of usher demo's engine panel. A rush is a simulated on-sale with a huge crowd. An audit compares
-// what its buyers were told with every replica. The meter samples one event for the panel's plots.
-
 const (
 	// visitorLobby is the time until a rush's sale opens, which lets a visitor join the line before the draw. scriptLobby is that
 	// time for --rush, and for a rush without a waiting room.
-	visitorLobby = 12 * time.Second
-	scriptLobby  = 5 * time.Second
-	// progressEvery is how often a rush prints a line on the terminal.
+	visitorLobby  = 12 * time.Second
+	scriptLobby   = 5 * time.Second
 	progressEvery = 5 * time.Second
 )
 
 var errNoQuorum = errors.New("two of the three nodes are down: bring one back first")
 
-// controls does what the buttons of the engine panel say. Its methods are safe for concurrent use.
+// controls implements the buttons of the engine panel. Its methods are safe for concurrent use.
 type controls struct {
 	cluster  *cluster.Cluster
 	messages *messages
 	meter    *meter
-	hall     *demoHall // in which rushes take place
-	home     watched   // the event that the panel follows when there is no rush
+	hall     *demoHall
+	home     watched // the event that the panel follows when there is no rush
 
 	ctx        context.Context // of the background work; it ends with close
 	cancel     context.CancelFunc
@@ -60,14 +56,12 @@ func newControls(ctx context.Context, nodes *cluster.Cluster, m *messages, hall 
 	return c, nil
 }
 
-// follow makes the panel show an event. It also sends clients to a node that does not lead the event's Raft group, so that they
-// stay connected when the visitor kills the leader.
+// follow makes the panel show an event. It sends clients to a follower, so that they stay connected when the visitor kills the leader.
 func (c *controls) follow(w watched) {
 	c.cluster.PreferFollower(w.group)
 	c.meter.follow(w)
 }
 
-// close ends the rush, all background work, and all calls to the cluster.
 func (c *controls) close() {
 	c.mu.Lock()
 	c.closed = true
@@ -77,7 +71,6 @@ func (c *controls) close() {
 	c.background.Wait()
 }
 
-// inBackground runs f in a goroutine that close waits for, unless close has been called.
 func (c *controls) inBackground(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -86,13 +79,12 @@ func (c *controls) inBackground(f func()) {
 	}
 }
 
-// hasQuorum reports whether a majority of the nodes is connected.
 func (c *controls) hasQuorum() bool {
 	const anyGroup = 0 // a node's state is the same for all Raft groups
 	return cluster.HasQuorum(c.cluster.Status(anyGroup))
 }
 
-// startRush puts a new event on sale, and sends a crowd to it. It replaces the current rush.
+// startRush replaces the current rush.
 func (c *controls) startRush(ctx context.Context, waitingRoom bool, lobby time.Duration) (*rush.Rush, error) {
 	c.changing.Lock()
 	defer c.changing.Unlock()
@@ -121,7 +113,6 @@ func (c *controls) startRush(ctx context.Context, waitingRoom bool, lobby time.D
 	return r, nil
 }
 
-// reportProgress prints how a rush goes on, until it ends.
 func (c *controls) reportProgress(r *rush.Rush) {
 	defer context.AfterFunc(c.ctx, r.Stop)()
 	for {
@@ -135,7 +126,6 @@ func (c *controls) reportProgress(r *rush.Rush) {
 	}
 }
 
-// auditWhenSoldOut audits a rush in the background, once it has sold out.
 func (c *controls) auditWhenSoldOut(r *rush.Rush) {
 	c.inBackground(func() {
 		<-r.Done()
@@ -148,7 +138,7 @@ func (c *controls) auditWhenSoldOut(r *rush.Rush) {
 	})
 }
 
-// reset brings all nodes back, and ends the rush. It deletes nothing: the rush's event keeps its bookings.
+// reset brings all nodes back, and ends the rush, whose event keeps its bookings.
 func (c *controls) reset(ctx context.Context) error {
 	c.changing.Lock()
 	defer c.changing.Unlock()
@@ -160,7 +150,7 @@ func (c *controls) reset(ctx context.Context) error {
 	return c.endRush(ctx)
 }
 
-// endRush sends the crowd home, takes its event off sale, and turns the panel back to the first show. The caller holds changing.
+// endRush is called with changing held.
 func (c *controls) endRush(ctx context.Context) error {
 	c.mu.Lock()
 	r := c.rush
@@ -179,7 +169,7 @@ func (c *controls) endRush(ctx context.Context) error {
 	return r.EndSale(ctx)
 }
 
-// keepForComparison adds a rush that has sold out to c.earlier, replacing the last rush of its kind. The caller holds mu.
+// keepForComparison is called with mu held.
 func (c *controls) keepForComparison(ended rush.State) {
 	if ended.Phase == rush.SoldOut {
 		c.earlier = slices.DeleteFunc(c.earlier, func(s rush.State) bool { return s.WaitingRoom == ended.WaitingRoom })
@@ -187,8 +177,7 @@ func (c *controls) keepForComparison(ended rush.State) {
 	}
 }
 
-// auditNow audits the current rush. If plant is true, it first adds false sales to the record of what buyers were told, to show that
-// an audit can fail.
+// auditNow audits the current rush. With plant, it first adds false sales, to show that an audit can fail.
 func (c *controls) auditNow(ctx context.Context, plant bool) error {
 	c.mu.Lock()
 	r := c.rush
@@ -208,7 +197,6 @@ func (c *controls) auditNow(ctx context.Context, plant bool) error {
 	return err
 }
 
-// audit audits a rush, and shows the result on the terminal and the panel.
 func (c *controls) audit(ctx context.Context, r *rush.Rush) (*rush.Audit, error) {
 	a, err := r.Audit(ctx)
 	if err != nil {

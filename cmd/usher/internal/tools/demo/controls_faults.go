@@ -12,10 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements the buttons of usher demo's panel that kill a node, cut it off from the network, and bring it back.
-
-// leaderName can be passed to breakNode instead of a node's id. It stands for the node that leads the Raft group of the event that
-// the panel shows.
+// leaderName can be passed to breakNode instead of a node's id. It means the leader of the panel's event.
 const leaderName = "leader"
 
 // These bound the error of a failover's time.
@@ -27,7 +24,6 @@ const (
 
 var errNoLeader = errors.New("no node leads at the moment")
 
-// fault is a way to break a node.
 type fault struct {
 	inject func(c *cluster.Cluster, id string) error
 	past   string // completes "node-1 was …" on the terminal
@@ -38,8 +34,7 @@ var (
 	cutNode  = fault{(*cluster.Cluster).Cut, "cut off"}
 )
 
-// breakNode injects a fault, and returns the node's id. If the node was the leader and the others can elect a new one, breakNode
-// measures the failover in the background.
+// breakNode returns the node's id. It measures any failover in the background.
 func (c *controls) breakNode(id string, f fault) (string, error) {
 	c.breaking.Lock()
 	defer c.breaking.Unlock()
@@ -52,7 +47,6 @@ func (c *controls) breakNode(id string, f fault) (string, error) {
 		id = leader.ID
 	}
 
-	// Break the node, and tell the visitor what that means.
 	lostAt := time.Now()
 	if err := f.inject(c.cluster, id); err != nil {
 		return "", err
@@ -72,8 +66,7 @@ func (c *controls) breakNode(id string, f fault) (string, error) {
 	return id, nil
 }
 
-// measureFailover waits until a leader of an event's group commits writes again. That is a failover only if it is another node than the
-// lost one. It gives up when lost is no longer the latest loss.
+// measureFailover waits until a leader commits writes again, or lost is no longer the latest loss.
 func (c *controls) measureFailover(event watched, lost *failover, lostAt time.Time) {
 	for c.lastFailover() == lost && cli.Sleep(c.ctx, leaderPoll) {
 		leader, ok := c.cluster.Leader(event.group)
@@ -93,8 +86,8 @@ func (c *controls) measureFailover(event watched, lost *failover, lostAt time.Ti
 	}
 }
 
-// commits reports whether a node leads an event's group with a majority behind it. No buyer may be waiting, so it makes a linearizable
-// read, to which a new leader responds only after it has committed an entry of its own.
+// commits reports whether a node leads with a majority behind it. No buyer may be waiting, so it makes a linearizable read, to
+// which a new leader responds only after it has committed an entry of its own.
 func (c *controls) commits(node *cluster.Endpoint, event watched, mayBeDeposed bool) bool {
 	ctx := engine.WithConsistency(node.Reachable, engine.Linearizable)
 	if mayBeDeposed {
@@ -116,7 +109,6 @@ func (c *controls) setFailover(f *failover) {
 	c.failover = f
 }
 
-// replaceFailover stores next if old is still the latest loss, and reports whether it was.
 func (c *controls) replaceFailover(old, next *failover) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -133,7 +125,6 @@ func (c *controls) lastFailover() *failover {
 	return c.failover
 }
 
-// restoreNode brings a node back.
 func (c *controls) restoreNode(id string) error {
 	c.breaking.Lock()
 	defer c.breaking.Unlock()

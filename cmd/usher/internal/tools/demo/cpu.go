@@ -13,15 +13,14 @@ const (
 	minPace  = 0.02
 )
 
-// cpuUse measures the process's CPU time, and derives a pace from it: the factor by which usher demo reduces the arrival rate of its
-// simulated buyers.
+// cpuUse derives the pace of the everyday buyers from the process's CPU time.
 type cpuUse struct {
-	begun   time.Time     // when start was called
-	used    time.Duration // CPU time at begun
-	last    time.Time     // when measure was last called
-	lastCPU time.Duration // CPU time at last
-	cores   float64       // the cores in use, as an exponential moving average
-	pace    float64       // 0…1: the share of --buyers-per-second that may come
+	begun   time.Time
+	used    time.Duration
+	last    time.Time
+	lastCPU time.Duration
+	cores   float64 // the cores in use, as an exponential moving average
+	pace    float64 // 0…1: the share of --buyers-per-second that may come
 }
 
 func (b *cpuUse) start() {

@@ -15,21 +15,18 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file runs the everyday buyers of usher demo, who keep the shows alive between the rushes that a visitor starts. It lets
-// buyers arrive at random, spreads them over the shows, and counts what they do. buyer.go simulates one visit.
-
 const (
 	maxBuyers = 4096 // in the shop at once
-	// New buyers cancel earlier bookings when a show fills up, so that the demo can run for hours without selling out. The chance of a
-	// cancellation is 0 until the share returnsFrom of the seats is sold. It rises to 1 when returnsFrom + returnsSpan is sold.
+	// New buyers cancel earlier bookings, so that the demo can run for hours without selling out. The chance rises from 0 to 1 as
+	// the share of sold seats goes from returnsFrom to returnsFrom + returnsSpan.
 	returnsFrom = 0.65
 	returnsSpan = 0.1
 	maxBookings = 1 << 17 // remembered for cancellations
 )
 
-// crowd simulates the everyday buyers of all shows.
+// crowd simulates the everyday buyers, who keep the shows alive between rushes.
 type crowd struct {
-	engine liveEngine // returns the engine of a node that is up
+	engine liveEngine
 	shows  []*show
 	rate   float64 // buyers per second, on average
 	begun  time.Time
@@ -45,7 +42,6 @@ type crowd struct {
 	tally    crowdCounts
 }
 
-// crowdCounts counts what the buyers did.
 type crowdCounts struct {
 	Buyers    int64  `json:"buyers"`
 	Held      int64  `json:"held"`
@@ -58,9 +54,9 @@ type crowdCounts struct {
 	NoSeats   int64  `json:"no_seats"`  // no seats were left that they liked
 	Cancelled int64  `json:"cancelled"`
 	GivenBack int64  `json:"given_back"` // tickets of the sold-out night
-	Joined    int64  `json:"joined"`     // people who joined the waiting room
-	Admitted  int64  `json:"admitted"`   // people whom it admitted
-	Outages   int64  `json:"outages"`    // calls that failed because a node was down
+	Joined    int64  `json:"joined"`
+	Admitted  int64  `json:"admitted"`
+	Outages   int64  `json:"outages"` // calls that failed because a node was down
 	Errors    int64  `json:"errors"`
 	LastError string `json:"last_error,omitempty"`
 }
@@ -81,7 +77,6 @@ func (c *crowd) setPace(p float64) { c.pace.Store(math.Float64bits(p)) }
 
 func (c *crowd) currentPace() float64 { return math.Float64frombits(c.pace.Load()) }
 
-// run lets buyers in until ctx ends, and waits for the last to leave.
 func (c *crowd) run(ctx context.Context) {
 	defer c.wg.Wait()
 
@@ -89,7 +84,6 @@ func (c *crowd) run(ctx context.Context) {
 		c.wg.Go(func() { c.runRegulars(ctx, i) })
 	}
 
-	// Start a goroutine for each buyer who arrives.
 	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
 	for next := time.Now(); ; {
 		next = c.nextArrival(rng, next, time.Now())
@@ -102,13 +96,12 @@ func (c *crowd) run(ctx context.Context) {
 				defer func() { <-c.busy }()
 				c.shop(ctx)
 			})
-		default: // the shop is full: this buyer does not come in
+		default:
 		}
 	}
 }
 
-// runRegulars takes over a show's bookings from an earlier start. It then plays the buyers who belong to that show: the people in its
-// waiting room, or on its waiting list.
+// runRegulars takes over a show's bookings from an earlier start, and plays the people in its waiting room or on its waiting list.
 func (c *crowd) runRegulars(ctx context.Context, showIndex int) {
 	s := c.shows[showIndex]
 	if s.soldOut() {
@@ -123,11 +116,10 @@ func (c *crowd) runRegulars(ctx context.Context, showIndex int) {
 	}
 }
 
-// currentRate returns how many buyers come a second, on average.
 func (c *crowd) currentRate() float64 { return c.rate * c.currentPace() }
 
-// nextArrival returns when the next buyer comes. It adds a random gap to the time at which the last buyer was due, so that a timer
-// that fires late does not lower the rate. After a long stall, it catches up on at most one second of arrivals.
+// nextArrival counts from when the last buyer was due, so that a late timer does not lower the rate. After a stall, it catches up
+// on at most one second.
 func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
 	if earliest := now.Add(-time.Second); last.Before(earliest) {
 		last = earliest
@@ -135,7 +127,6 @@ func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
 	return last.Add(time.Duration(rng.ExpFloat64() / c.currentRate() * float64(time.Second)))
 }
 
-// shop runs one buyer's visit.
 func (c *crowd) shop(ctx context.Context) {
 	rng := newRand()
 	no := c.pickShow(rng)
@@ -146,7 +137,6 @@ func (c *crowd) shop(ctx context.Context) {
 
 func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
 
-// pickShow returns the index of a random show, weighted by the shows' shares of the buyers.
 func (c *crowd) pickShow(rng *rand.Rand) int {
 	at := rng.Float64()
 	for i, s := range c.shows {
@@ -158,7 +148,6 @@ func (c *crowd) pickShow(rng *rand.Rand) int {
 	return 0
 }
 
-// maybeReturn cancels an earlier booking if the hall is full enough.
 func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, showIndex int) {
 	m, err := c.shows[showIndex].look(ctx)
 	if err != nil {
@@ -180,7 +169,6 @@ func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, showIndex int) 
 	c.add(func(t *crowdCounts) { t.Cancelled++ })
 }
 
-// remember stores the id of a booking, so that maybeReturn can cancel it later.
 func (c *crowd) remember(showIndex int, bookingID string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -189,7 +177,6 @@ func (c *crowd) remember(showIndex int, bookingID string) {
 	}
 }
 
-// takeBooking removes a random one of the remembered bookings and returns its id, or "" if there is none.
 func (c *crowd) takeBooking(rng *rand.Rand, showIndex int) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -205,14 +192,12 @@ func (c *crowd) takeBooking(rng *rand.Rand, showIndex int) string {
 	return id
 }
 
-// add calls f to update the counts, with the mutex held.
 func (c *crowd) add(f func(*crowdCounts)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f(&c.tally)
 }
 
-// failed counts err, unless it is nil or the demo has ended.
 func (c *crowd) failed(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
@@ -233,7 +218,6 @@ func (c *crowd) counts() crowdCounts {
 	return c.tally
 }
 
-// soldShare returns the share of seats that are booked.
 func soldShare(m *engine.SeatMap) float64 {
 	n := 0
 	for i := range m.Seats {

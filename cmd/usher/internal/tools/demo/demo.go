@@ -1,10 +1,9 @@
-// Package demo is usher demo: a cluster of three nodes in this process, a stadium and a theatre on sale, and an engine panel on which a
-// visitor starts a rush, breaks nodes and audits the result. Package cluster has the nodes, and package rush the crowd and its audit.
+// Package demo is usher demo: a cluster of three nodes in this process, a stadium and a theatre on sale, and an engine panel on
+// which a visitor starts a rush, breaks nodes and audits the result. Package cluster has the nodes, and package rush the crowd
+// and its audit.
 //
-// Begin with [Cmd.Run]. A rush is a simulated on-sale with a huge crowd. controls.go implements the panel's buttons, meter.go
-// samples its plots, and script.go presses the buttons for --rush. Between rushes, a few everyday buyers keep the shows alive:
-// crowd.go lets them in, buyer.go simulates one visit, and soldout.go the sold-out night. programme.go puts the shows on sale,
-// run.go the theatre's season, chart_*.go draw the venues, and inbox.go shows the mail.
+// Begin with [Cmd.Run]. A rush is a simulated on-sale with a huge crowd. Between rushes, a few everyday buyers keep the shows
+// alive (crowd.go).
 package demo
 
 import (
@@ -41,7 +40,6 @@ const (
 	sandboxPayments = 1 << 15
 )
 
-// Cmd shows Usher at work.
 type Cmd struct {
 	Listen          string        `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the page and the API. If the default is taken, another port is chosen."`
 	AdminListen     string        `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener. If the default is taken, another port is chosen. \"off\" for none."`
@@ -57,7 +55,6 @@ type Cmd struct {
 	cli.CharsetFlag
 }
 
-// Run shows the demo until ctx ends, its time is up, or the rush of --rush is sold out.
 func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -77,7 +74,6 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		out = t.Err
 	}
 
-	// Open the ports, start the nodes, and run until the demo ends.
 	d := &demo{cmd: c, messages: &messages{w: out}, halls: halls}
 	if err := d.listen(); err != nil {
 		return err
@@ -95,7 +91,6 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		return errors.New("the demo has ended before the rush began")
 	}
 
-	// Report. With --rush, the result of the audit decides the exit code.
 	if c.JSON {
 		if err := t.JSON(d.report()); err != nil {
 			return err
@@ -123,19 +118,18 @@ func (c *Cmd) validate() error {
 	return nil
 }
 
-// demo is a running demonstration.
 type demo struct {
 	cmd       *Cmd
 	messages  *messages
-	halls     []*demoHall // the venues
+	halls     []*demoHall
 	public    net.Listener
 	operators net.Listener // nil with --admin-listen off
 	cluster   *cluster.Cluster
 	payments  map[string]payment.Provider
 	opened    chan struct{}          // closed once onSale is set
 	onSale    atomic.Pointer[onSale] // nil until the shows are on sale
-	cpuUse    cpuUse                 // slows the everyday buyers down when the process is too busy
-	result    *rushResult            // of --rush; nil without it
+	cpuUse    cpuUse
+	result    *rushResult // of --rush; nil without it
 }
 
 // onSale holds the state of the demo that exists only once the shows are on sale.
@@ -145,7 +139,6 @@ type onSale struct {
 	controls *controls
 }
 
-// listen opens the ports, before the data directory is touched.
 func (d *demo) listen() (err error) {
 	say := func(what string) { d.messages.printf("%s.", what) }
 	d.public, err = server.ListenNear("--listen", d.cmd.Listen, demoListen, say)
@@ -159,7 +152,7 @@ func (d *demo) listen() (err error) {
 	return err
 }
 
-// openCluster starts the nodes. They share the payment provider and the mail server, as those of a real cluster do.
+// openCluster gives all nodes the same payment provider and mail server, as in a real cluster.
 func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 	url := server.URLOf(d.public)
 	sent := &inbox{publicURL: url}
@@ -169,8 +162,8 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 	d.cluster, err = cluster.Open(cluster.Config{
 		Dir: dir, API: url,
 		Log: slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError})),
-		// The engines get no logger: the reason why one halts is returned as its error, and Raft's
-		// messages about elections do not help those who watch a demo.
+		// The engines get no logger: the reason for a halt is returned as an error, and Raft's messages do not help those who
+		// watch a demo.
 		Engine: engine.Config{Mail: sent, LocalSandbox: true, Payments: d.payments},
 		Configure: func(n *server.Node, nodeDir string) {
 			n.NoConsole = true // in favor of the one with a link back to the demo
@@ -187,7 +180,6 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 	return err
 }
 
-// checkup returns the checks of usher doctor, which the console shows under Operations.
 func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transport.Checkup {
 	started := time.Now()
 	settings := server.DoctorSettings{Payments: slices.Sorted(maps.Keys(d.payments)), LocalSandbox: true, TrustCallers: true, PeersInsecure: true, DataDir: dir}
@@ -201,8 +193,7 @@ func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transpo
 	}
 }
 
-// run serves requests while the shows are on sale. The context interrupted ends on Ctrl-C. run returns an error if a node halts or
-// a listener fails.
+// run returns an error if a node halts or a listener fails.
 func (d *demo) run(interrupted context.Context) error {
 	running, ctx := errgroup.WithContext(d.cluster.Context())
 	serving, stopServing := context.WithCancel(ctx)
@@ -236,7 +227,6 @@ func (d *demo) run(interrupted context.Context) error {
 	return err
 }
 
-// sellShows puts the shows on sale, and lets buyers buy until ctx ends, the time is up, or the rush of --rush is over.
 func (d *demo) sellShows(ctx context.Context) error {
 	sale, err := d.openShows(ctx)
 	if err != nil {
@@ -246,7 +236,6 @@ func (d *demo) sellShows(ctx context.Context) error {
 	close(d.opened)
 	d.messages.welcome(d)
 
-	// Start the panel's meter and the everyday buyers.
 	var background sync.WaitGroup
 	defer background.Wait()
 	defer sale.controls.close()
@@ -270,7 +259,6 @@ func (d *demo) sellShows(ctx context.Context) error {
 	return nil
 }
 
-// openShows waits for the cluster, and puts the shows on sale.
 func (d *demo) openShows(ctx context.Context) (*onSale, error) {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -293,14 +281,12 @@ func (d *demo) openShows(ctx context.Context) (*onSale, error) {
 	return sale, nil
 }
 
-// paceBuyers lets fewer everyday buyers come while the process needs too much CPU time.
 func (d *demo) paceBuyers(ctx context.Context, c *crowd) {
 	for cli.Sleep(ctx, time.Second) {
 		c.setPace(d.cpuUse.measure())
 	}
 }
 
-// report has the results of the demo.
 type report struct {
 	Demo     string  `json:"demo"`
 	Duration float64 `json:"duration_s"`

@@ -12,19 +12,11 @@ import (
 	"github.com/usherhq/usher/engine/venue"
 )
 
-// This file defines the venues of usher demo, with their prices and their programmes of shows.
-//
-// In a programme, days is the show's date counted from today, share is its share of the simulated buyers, gated gives it a waiting
-// room, presold is the share of its seats that are sold at the start, and run adds further nights.
-//
-// A show's tab is its label in the page's banner.
-
-// demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
 	what     string        // its description in messages, such as "A stadium"
 	venue    string        // id of the venue and of the chart
 	profile  venue.Profile // without its id
-	zone     string        // the time zone
+	zone     string
 	chart    *chart.Chart
 	prices   map[string]engine.Money
 	fee      int64            // per ticket, in cents
@@ -37,7 +29,7 @@ type demoHall struct {
 // minDemoSeats is the size of the smallest hall in which several parties fit.
 const minDemoSeats = 20
 
-// halls returns the demo's venues. The first show of the first one is the one that the page opens with.
+// halls returns the demo's venues. The page opens with the first show of the first one.
 func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 	if c.Chart == "" {
 		stadium, err := sampleStadium()
@@ -91,7 +83,6 @@ const (
 	voucherPercent = 20
 )
 
-// priceSettings returns the hall's service fee, ticket types and voucher. Children pay half the price.
 func (h *demoHall) priceSettings() engine.PriceSettings {
 	s := engine.PriceSettings{
 		Fees:           map[string]pricing.Fee{serviceFee: {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}, DisplayName: "Service fee"}},
@@ -108,7 +99,6 @@ func (h *demoHall) priceSettings() engine.PriceSettings {
 	return s
 }
 
-// pricesAt returns a percentage of each category's price.
 func (h *demoHall) pricesAt(percent int64) map[string]engine.Money {
 	reduced := map[string]engine.Money{}
 	for category, price := range h.prices {

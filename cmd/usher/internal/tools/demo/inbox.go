@@ -23,8 +23,8 @@ const (
 	inboxPolicy = "sandbox; default-src 'none'; img-src data:; style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'"
 )
 
-// inbox is the demo's mail.Sender. It keeps the latest messages, and shows them on a page. Simulated buyers have no addresses, so
-// all messages are for visitors.
+// inbox is the demo's mail.Sender, which shows the latest messages on a page. Simulated buyers have no addresses, so all are for
+// visitors.
 type inbox struct {
 	publicURL string
 
@@ -43,7 +43,6 @@ var inboxSource string
 
 var inboxMarkup = template.Must(template.New("").Parse(inboxSource))
 
-// Send implements mail.Sender.
 func (in *inbox) Send(_ context.Context, m *mail.Message) error {
 	subject, html, err := mailer.Preview(m, in.publicURL)
 	if err != nil {
@@ -80,14 +79,12 @@ func (in *inbox) serve(w http.ResponseWriter, id string) {
 	_ = inboxMarkup.Execute(w, map[string]any{"Messages": all, "Size": inboxSize})
 }
 
-// buyersPage is the handler from package web that serves the buyers' page. The server looks for a method First on its page handler, to
-// learn what to preload. The type pages wraps this handler, and would hide that method if it embedded a plain http.Handler.
+// buyersPage keeps the method First visible through pages. The server looks for it on its page handler, to learn what to preload.
 type buyersPage interface {
 	http.Handler
 	First(eventID, chartID, chartSHA256 string) []string
 }
 
-// pages serves the inbox beside the buyers' page.
 type pages struct {
 	buyersPage
 	inbox *inbox

@@ -14,14 +14,12 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// messages prints usher demo's text on the terminal: what there is to try, and the progress of a rush, which is a simulated
-// on-sale. Its methods are safe for concurrent use.
+// messages prints the demo's text on the terminal. It is safe for concurrent use.
 type messages struct {
 	mu sync.Mutex
 	w  io.Writer // it remembers its first error
 }
 
-// printf prints one line.
 func (m *messages) printf(format string, args ...any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -68,7 +66,6 @@ func hallsAre(halls []*demoHall) string {
 	return strings.Join(names, " and ") + " are"
 }
 
-// grouped formats a number with commas between its thousands.
 func grouped[N int | int64](n N) string { return humanize.Comma(int64(n)) }
 
 func (m *messages) rushStarted(state rush.State, seats rush.Seats) {

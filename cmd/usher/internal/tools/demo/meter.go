@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file samples the numbers that usher demo's engine panel plots: claims per second, their latency, the people in the waiting
-// room, and how far each replica lags. The panel follows one event: that of the current rush, a simulated on-sale, or else the
-// first show.
-
 const (
 	// sampleEvery is shorter than a failover, so that the plots show its gap.
 	sampleEvery = 200 * time.Millisecond
@@ -29,7 +25,7 @@ const (
 // watched is an event that the panel follows.
 type watched struct {
 	eventID string
-	group   int        // the Raft group of the event
+	group   int
 	rush    *rush.Rush // nil for the first show
 }
 
@@ -59,7 +55,6 @@ type meter struct {
 
 func newMeter(c *cluster.Cluster) *meter { return &meter{cluster: c, latency: bench.NewHistogram()} }
 
-// follow discards the samples, and measures another event from now on.
 func (m *meter) follow(event watched) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -74,7 +69,6 @@ func (m *meter) following() watched {
 	return m.event
 }
 
-// countClaim counts the response to a claim, if it is for the event that the meter follows.
 func (m *meter) countClaim(eventID string, took time.Duration, granted bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -96,7 +90,6 @@ func (m *meter) restartCounts(now time.Time) {
 	m.latency.Reset()
 }
 
-// run takes samples until ctx ends.
 func (m *meter) run(ctx context.Context) {
 	for cli.Sleep(ctx, sampleEvery) {
 		event := m.following()
@@ -112,7 +105,7 @@ func (m *meter) localRead() (*engine.Engine, context.Context) {
 	return node.Engine, engine.WithConsistency(node.Reachable, engine.Local)
 }
 
-// countSeats counts an event's seats now. If the node has just gone down, it returns the last counts.
+// countSeats returns the last counts if the node has just gone down.
 func (m *meter) countSeats(event watched) rush.Seats {
 	e, ctx := m.localRead()
 	seatMap, err := e.SeatMap(ctx, event.eventID, 0)
@@ -127,7 +120,6 @@ func (m *meter) countSeats(event watched) rush.Seats {
 	return m.seats
 }
 
-// countPeople returns how many people wait for the event, and how many may claim its seats.
 func (m *meter) countPeople(event watched) (inLine, inside int) {
 	e, ctx := m.localRead()
 	line, err := serving.Of(e).LineOf(ctx, event.eventID)
@@ -150,7 +142,6 @@ func (m *meter) countPeople(event watched) (inLine, inside int) {
 	return last.InLine, last.Inside
 }
 
-// entriesBehind returns, for each node, how many log entries its replica is behind the most advanced one.
 func entriesBehind(nodes []cluster.Status) []uint64 {
 	var newest uint64
 	for _, n := range nodes {
@@ -163,8 +154,6 @@ func entriesBehind(nodes []cluster.Status) []uint64 {
 	return behind
 }
 
-// add completes a sample with the claims since the previous sample, and stores it. It drops the sample if the meter has just been
-// turned to another event.
 func (m *meter) add(event watched, sample measurement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -188,7 +177,6 @@ func (m *meter) add(event watched, sample measurement) {
 	m.samples = append(m.samples, sample)
 }
 
-// latest returns the last sample, which is zero if there is none.
 func (m *meter) latest() measurement {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -198,7 +186,7 @@ func (m *meter) latest() measurement {
 	return m.samples[len(m.samples)-1]
 }
 
-// read returns the event, and its samples after a Unix time in milliseconds.
+// read takes a Unix time in milliseconds.
 func (m *meter) read(since int64) (watched, []measurement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -15,9 +15,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file serves the engine panel of usher demo, on which a visitor starts a simulated on-sale (a rush), breaks nodes and audits
-// the result. Its routes belong to the demo and not to a node, so they respond whichever nodes are down.
-
 const (
 	panelPath = "/demo/"
 	// controlTimeout bounds a control that waits for the cluster.
@@ -31,7 +28,7 @@ var dist embed.FS
 
 var errStarting = errors.New("the demo is starting")
 
-// panelHandler serves the panel's files, its state and its controls.
+// panelHandler belongs to the demo and not to a node, so it responds whichever nodes are down.
 func (d *demo) panelHandler() http.Handler {
 	files, _ := fs.Sub(dist, "dist") // the name is valid
 	mux := http.NewServeMux()
@@ -42,7 +39,7 @@ func (d *demo) panelHandler() http.Handler {
 	}
 	control("/demo/rush", startVisitorsRush)
 	control("/demo/reset", func(ctx context.Context, c *controls, _ *http.Request) error { return c.reset(ctx) })
-	const honest, withFalseSales = false, true // false sales are planted to show that an audit can fail
+	const honest, withFalseSales = false, true
 	control("/demo/audit", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, honest) })
 	control("/demo/plant", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, withFalseSales) })
 	for verb, f := range map[string]fault{"stop": stopNode, "cut": cutNode} {
@@ -55,8 +52,7 @@ func (d *demo) panelHandler() http.Handler {
 	return onlyOwnPages(mux)
 }
 
-// startVisitorsRush starts a rush from the panel, and audits it once it has sold out. With a waiting room, the sale opens later,
-// so that the visitor has time to join the line.
+// startVisitorsRush starts a rush from the panel, and audits it once it has sold out.
 func startVisitorsRush(ctx context.Context, c *controls, r *http.Request) error {
 	waitingRoom := r.URL.Query().Get("waiting_room") != "false"
 	lobby := scriptLobby
@@ -102,7 +98,7 @@ func (d *demo) serveState(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, sale.controls.state(since))
 }
 
-// serveControl does what a button says, and responds with the new state. It goes on if the visitor leaves the page meanwhile.
+// serveControl goes on if the visitor leaves the page meanwhile.
 func (d *demo) serveControl(w http.ResponseWriter, r *http.Request, do func(context.Context, *controls, *http.Request) error) {
 	sale := d.onSale.Load()
 	if sale == nil {
@@ -122,8 +118,7 @@ func (d *demo) serveControl(w http.ResponseWriter, r *http.Request, do func(cont
 	writeJSON(w, http.StatusOK, sale.controls.state(math.MaxInt64)) // without samples, since none is that late
 }
 
-// writeMessage responds with an error as a sentence for the visitor. It capitalizes the sentence, unless that begins with a node's
-// id.
+// writeMessage responds with an error as a sentence for the visitor.
 func writeMessage(w http.ResponseWriter, status int, err error) {
 	text := strings.TrimPrefix(err.Error(), "usher: ")
 	if !strings.HasPrefix(text, "node-") && !strings.HasPrefix(text, "replica-") {

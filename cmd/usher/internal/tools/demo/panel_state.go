@@ -5,12 +5,10 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// This file defines the state that usher demo's engine panel shows: the nodes, the plots, and the current rush, which is a
-// simulated on-sale. transport/console/app/src/demo/state.ts has the same types for the browser.
+// transport/console/app/src/demo/state.ts has the same types for the browser.
 
 // panelState is the response of GET /demo/state, and of every control.
 type panelState struct {
-	// EventID is the event that the panel follows: that of the rush, or else the first show.
 	EventID string     `json:"event_id"`
 	Seats   rush.Seats `json:"seats"`
 	// Quorum is false while fewer than two nodes are up, so that nothing can be sold.
@@ -20,16 +18,14 @@ type panelState struct {
 	Samples []measurement `json:"samples"`
 	// Rush is nil before the first rush, and after a reset.
 	Rush *rush.State `json:"rush"`
-	// Earlier holds the last rush that sold out with a waiting room, and the last one without, for comparison. It never includes
-	// Rush.
+	// Earlier holds the last sold-out rushes with and without a waiting room. It never includes Rush.
 	Earlier []rush.State `json:"earlier"`
 	// Failover is nil until a leader has been stopped or cut off, and after the loss of the majority.
 	Failover *failover `json:"failover"`
-	// Audit is the latest audit of Rush, or nil. A rush is audited when it sells out, and whenever the visitor asks.
+	// Audit is the latest audit of Rush, or nil.
 	Audit *rush.Audit `json:"audit"`
 }
 
-// nodeState describes a node, and its replica of the event's group.
 type nodeState struct {
 	ID    string        `json:"id"`
 	State cluster.State `json:"state"`
@@ -47,8 +43,8 @@ type measurement struct {
 	// P50 and P99 are the latencies of those claims in milliseconds, including retries. They are nil if no claim got a response.
 	P50    *float64 `json:"p50_ms"`
 	P99    *float64 `json:"p99_ms"`
-	InLine int      `json:"in_line"` // people in the lobby or the queue
-	Inside int      `json:"inside"`  // people who may claim seats
+	InLine int      `json:"in_line"`
+	Inside int      `json:"inside"` // people who may claim seats
 	// Behind is how many log entries each node lags behind the most advanced node, in the order of Nodes.
 	Behind []uint64 `json:"behind"`
 }
@@ -63,7 +59,6 @@ type failover struct {
 	Seconds *float64 `json:"seconds"`
 }
 
-// state returns what the panel shows, with the samples after a Unix time in milliseconds.
 func (c *controls) state(since int64) panelState {
 	event, samples := c.meter.read(since)
 	nodes := c.cluster.Status(event.group)

@@ -11,11 +11,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// The simulated buyers of usher demo pay with the sandbox provider. Some payments are declined and some are slow, so that a visitor
-// sees all outcomes of a checkout.
 const (
-	declineShare = 0.05 // share of payments that are declined
-	slowShare    = 0.1  // share that takes from slowFrom to slowTo; the seats stay held meanwhile
+	declineShare = 0.05
+	slowShare    = 0.1 // share that takes from slowFrom to slowTo; the seats stay held meanwhile
 	slowFrom     = time.Second
 	slowTo       = 8 * time.Second // less than the 10 s that Book waits
 	demoMethod   = "sandbox"
@@ -26,13 +24,12 @@ var (
 	demoDecline = json.RawMessage(`{"method":"sandbox","outcome":"decline"}`)
 )
 
-// card is how one buyer pays.
 type card struct {
 	options json.RawMessage
 	slow    bool
 }
 
-// drawCard draws whether a payment is declined, is slow, or succeeds at once.
+// drawCard makes some payments slow and declines some, so that a visitor sees all outcomes of a checkout.
 func drawCard(rng *rand.Rand) card {
 	switch at := rng.Float64(); {
 	case at < declineShare:
@@ -44,7 +41,6 @@ func drawCard(rng *rand.Rand) card {
 	return card{options: demoPayment}
 }
 
-// book pays for a hold.
 func (b *shopper) book(ctx context.Context, h engine.Hold, pay card) {
 	if pay.slow {
 		b.crowd.add(func(t *crowdCounts) { t.Slow++ })

@@ -11,10 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file fills some of usher demo's shows with bookings at the start, so that they look partly or wholly sold.
-
-// These begin the holder ids of simulated buyers, and of those who come through the waiting room. The demo gives back only their
-// tickets, never a visitor's.
+// These begin the holder ids of simulated buyers. The demo gives back only their tickets, never a visitor's.
 const (
 	buyerPrefix = "buyer-"
 	fanPrefix   = "fan-"
@@ -26,7 +23,6 @@ func isSimulated(holder string) bool {
 	return strings.HasPrefix(holder, buyerPrefix) || strings.HasPrefix(holder, fanPrefix)
 }
 
-// simulatedBookings calls f for each valid booking that a simulated buyer has for an event, also from an earlier start.
 func simulatedBookings(ctx context.Context, node liveEngine, eventID string, f func(*engine.Booking)) error {
 	q := engine.BookingQuery{EventID: eventID, Status: engine.BookingBooked, Limit: 1000}
 	for {
@@ -46,8 +42,7 @@ func simulatedBookings(ctx context.Context, node liveEngine, eventID string, f f
 	}
 }
 
-// presell books the show's share of a small hall's free seats for parties who bought before the demo began. Unless it sells all, it
-// leaves the boxes and the wheelchair places to visitors.
+// presell books the show's share of the free seats. Unless it sells all, it leaves the boxes and the wheelchair places to visitors.
 func (s *show) presell(ctx context.Context) error {
 	m, err := s.engine().SeatMap(ctx, s.id, 0)
 	if err != nil {
@@ -82,11 +77,11 @@ func (s *show) presell(ctx context.Context) error {
 	return err
 }
 
-// freeParties divides all free seats into parties who sit side by side. A row that is sold whole is one party.
+// freeParties divides all free seats into parties who sit side by side.
 func freeParties(rng *rand.Rand, m *engine.SeatMap) (parties [][]int) {
 	for first := 0; first < m.Seats; {
 		party := partyFrom(rng, m, first)
-		if party == nil { // the seat is taken
+		if party == nil {
 			first++
 			continue
 		}
@@ -96,8 +91,6 @@ func freeParties(rng *rand.Rand, m *engine.SeatMap) (parties [][]int) {
 	return parties
 }
 
-// partyFrom returns the seats of one party, from first on. The party ends at its random size, at the end of the row, or before a seat
-// that is taken.
 func partyFrom(rng *rand.Rand, m *engine.SeatMap, first int) (party []int) {
 	_, end := m.Chart.RowRange(uint32(first))
 	if !m.Chart.SoldWhole(uint32(first)) {
@@ -109,7 +102,6 @@ func partyFrom(rng *rand.Rand, m *engine.SeatMap, first int) (party []int) {
 	return party
 }
 
-// areOrdinary reports whether none of the seats is in a box, a wheelchair place or a companion's.
 func areOrdinary(m *engine.SeatMap, seats []int) bool {
 	for _, i := range seats {
 		if s := m.Chart.Seat(uint32(i)); s.Accessible || s.Companion || m.Chart.SoldWhole(uint32(i)) {

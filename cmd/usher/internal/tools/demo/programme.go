@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// maxDates is how many dates a show tries until one is free.
 const maxDates = 1000
 
 // programme puts the shows of a hall on sale. With --data, a show keeps the event of an earlier start, with its bookings and a
@@ -33,7 +32,6 @@ type programme struct {
 	stored []engine.Event // the venue's events that no show has taken, oldest first
 }
 
-// openHalls opens the shows of all halls at once, and returns them in the halls' order.
 func openHalls(ctx context.Context, node liveEngine, m *messages, now time.Time, halls ...*demoHall) ([]*show, error) {
 	ctx = engine.WithConsistency(ctx, engine.Linearizable)
 	shows := make([][]*show, len(halls))
@@ -68,7 +66,6 @@ func (p *programme) open(ctx context.Context) (shows []*show, err error) {
 			return nil, err
 		}
 
-		// Open the further nights of a series in the background.
 		if entry.run != nil && event.Series == entry.run.series { // the data of an earlier release has no series
 			runs.Go(func() error { return p.openRun(ctx, entry.run, event) })
 		}
@@ -147,7 +144,6 @@ func (p *programme) openNight(ctx context.Context, entry *showSpec, origin time.
 	})
 }
 
-// onFreeDate calls schedule with each date from first on, until no other event is in the way.
 func onFreeDate(first time.Time, schedule func(time.Time) (engine.Event, error)) (event engine.Event, err error) {
 	for day := range maxDates {
 		event, err = schedule(first.AddDate(0, 0, day))
@@ -158,7 +154,7 @@ func onFreeDate(first time.Time, schedule func(time.Time) (engine.Event, error))
 	return event, err
 }
 
-// take removes a show's oldest event from p.stored. It returns nil if there is none.
+// take removes a show's oldest event from p.stored, or returns nil.
 func (p *programme) take(entry *showSpec) *engine.Event {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -171,8 +167,8 @@ func (p *programme) take(entry *showSpec) *engine.Event {
 	return &event
 }
 
-// isEventOf reports whether an earlier start has created an event for a show. It goes by the time in the event's id, which a
-// postponement keeps. The demo's fee or limit tells a renamed show from an event that a visitor has created for that time.
+// isEventOf goes by the time in the event's id, which a postponement keeps. The demo's fee or limit tells a renamed show from an
+// event that a visitor has created for that time.
 func (p *programme) isEventOf(entry *showSpec, ev *engine.Event) bool {
 	if !strings.HasSuffix(ev.EventID, ":"+entry.time) || (entry.gated && ev.WaitingRoom == nil) {
 		return false
@@ -211,7 +207,6 @@ func (p *programme) reopen(ctx context.Context, entry *showSpec, stored *engine.
 	return event, err
 }
 
-// putOnSale changes the settings of an event on a date so that it is on sale from now on.
 func (p *programme) putOnSale(spec *engine.EventSpec, date time.Time) {
 	spec.Unpublished = false
 	if spec.OnsaleAt != nil && spec.OnsaleAt.After(p.now) {

@@ -15,11 +15,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file simulates the people in the waiting room of usher demo's queue show. Every second, some people join, and those who have
-// been admitted go to the shop. A visitor can stand in line among them.
-//
-// A ticket here is the number of a person's entry in the waiting room. crowd.failed counts an error, and ignores nil.
-
 const (
 	roomOpensIn  = 75 * time.Second // after the start of the demo
 	roomFans     = 180              // people who come before it opens: two minutes of admissions, so a visitor gets a turn
@@ -37,7 +32,7 @@ func demoWaitingRoom() *engine.WaitingRoom {
 	return &engine.WaitingRoom{MaxActive: roomInside, NewPerMinute: roomPerMin, SessionSeconds: 180, FirstUseSeconds: 60}
 }
 
-// demoLine simulates the people in the line of the show with a waiting room. Only one goroutine uses it.
+// demoLine simulates the people in a show's waiting room. Only one goroutine uses it.
 type demoLine struct {
 	crowd     *crowd
 	no        int // index of the show in crowd.shows
@@ -51,12 +46,10 @@ func newDemoLine(c *crowd, no int) *demoLine {
 	return &demoLine{crowd: c, no: no, opens: c.shows[no].opens, seen: map[uint32]bool{}}
 }
 
-// line returns the waiting room on a node that is up.
 func (l *demoLine) line(ctx context.Context) (serving.LocalLine[engine.Place], error) {
 	return serving.Of(l.crowd.engine()).LineOf(ctx, l.crowd.shows[l.no].id)
 }
 
-// run lets people stand in line until ctx ends, and waits for the last to leave the shop.
 func (l *demoLine) run(ctx context.Context) {
 	defer l.wg.Wait()
 
@@ -66,8 +59,7 @@ func (l *demoLine) run(ctx context.Context) {
 	}
 }
 
-// arrivals returns how many people come in this second. Before the opening, those who are missing from roomFans are spread over the
-// time that is left.
+// arrivals returns how many people come in this second.
 func (l *demoLine) arrivals(waiting int) float64 {
 	if left := time.Until(l.opens); left > time.Second {
 		return float64(max(roomFans-waiting, 0)) / left.Seconds()
@@ -75,15 +67,13 @@ func (l *demoLine) arrivals(waiting int) float64 {
 	return roomLate * l.crowd.currentPace()
 }
 
-// join lets the people of one second join.
 func (l *demoLine) join(ctx context.Context) error {
 	room, err := l.crowd.engine().Rooms().Room(ctx, l.crowd.shows[l.no].id)
 	if err != nil {
 		return err
 	}
 
-	// Take the whole people who are due, as far as the line has room, and keep the fraction for the next call. A line stands still
-	// once the show is sold out, so earlier buyers return seats.
+	// A line stands still once the show is sold out, so earlier buyers return seats.
 	waiting := room.InLobby + room.Waiting
 	l.dueToJoin += l.arrivals(waiting)
 	due := int(l.dueToJoin)
@@ -116,7 +106,6 @@ func (l *demoLine) join(ctx context.Context) error {
 // its people after a restart. If a visitor joins at the same moment, a few get another ticket, and never use their turn.
 func fanName(ticket uint32) string { return fmt.Sprint(fanPrefix, ticket) }
 
-// drawRequest returns a request for the categories of two random seats.
 func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
 	r := &engine.SeatRequest{Quantity: int(habits.Parties[rand.IntN(len(habits.Parties))])}
 	for range 2 {
@@ -127,8 +116,8 @@ func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
 	return r
 }
 
-// letIn sends the simulated people to the shop who were admitted since the last call. Those who were shopping when an earlier process
-// ended leave, since their sessions would keep the others out for minutes.
+// letIn sends newly admitted simulated people to the shop. Those who were shopping when an earlier process ended leave, since
+// their sessions would keep the others out for minutes.
 func (l *demoLine) letIn(ctx context.Context) error {
 	line, err := l.line(ctx)
 	if err != nil {
@@ -169,7 +158,6 @@ func (l *demoLine) letIn(ctx context.Context) error {
 	return nil
 }
 
-// isFan reports whether an admitted ticket is that of a simulated person, and not a visitor's.
 func (l *demoLine) isFan(ctx context.Context, line serving.LocalLine[engine.Place], ticket uint32) (bool, error) {
 	position, err := line.Place(ctx, ticket)
 	if err != nil || position.AdmissionToken == "" {
@@ -184,10 +172,9 @@ func (l *demoLine) isFan(ctx context.Context, line serving.LocalLine[engine.Plac
 	return err == nil, err
 }
 
-// shop runs the visit of an admitted person. At most roomInside people are in the shop at once.
 func (l *demoLine) shop(ctx context.Context, ticket uint32) {
 	rng := newRand()
-	noticing := time.Duration((2 + 8*rng.Float64()) * float64(time.Second)) // 2 to 10 seconds
+	noticing := time.Duration((2 + 8*rng.Float64()) * float64(time.Second))
 	if !cli.Sleep(ctx, noticing) {
 		return
 	}

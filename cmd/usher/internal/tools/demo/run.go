@@ -10,21 +10,14 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file sets up the theatre's season in usher demo: further nights in the same series as its first show, and a package, or
-// season ticket, with one night of each play.
-//
-// A run is a series of nights at one venue.
-
-// runSpec describes the nights that follow a show in its series. Simulated buyers leave those nights to visitors.
+// runSpec describes the nights that follow a show in its series, which simulated buyers leave to visitors.
 type runSpec struct {
 	series string     // also the name of the package
 	title  string     // of the package
 	nights []showSpec // their days count from the show's date
 }
 
-// chekhovSeason lists the nights after the theatre's first show, The Cherry Orchard.
-//
-// Each play has times of its own, by which a restarted demo finds its events.
+// chekhovSeason gives each play times of its own, by which a restarted demo finds its events.
 var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: []showSpec{
 	{name: "The Cherry Orchard", days: 1, time: "19:30"},
 	{name: "The Cherry Orchard", days: 2, time: "14:30"},
@@ -36,7 +29,6 @@ var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: 
 // packagePercent is a package's price, as a percentage of what its nights cost separately.
 const packagePercent = 80
 
-// openRun puts the nights after the first on sale, and their package.
 func (p *programme) openRun(ctx context.Context, run *runSpec, first engine.Event) error {
 	date, err := time.Parse(time.DateOnly, first.EventDate)
 	if err != nil {
@@ -58,8 +50,7 @@ func (p *programme) openRun(ctx context.Context, run *runSpec, first engine.Even
 	return p.tolerate(ctx, "The "+run.title+" is not on sale", p.openPackage(ctx, run, first, nights))
 }
 
-// openPackage puts the first show and the nights of the other plays on sale together. It keeps a stored package, which a visitor may
-// have changed, if that is on sale and has only these nights.
+// openPackage keeps a stored package, which a visitor may have changed, if that is on sale and has only these nights.
 func (p *programme) openPackage(ctx context.Context, run *runSpec, first engine.Event, nights []engine.Event) error {
 	stored, err := p.engine().Packages(ctx, first.EventID)
 	if err != nil {

@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// This file implements usher demo --rush, which presses the panel's buttons as a visitor would. It starts a rush, which is a
-// simulated on-sale, optionally kills the leader during it, and audits whether any sale was lost or any seat sold twice.
-
 const (
 	// With --failover, the leader is killed and restarted when these shares of the seats are sold.
 	killAt    = 1.0 / 3
@@ -21,7 +18,6 @@ const (
 	auditTimeout = 30 * time.Second
 )
 
-// rushResult holds the fields that --rush adds to the report.
 type rushResult struct {
 	People        int     `json:"people"`
 	WaitingRoom   bool    `json:"waiting_room"`
@@ -51,7 +47,6 @@ func (r *rushResult) err() error {
 	return r.verdict
 }
 
-// playRush starts a rush, and audits it when it is sold out or ctx has ended.
 func (d *demo) playRush(ctx context.Context, c *controls) (*rushResult, error) {
 	r, err := c.startRush(ctx, !d.cmd.NoWaitingRoom, scriptLobby)
 	if err != nil {
@@ -84,7 +79,6 @@ func (d *demo) playRush(ctx context.Context, c *controls) (*rushResult, error) {
 	return result, nil
 }
 
-// failOver kills the leader in the middle of a rush, and restarts it later.
 func failOver(c *controls, r *rush.Rush) error {
 	if !awaitSold(r, killAt) {
 		return nil
@@ -100,7 +94,7 @@ func failOver(c *controls, r *rush.Rush) error {
 	return c.restoreNode(leader)
 }
 
-// awaitSold waits until a share of the seats is sold. It returns false if the rush has ended before that.
+// awaitSold returns false if the rush ends first.
 func awaitSold(r *rush.Rush, share float64) bool {
 	for {
 		if seats := r.Seats(); float64(seats.Sold) >= share*float64(seats.Total) {

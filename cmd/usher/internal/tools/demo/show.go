@@ -15,7 +15,6 @@ const (
 	mapAge    = 300 * time.Millisecond // how long a show's cached seat map is used
 )
 
-// showSpec is one show on the demo's programme.
 type showSpec struct {
 	name    string
 	tab     string // its name in the page's banner
@@ -30,10 +29,9 @@ type showSpec struct {
 // soldOut reports whether the show sells only through its waiting list.
 func (b *showSpec) soldOut() bool { return b.presold >= 1 }
 
-// liveEngine returns the engine of a node that is up. After a fault, it returns that of another node.
+// liveEngine returns the engine of a node that is up.
 type liveEngine func() *engine.Engine
 
-// show is one event on sale, as the buyers see it.
 type show struct {
 	showSpec
 	engine  liveEngine
@@ -43,8 +41,8 @@ type show struct {
 	opens   time.Time // if it has a waiting room
 
 	mu   sync.Mutex
-	seen *seatView // the cached seat map
-	at   time.Time // when seen was read
+	seen *seatView
+	at   time.Time
 }
 
 // seatView is a show's seat map, with the sections that buyers prefer in its chart. Staff may move an event to another chart.
@@ -53,7 +51,6 @@ type seatView struct {
 	taste *buyer.SectionTaste
 }
 
-// eventSpec returns the settings of a show's event on a date.
 func (h *demoHall) eventSpec(entry *showSpec, date, now time.Time) engine.EventSpec {
 	spec := engine.EventSpec{
 		VenueID: h.venue, EventDate: date.Format(time.DateOnly), ShowTime: entry.time,
@@ -87,11 +84,9 @@ func dateAfter(origin time.Time, days int) time.Time {
 // saleEnd returns when the sale of a show on a date ends. A demo may be left running beyond its nights.
 func saleEnd(date time.Time) *time.Time { return new(date.AddDate(1, 0, 0)) }
 
-// rushShow is the show of every rush, the simulated on-sale that a visitor starts. An event's id contains its show time, and no other
-// show begins at 20:45. So isRush can recognize a rush by its id, even one from an earlier start of the demo.
+// rushShow is the only show that begins at 20:45, so isRush recognizes a rush by its event's id, even one from an earlier start.
 var rushShow = showSpec{name: "The concert of the year", days: 60, time: "20:45"}
 
-// rushSpec returns the settings of a rush's event.
 func (h *demoHall) rushSpec() engine.EventSpec {
 	now := time.Now()
 	spec := h.eventSpec(&rushShow, dateAfter(now, rushShow.days), now)

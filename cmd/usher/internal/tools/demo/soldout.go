@@ -14,37 +14,32 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file animates usher demo's sold-out night, so that a visitor can try the waiting list. Every few seconds, a simulated buyer
-// gives back tickets that suit the next waiting party. Usher then offers those seats to the party, as a hold.
-
 const (
 	returnEvery = 4 * time.Second // how often tickets are given back for one party on the waiting list
 	fansWaiting = 2               // simulated parties on the waiting list, so a visitor's offer is the third
 )
 
-// soldOut simulates the buyers of the sold-out night: some give tickets back, and others wait for them. Only one goroutine uses it.
+// soldOut lets a visitor try the waiting list: simulated buyers give back tickets that suit the next waiting party. Only one
+// goroutine uses it.
 type soldOut struct {
-	engine liveEngine // returns the engine of a node that is up
+	engine liveEngine
 	event  string
 	rng    *rand.Rand
-	owners map[string]string        // seat id → booking id, for the seats of simulated buyers
-	count  func(func(*crowdCounts)) // updates the crowd's statistics
+	owners map[string]string // seat id → booking id, for the seats of simulated buyers
+	count  func(func(*crowdCounts))
 }
 
-// newSoldOut reads the bookings of the event, to learn which seats belong to simulated buyers.
 func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
 	s := &soldOut{engine: c.engine, event: event, rng: rand.New(rand.NewPCG(rand.Uint64(), 2)), owners: map[string]string{}, count: c.add}
 	return s, simulatedBookings(ctx, c.engine, event, s.own)
 }
 
-// own records the seats of a simulated buyer's booking, which may be given back later.
 func (s *soldOut) own(b *engine.Booking) {
 	for _, id := range b.SeatIDs {
 		s.owners[id] = b.BookingID
 	}
 }
 
-// run takes steps until ctx ends.
 func (s *soldOut) run(ctx context.Context, failed func(context.Context, error)) {
 	for {
 		failed(ctx, s.step(ctx))
@@ -54,8 +49,7 @@ func (s *soldOut) run(ctx context.Context, failed func(context.Context, error)) 
 	}
 }
 
-// step first sells the seats that were given back in the previous step: simulated parties pay for their offers, and new buyers take
-// what is left. It then gives back tickets for the next waiting party, and refills the waiting list.
+// step first sells the seats that the previous step gave back.
 func (s *soldOut) step(ctx context.Context) error {
 	if err := errors.Join(s.takeOffers(ctx), s.buyLeftovers(ctx)); err != nil {
 		return err
@@ -73,7 +67,7 @@ func (s *soldOut) step(ctx context.Context) error {
 		return nil
 	}
 
-	// Refill the list. One of the waiting parties is about to get an offer.
+	// One of the waiting parties is about to get an offer.
 	stillWaiting := max(len(waiting)-1, 0)
 	for range fansWaiting - stillWaiting {
 		_, err := s.engine().JoinWaitlist(ctx, engine.WaitRequest{EventID: s.event, HolderID: buyerName(s.rng), Quantity: 2})
@@ -89,7 +83,6 @@ func (s *soldOut) entries(ctx context.Context, status engine.WaitStatus) ([]engi
 	return page.Items, err
 }
 
-// takeOffers pays for the offers that simulated parties have.
 func (s *soldOut) takeOffers(ctx context.Context) error {
 	offered, err := s.entries(ctx, engine.WaitOffered)
 	for _, e := range offered {
@@ -126,8 +119,7 @@ func (s *soldOut) book(ctx context.Context, holdID string) error {
 	return err
 }
 
-// giveBack finds the first waiting party that some seats of simulated buyers suit, and lists those seats for resale. Usher then
-// makes the offer.
+// giveBack lists seats for resale that suit the first possible waiting party.
 func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) error {
 	m, err := s.engine().SeatMap(ctx, s.event, 0)
 	if err != nil {
@@ -141,7 +133,6 @@ func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) 
 	return nil
 }
 
-// listForResale gives back seats of simulated buyers, with one call for each booking.
 func (s *soldOut) listForResale(ctx context.Context, seatIDs []string) error {
 	byBooking := map[string][]string{}
 	for _, id := range seatIDs {
@@ -158,11 +149,9 @@ func (s *soldOut) listForResale(ctx context.Context, seatIDs []string) error {
 	return nil
 }
 
-// seatsFor chooses seats that simulated buyers can give back for a waiting party, or returns nil. It first looks for adjacent seats,
-// one for each person. If there are none, and the party may sit apart or needs accessible seats, it returns whole rows. Usher then
-// picks the party's seats from those rows.
+// seatsFor prefers adjacent seats. Failing that, it may return whole rows, from which Usher picks the party's seats. It returns
+// nil if nothing suits.
 func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
-	// Try every seat, in random order, as the first of adjacent seats.
 	isUnsuitable := func(seat int) bool { return !s.suits(m, seat, party) }
 	for _, first := range s.rng.Perm(m.Seats) {
 		if seats := sideBySide(m, first, party); seats != nil && !slices.ContainsFunc(seats, isUnsuitable) {
@@ -175,7 +164,6 @@ func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []str
 	return nil
 }
 
-// suits reports whether a seat belongs to a simulated buyer, and is of a category that the party accepts.
 func (s *soldOut) suits(m *engine.SeatMap, seat int, party *engine.WaitlistEntry) bool {
 	if s.owners[m.Chart.ID(uint32(seat))] == "" {
 		return false
@@ -183,8 +171,7 @@ func (s *soldOut) suits(m *engine.SeatMap, seat int, party *engine.WaitlistEntry
 	return party.Category == "" || party.Category == m.Chart.Category(uint32(seat))
 }
 
-// rowsFor collects the seats that suit a party, row by row, until there are twice as many as it has people, and enough accessible
-// ones. It returns nil if the whole hall has too few to seat the party.
+// rowsFor collects up to about twice the seats that a party needs, or returns nil if the hall has too few.
 func (s *soldOut) rowsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
 	var seats []int
 	accessible := 0
@@ -213,13 +200,13 @@ func sideBySide(m *engine.SeatMap, first int, party *engine.WaitlistEntry) (seat
 	from, to := m.Chart.RowRange(uint32(first))
 	whole := m.Chart.SoldWhole(uint32(first))
 	if first+party.Quantity > int(to) {
-		return nil // the row ends too soon
+		return nil
 	}
 	if whole && int(to-from) != party.Quantity {
 		return nil // a row that is sold whole, such as a box, must fit the party exactly
 	}
 
-	// Count down the accessible and companion seats that the party wants. Both numbers must match exactly.
+	// The numbers of accessible and companion seats must match exactly.
 	accessibleLeft, companionLeft := party.Accessible, party.Companion
 	for i := first; i < first+party.Quantity; i++ {
 		seat := m.Chart.Seat(uint32(i))
@@ -240,5 +227,4 @@ func sideBySide(m *engine.SeatMap, first int, party *engine.WaitlistEntry) (seat
 	return seats
 }
 
-// isAisle reports whether there is a gap between two seats of a row.
 func isAisle(a, b *chart.Seat) bool { return math.Hypot(*a.X-*b.X, *a.Y-*b.Y) > 1.5*chart.SeatPitch }
