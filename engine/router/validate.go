@@ -30,7 +30,6 @@ func (t *Table) Validate() error {
 	)
 }
 
-// high checks the thresholds of a signal that high values turn on.
 func (b Band) high(name string, limit float64) error {
 	if !(0 < b.Leave && b.Leave < b.Enter && b.Enter <= limit) {
 		return fmt.Errorf("router: %s has enter %v and leave %v; it must be 0 < leave < enter ≤ %v", name, b.Enter, b.Leave, limit)
@@ -38,7 +37,6 @@ func (b Band) high(name string, limit float64) error {
 	return nil
 }
 
-// low checks the thresholds of a signal that low values turn on.
 func (b Band) low(name string, limit float64) error {
 	if !(0 < b.Enter && b.Enter < b.Leave && b.Leave <= limit) {
 		return fmt.Errorf("router: %s has enter %v and leave %v; it must be 0 < enter < leave ≤ %v", name, b.Enter, b.Leave, limit)

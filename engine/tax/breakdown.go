@@ -43,10 +43,10 @@ type Item struct {
 
 // Charge adds one ticket or one fee to the breakdown, and returns what the buyer pays for it, and the tax in that.
 //
-// s holds the taxes that apply, and is nil if there are none. A tax is either included in the price or added to it. step is the smallest
-// amount that can be charged. The net amount is price / (1 + the included rates), and the included taxes share the rest of the price.
-// Each added tax is the net amount × its rate. Both are rounded half up to a multiple of step, so gross grows strictly with the price.
-// With Rate.RoundTax, the sum of the included taxes is rounded half up instead of the net amount.
+// s is nil if no tax applies, and step is the smallest amount that can be charged. The net amount is price / (1 + the included
+// rates), and the included taxes share the rest of the price. Each added tax is the net amount × its rate. Both are rounded half
+// up to a multiple of step, so gross grows strictly with the price. With Rate.RoundTax, the sum of the included taxes is rounded
+// half up instead of the net amount.
 func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	if s == nil {
 		b.AddUntaxed(price)
@@ -57,8 +57,7 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	}
 	net := s.net(price, step)
 
-	// Compute each tax. An included tax takes its share of what is left, so that the last one gets the rounding error. decimal.Round(x,
-	// a, b, step) returns x × a / b, rounded to a multiple of step.
+	// An included tax takes its share of what is left, so that the last one gets the rounding error.
 	includedLeft := price - net
 	percentLeft := s.included
 	for i := range s.keys {
@@ -68,9 +67,9 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 		switch {
 		case !k.Included:
 			amount = decimal.Round(net, percent, MaxPercent, step)
-		case percent < percentLeft: // more included taxes follow
+		case percent < percentLeft:
 			amount = min(decimal.Round(includedLeft, percent, percentLeft, step), includedLeft)
-		default: // the last included tax
+		default:
 			amount = includedLeft
 		}
 		if k.Included {
@@ -130,7 +129,6 @@ func Sum(gross int64, shares ...*Breakdown) (sum *Breakdown) {
 	return sum
 }
 
-// item returns the item for a key, and adds it if necessary.
 func (b *Breakdown) item(k *Key) *Item {
 	for i := range b.Rates {
 		if it := &b.Rates[i]; it.Rate == k.Rate && it.Name == k.Name {
@@ -138,7 +136,6 @@ func (b *Breakdown) item(k *Key) *Item {
 		}
 	}
 
-	// Append a new item, and move it forward to its sorted position.
 	i := len(b.Rates)
 	b.Rates = append(b.Rates, Item{Key: *k})
 	for ; i > 0 && k.Compare(b.Rates[i-1].Key) < 0; i-- {

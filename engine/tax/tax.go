@@ -32,7 +32,6 @@ func (p Percent) String() string { return string(p.Append(nil)) }
 // Append appends what String returns.
 func (p Percent) Append(to []byte) []byte { return decimal.Append(to, int(p), 1_0000) }
 
-// MarshalJSON writes the percentage as a number.
 func (p Percent) MarshalJSON() ([]byte, error) { return p.Append(nil), nil }
 
 // UnmarshalJSON reads a number with at most four decimals.
@@ -63,9 +62,9 @@ func (r Rates) MarshalJSON() ([]byte, error) {
 
 // Set is Rates prepared for many prices. A nil Set has no taxes.
 type Set struct {
-	keys     []Key // sorted
+	keys     []Key
 	included int64 // the sum of the included percentages
-	roundTax bool  // an included rate has RoundTax
+	roundTax bool
 }
 
 // Set returns the rates as a Set.
@@ -86,13 +85,12 @@ func (r Rates) Set() *Set {
 	return s
 }
 
-// net returns a price without its included taxes.
 func (s *Set) net(price, step int64) int64 {
 	if s.included == 0 {
 		return price
 	}
 
-	// The net amount is price × 100 % / (100 % + included), in steps. Adding half of the divisor rounds it.
+	// The net amount is price × 100 % / (100 % + included), rounded to a step.
 	whole := (MaxPercent + s.included) * step
 	half := whole / 2
 	if s.roundTax {

@@ -22,27 +22,19 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file closes a till: it records the cash and card sums that were counted for a span of time beside the expected sums, as an
-// entry of the audit log. Close is the entry point.
-//
-// The audit log cannot reject a conflicting entry. So Close writes its entry, reads the log back, and confirms the entry only if no
-// overlapping closing came first. A closing covers the venues of its caller, and an empty list of venues means all. A span, which
-// CloseRequest and Closing embed, names the till (Seller) and the times From and To.
-//
-// A till is the money of one seller, and the ledgers of the bookings say what it should hold. Times are those of the audit log's
-// clock.
+// A closing is an entry of the audit log, which cannot reject a conflicting one. So Close writes its entry, reads the log back,
+// and confirms the entry only if no overlapping closing came first. Times are those of the audit log's clock.
 
 // ErrClosed means that a span does not begin where the till's last closing ended: somebody else has closed it meanwhile.
 var ErrClosed = checkout.ErrTillClosed
 
-// The methods whose money is counted.
 const (
 	cash = "cash"
 	card = "card"
 )
 
 const (
-	action    = "POST /v1/till/closings" // of a closing's entry in the audit log
+	action    = "POST /v1/till/closings"
 	maxCounts = 12
 	maxAmount = 1 << 50         // so that sums stay exact in JavaScript
 	clockSkew = 5 * time.Second // by which the node that made a report may be ahead of this one
@@ -93,8 +85,7 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 		return Closing{}, err
 	}
 
-	// To may be up to clockSkew ahead of this node's clock. Wait until then, since a sale that is made after the sums are read but before
-	// To would be in no closing. Pause lets other calls run meanwhile.
+	// To may be up to clockSkew ahead. Wait until then, since a sale after the sums are read but before To would be in no closing.
 	for s.audit.Now().Before(q.To) {
 		replicas.Pause(ctx)
 		if !clock.Sleep(ctx, 10*time.Millisecond) {
@@ -102,7 +93,6 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 		}
 	}
 
-	// Recognize a retry. Otherwise the span must begin where the last closing ended.
 	all, err := s.closingsOf(ctx, q.Seller)
 	if err != nil {
 		return Closing{}, err
@@ -126,7 +116,6 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	return s.confirm(ctx, &q, number)
 }
 
-// confirm reads the audit log back after the entry with this number was written for q, and returns the closing that counts for q.
 func (s *Service) confirm(ctx context.Context, q *CloseRequest, number uint32) (Closing, error) {
 	// The entry is in the log, and counts unless another came first. So it is read back even if the caller has left.
 	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
@@ -136,8 +125,7 @@ func (s *Service) confirm(ctx context.Context, q *CloseRequest, number uint32) (
 		return Closing{}, &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
 
-	// Confirm the entry if it has won, and reject it otherwise. If it has lost to another attempt of the same request, that attempt's
-	// closing is the result.
+	// If the entry has lost to another attempt of the same request, that attempt's closing is the result.
 	first, found := q.findIn(ctx, all)
 	if first.number == number {
 		s.audit.End(number, http.StatusCreated, "")
@@ -150,7 +138,7 @@ func (s *Service) confirm(ctx context.Context, q *CloseRequest, number uint32) (
 	return first.Closing, nil
 }
 
-// check validates a request. It also normalizes the request: it sorts the counts, and completes the span.
+// check validates a request, sorts its counts and completes its span.
 func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	switch {
 	case q.To.IsZero() || q.To.After(s.audit.Now().Add(clockSkew)):
@@ -185,11 +173,11 @@ type record struct {
 	After uint32    `json:"after,omitempty"`
 	Tax   storedTax `json:"tax,omitzero"`
 
-	number    uint32 // of its entry in the audit log
-	confirmed bool   // its writer has seen that no other closing came first
+	number    uint32
+	confirmed bool // its writer has seen that no other closing came first
 }
 
-// venuesOf returns the venues to which the caller is restricted, or nil if the caller may act for all.
+// venuesOf returns nil if the caller may act for all venues.
 func venuesOf(ctx context.Context) []string {
 	if i := engine.CallerFrom(ctx).Identity; i != nil {
 		return i.Venues
@@ -197,18 +185,17 @@ func venuesOf(ctx context.Context) []string {
 	return nil
 }
 
-// concerns reports whether the closing has a venue in common with the given venues, where none means all. Two organizers can each have
-// a "till 1".
+// concerns reports whether the closing shares a venue with venues, where none means all. Two organizers can each have a "till 1".
 func (r *record) concerns(venues []string) bool {
 	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
 }
 
-// isWithin reports whether all venues of the closing are among the given venues, so that their caller may see its sums.
+// isWithin reports whether a caller who is restricted to venues may see the closing's sums.
 func (r *record) isWithin(venues []string) bool {
 	if len(venues) == 0 {
 		return true
 	}
-	if len(r.Venues) == 0 { // the closing covers all venues
+	if len(r.Venues) == 0 {
 		return false
 	}
 	isOutside := func(v string) bool { return !slices.Contains(venues, v) }
@@ -225,17 +212,14 @@ func (r *record) overlaps(earlier record) bool {
 	return endsAfterStart || wasUnseen
 }
 
-// spanStarts says when a span begins in each venue.
 type spanStarts struct {
 	byVenue map[string]time.Time
-	others  time.Time // for the venues that byVenue lacks
+	others  time.Time
 }
 
-// spanStartsOf returns when a span begins in each venue. Usually that is from, in all venues. But if a closing ended exactly at from,
-// each venue begins where its own last closing ended.
-//
-// For example, "till 1" was closed for venue A at 18:00, and for venue B at 12:00. A span from 18:00 then begins at 12:00 in venue B.
-// Otherwise the money that was taken there in the afternoon would be in no span.
+// spanStartsOf returns when a span begins in each venue. That is from, unless a closing ended exactly then: each venue then
+// begins where its own last closing ended. If a till was closed for venue A at 18:00 and for B at 12:00, B's afternoon would
+// otherwise be in no span.
 func spanStartsOf(from time.Time, closings []record) spanStarts {
 	if last := lastUntil(closings, from); last == nil || !last.To.Equal(from) {
 		return spanStarts{others: from}
@@ -258,7 +242,6 @@ func spanStartsOf(from time.Time, closings []record) spanStarts {
 
 func (b spanStarts) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
 
-// earliest returns the earliest start in these venues, or in all if venues is empty.
 func (b spanStarts) earliest(venues []string) time.Time {
 	if len(venues) == 0 {
 		return b.others
@@ -266,18 +249,17 @@ func (b spanStarts) earliest(venues []string) time.Time {
 	return b.in(slices.MinFunc(venues, func(x, y string) int { return b.in(x).Compare(b.in(y)) }))
 }
 
-// closingsOf returns the valid closings of a seller's till in the caller's venues, the oldest first. If two closings were written
-// concurrently for the same money, only the first in the log is valid.
+// closingsOf returns a till's valid closings in the caller's venues, the oldest first. Of concurrent closings of the same money,
+// only the first in the log is valid.
 func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, error) {
 	venues := venuesOf(ctx)
 	all, err := s.recordsOf(ctx, seller, venues)
 
-	// An unconfirmed closing that also covers other venues may have lost to a closing of those venues, so read the closings of all.
+	// An unconfirmed closing that also covers other venues may have lost to a closing of those venues.
 	if slices.ContainsFunc(all, func(r record) bool { return !r.confirmed && !r.isWithin(venues) }) {
 		all, err = s.recordsOf(ctx, seller, nil)
 	}
 
-	// Keep the confirmed closings, and the unconfirmed closings that overlap no earlier valid one.
 	valid := all[:0]
 	for _, r := range all {
 		if r.confirmed || !slices.ContainsFunc(valid, r.overlaps) {
@@ -303,7 +285,6 @@ func (s *Service) recordsOf(ctx context.Context, seller string, venues []string)
 	return all, err
 }
 
-// lastUntil returns the closing that ended last, up to a time; nil if there is none.
 func lastUntil(all []record, until time.Time) (last *record) {
 	for i := range all {
 		r := &all[i]
@@ -333,7 +314,6 @@ func (s *Service) Closings(ctx context.Context, seller string) ([]Closing, error
 	return shown, err
 }
 
-// findIn returns the closing that an attempt of this request has made.
 func (q *CloseRequest) findIn(ctx context.Context, all []record) (record, bool) {
 	for _, r := range all {
 		sameStart := q.From.IsZero() || r.From.Equal(q.From)
@@ -347,7 +327,6 @@ func (q *CloseRequest) findIn(ctx context.Context, all []record) (record, bool) 
 	return record{}, false
 }
 
-// entryOf returns an entry of the audit log that names the caller.
 func entryOf(ctx context.Context) access.AuditEntry {
 	e := access.AuditEntry{Action: action}
 	caller := engine.CallerFrom(ctx)
@@ -360,9 +339,8 @@ func entryOf(ctx context.Context) access.AuditEntry {
 	return e
 }
 
-// write adds the closing to the audit log, and returns its number there.
 func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) (uint32, error) {
-	const noEntries = 0 // a closing needs only the sums
+	const noEntries = 0
 	sums, err := s.sum(ctx, q.Span, earlier, noEntries)
 	if err != nil {
 		return 0, err
@@ -372,7 +350,6 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 		r.After = earlier[len(earlier)-1].number
 	}
 
-	// Compare each count with the ledgers. Every kind of cash or card money that has moved needs a count.
 	for i, c := range q.Counts {
 		r.Items[i] = Balance{Count: c, Expected: c.Float, Difference: c.Counted - c.Float}
 	}
@@ -393,7 +370,7 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 		}
 	}
 
-	// Store the closing, without its tax if the note would be too long. Otherwise a till with many rates could never be closed.
+	// Drop the tax if the note would be too long, or a till with many rates could never be closed.
 	number, err := s.store(ctx, &r, q.Reason)
 	if _, tooLong := errors.AsType[*access.FieldError](err); tooLong && r.Tax.Sums != nil {
 		r.Tax = storedTax{}
@@ -403,7 +380,6 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	return number, err
 }
 
-// store writes a closing as the JSON note of a new, unconfirmed entry of the audit log, and returns the entry's number.
 func (s *Service) store(ctx context.Context, r *record, reason string) (uint32, error) {
 	note, _ := json.Marshal(r) // the times were validated, so this cannot fail
 	e := entryOf(ctx)
@@ -412,7 +388,7 @@ func (s *Service) store(ctx context.Context, r *record, reason string) (uint32, 
 	return s.audit.BeginNote(ctx, e)
 }
 
-// summary is for those who read the audit log. It is one line.
+// summary is one line, for those who read the audit log.
 func (c *Closing) summary() string {
 	text := fmt.Sprintf("Closed the till %q", c.Seller)
 	if !c.From.IsZero() {

@@ -6,20 +6,19 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// storedTax is the compact form in which the closing of a till stores the tax of its items, one for each payment method and currency.
-// A closing is a note in the audit log, which has only 2 KiB, so each rate is named once and then referred to by its index.
+// storedTax is the tax of a closing's items. A note in the audit log has only 2 KiB, so each rate is named once and then referred
+// to by its index.
 type storedTax struct {
 	Rates []tax.Key         `json:"rates,omitempty"`
 	Sums  map[int]storedSum `json:"sums"` // by the index of the item
 }
 
-// storedSum is the stored tax of one item. Its gross and net amounts are not stored, because restore can derive them.
+// storedSum omits the gross and net amounts, which restore derives.
 type storedSum struct {
 	Untaxed int64      `json:"untaxed,omitempty"`
 	Rates   [][3]int64 `json:"rates,omitempty"` // the index in storedTax.Rates, the base and the amount
 }
 
-// add stores the tax of an item, which may be nil.
 func (s *storedTax) add(item int, b *tax.Breakdown) {
 	if b == nil {
 		return
@@ -39,7 +38,6 @@ func (s *storedTax) add(item int, b *tax.Breakdown) {
 	s.Sums[item] = sum
 }
 
-// restore gives the items the taxes that were added for them.
 func (s *storedTax) restore(items []Balance) {
 	for i, sum := range s.Sums {
 		b := &tax.Breakdown{Gross: items[i].Paid - items[i].PaidOut, Untaxed: sum.Untaxed}

@@ -82,7 +82,6 @@ type Entry struct {
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
-// The types of entries that are no payments.
 const (
 	payout        = "payout"
 	taxAdjustment = string(ledger.TaxAdjustment)
@@ -119,7 +118,6 @@ func (s *Service) ReportUpTo(ctx context.Context, q Span, entries int) (Report, 
 	return r, err
 }
 
-// complete validates a span, and normalizes its seller and times to the form that ledgers use.
 func (q *Span) complete(ctx context.Context) (err error) {
 	if !localtime.InRange(q.From) {
 		return input.Invalid("from", "%v", localtime.ErrRange)
@@ -136,8 +134,6 @@ func (q *Span) complete(ctx context.Context) (err error) {
 	return err
 }
 
-// sellerOf returns the name of the till that a caller means: the stated name, or else the caller's own. It refuses callers who are
-// limited to some events.
 func sellerOf(ctx context.Context, stated string) (string, error) {
 	name := input.NFC(strings.TrimSpace(stated))
 	identity := engine.CallerFrom(ctx).Identity
@@ -153,7 +149,6 @@ func sellerOf(ctx context.Context, stated string) (string, error) {
 	return name, nil
 }
 
-// has reports whether money that a seller has moved at a time belongs to the span.
 func (q *Span) has(seller string, at time.Time) bool {
 	if at.Before(q.From) || !at.Before(q.To) {
 		return false
@@ -172,22 +167,20 @@ func bytesOf(entries []Entry) (n int) {
 	return n
 }
 
-// sum reads the money of a span, and keeps up to limit entries. closings are the till's earlier closings, which decide where the span
-// begins in each venue.
+// sum reads the money of a span, and keeps up to limit entries. The earlier closings decide where the span begins in each venue.
 func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int) (Report, error) {
 	r := Report{Span: q, Items: []Item{}, Entries: []Entry{}}
 	begins := spanStartsOf(q.From, closings)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 
-	// Add up the ledgers. Trim the entries along the way, and stop if they exceed the caller's memory budget.
 	exchanges := make(map[exchange]Entry)
 	var memoryErr error
 	counted := 0 // the entries that were charged to the caller's memory budget
 	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx)), Seller: q.Seller}, func(share report.Share) {
 		spanInVenue := Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To}
 		r.addShare(share, spanInVenue, exchanges)
-		if len(r.Entries)/2 > limit { // trimming sorts the entries, so it waits until there are twice as many as needed
+		if len(r.Entries)/2 > limit { // trimming sorts, so it waits for twice as many entries as needed
 			r.keepNewest(limit)
 		}
 		if len(r.Entries) > counted && memoryErr == nil {
@@ -214,22 +207,19 @@ func (r *Report) keepNewest(n int) {
 	r.Entries = slices.Delete(r.Entries, 0, max(len(r.Entries)-n, 0))
 }
 
-// compareKinds orders by currency, and then cash first.
 func compareKinds(currencyA, methodA, currencyB, methodB string) int {
 	// Trimming turns "cash" into the empty string, which sorts first.
 	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
 }
 
-// exchange identifies an exchange of tickets for another event of a series. It appears in the ledgers as two transfers, one out of the
-// old event and one into the new. No money enters the till, but the tax may change.
+// exchange identifies the two transfers by which tickets move to another event of a series. No money enters the till, but the tax
+// may change.
 type exchange struct {
 	bookingID string
 	at        int64 // unix ms
 }
 
-// addShare adds what a span's seller has taken and paid out of one event's share of a booking. It collects transfers in exchanges.
 func (r *Report) addShare(share report.Share, span Span, exchanges map[exchange]Entry) {
-	// A taking is an entry of the ledger as a till sees it: Person has moved Sum at the time When, with the payment method With.
 	for taking := range account.Takings(share.Ledger) {
 		if !span.has(taking.Person, taking.When) {
 			continue
@@ -261,7 +251,6 @@ func (r *Report) addShare(share report.Share, span Span, exchanges map[exchange]
 	}
 }
 
-// addExchanges adds the exchanges whose transfers differ in their tax.
 func (r *Report) addExchanges(exchanges map[exchange]Entry) {
 	byTime := func(a, b Entry) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.BookingID, b.BookingID)) }
 	for _, e := range slices.SortedFunc(maps.Values(exchanges), byTime) {
@@ -271,7 +260,6 @@ func (r *Report) addExchanges(exchanges map[exchange]Entry) {
 	}
 }
 
-// add adds an entry to the item of its method and currency, and to the list of entries.
 func (r *Report) add(e Entry) {
 	at := slices.IndexFunc(r.Items, func(it Item) bool { return it.Method == e.Method && it.Currency == e.Currency })
 	if at < 0 {
@@ -285,7 +273,7 @@ func (r *Report) add(e Entry) {
 	it.Net += e.Amount
 	it.Tax = tax.Sum(it.Net, it.Tax, e.Tax)
 
-	// One payout can settle several refunds. Merge it into the previous entry if the two differ only in amount and tax.
+	// One payout can settle several refunds, which become one entry.
 	if n := len(r.Entries); n > 0 && e.Type == payout {
 		last := &r.Entries[n-1]
 		like := e

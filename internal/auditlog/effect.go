@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Effect is what a request about a booking adds to its entry's result, for the booking's history. The state keeps only a booking's
-// present tickets, so nothing else knows what a change has replaced.
+// Effect is what a request adds to its entry's result for a booking's history. The state keeps only the present tickets, so
+// nothing else knows what a change has replaced.
 type Effect struct {
 	Request string  `json:"r,omitempty"` // a hash of the idempotency key, which all attempts of the request share
 	From    []Place `json:"f,omitempty"` // the tickets that have ended or were replaced
@@ -31,7 +31,6 @@ func (e *Effect) Context(ctx context.Context) context.Context {
 	return context.WithValue(ctx, effectKey{}, e)
 }
 
-// EffectIn returns the effect in a context, or nil.
 func EffectIn(ctx context.Context) *Effect {
 	e, _ := ctx.Value(effectKey{}).(*Effect)
 	return e
@@ -45,7 +44,7 @@ func (e *Effect) Note() string {
 	if e == nil {
 		return ""
 	}
-	note, _ := json.Marshal(e) // cannot fail
+	note, _ := json.Marshal(e)
 	if len(note) > maxEffect {
 		note, _ = json.Marshal(Effect{Request: e.Request, From: eventsOf(e.From), To: eventsOf(e.To), Free: e.Free})
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/usherhq/usher/shard/audit"
 )
 
-// Entry is the entry of a request in flight. End or Reject must be called, and only the first such call counts. The methods may be
-// called from any goroutine, and on nil, which stands for a request that is not audited.
+// Entry is the entry of a request in flight. End or Reject must be called, and only the first call counts. The methods are safe
+// for concurrent use, and on nil, which stands for an unaudited request.
 type Entry struct {
 	action audit.Entry
 	filer  *Filer
@@ -39,7 +39,6 @@ func (e *Entry) Context(ctx context.Context) context.Context {
 	return context.WithValue(ctx, entryKey{}, e)
 }
 
-// From returns the entry in a context, or nil.
 func From(ctx context.Context) *Entry {
 	e, _ := ctx.Value(entryKey{}).(*Entry)
 	return e
@@ -67,7 +66,6 @@ func (e *Entry) Stored() bool { return e == nil || e.stored.Load() }
 // any. It does not wait.
 func (e *Entry) End(status int, made string) { e.EndNote(status, made, "") }
 
-// EndNote is End with a note from [Effect.Note].
 func (e *Entry) EndNote(status int, made, note string) {
 	const rejected = false
 	e.end(rejected, directory.AuditRecord{Status: status, Made: made, Note: note})

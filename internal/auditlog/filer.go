@@ -26,7 +26,6 @@ const (
 
 const directoryGroup = 0
 
-// Cluster is the replicas of an engine.
 type Cluster interface {
 	Groups() int
 	Reader(group int) *raftfsm.Group
@@ -41,8 +40,8 @@ type Filer struct {
 	cluster Cluster
 	origin  uint64
 
-	begun      atomic.Uint64 // the last sequence number
-	backlog    atomic.Int64  // the bytes in queue; changed under mu
+	begun      atomic.Uint64
+	backlog    atomic.Int64 // the bytes in queue; changed under mu
 	outboxFull atomic.Bool
 	hurry      chan struct{} // ends the linger; capacity 1
 
@@ -52,13 +51,12 @@ type Filer struct {
 	progress chan struct{} // closed and replaced when filed grows
 }
 
-// NewFiler returns a Filer that works until life ends.
 func NewFiler(life context.Context, cluster Cluster) *Filer {
 	return &Filer{life: life, cluster: cluster, origin: max(rand.Uint64(), 1), hurry: make(chan struct{}, 1), progress: make(chan struct{})}
 }
 
-// Begin returns the entry of a request, with the fields of directory.BeginAudit. It writes nothing. It returns nil if the entry must
-// be written to the directory before the request runs: some nodes are not upgraded, the action is long, or filing has fallen behind.
+// Begin returns the entry of a request, and writes nothing. It returns nil if the entry must be written to the directory before
+// the request runs: some nodes are not upgraded, the action is long, or filing has fallen behind.
 func (f *Filer) Begin(share uint64, routine bool, action string) *Entry {
 	isBehind := f.backlog.Load() >= maxBacklog || f.outboxFull.Load()
 	if isBehind || len(action) > audit.MaxAction || !f.cluster.Supports(audit.CarriedVersion) {
@@ -79,7 +77,6 @@ func (f *Filer) add(ended queued) {
 	}
 }
 
-// run files the queue until it is empty, or the engine is closed.
 func (f *Filer) run() {
 	for hurry := f.hurry; f.pause(hurry); {
 		f.mu.Lock()
@@ -97,7 +94,6 @@ func (f *Filer) run() {
 	}
 }
 
-// pause waits for linger or for hurry. It returns false if the engine is closed.
 func (f *Filer) pause(hurry <-chan struct{}) bool {
 	select {
 	case <-time.After(linger):
@@ -107,7 +103,6 @@ func (f *Filer) pause(hurry <-chan struct{}) bool {
 	return f.life.Err() == nil
 }
 
-// dequeue removes the first entries of the queue, which have been filed.
 func (f *Filer) dequeue(count int) (isEmpty bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -124,7 +119,6 @@ func (f *Filer) dequeue(count int) (isEmpty bool) {
 	return len(f.queue) == 0
 }
 
-// HasUnfiled reports whether Flush would wait.
 func (f *Filer) HasUnfiled() bool { return f.backlog.Load() > 0 }
 
 // Flush waits until the entries that have ended so far are filed. Errors: ErrNoQuorum if ctx ends first, and ErrClosed.

@@ -29,7 +29,6 @@ func (l Logs) Empty(ctx context.Context, group int, outbox audit.Outbox) error {
 	return l.Commit(ctx, group, &audit.Trim{End: outbox.End()})
 }
 
-// file files those of the entries that the directory lacks, without a result.
 func (l Logs) file(ctx context.Context, entries []*audit.Entry) error {
 	unfiled, err := l.unfiled(entries)
 	if err != nil {
@@ -66,7 +65,6 @@ func (f *Filer) logs() Logs {
 	}
 }
 
-// trimInterval is how often a group's leader trims its outbox.
 const trimInterval = time.Second
 
 // KeepTrimmed starts the job that empties the outbox of a group that this process leads. Each run takes the entries that the
@@ -99,7 +97,6 @@ func (f *Filer) WatchOutboxes(r *jobs.Runner) {
 	})
 }
 
-// resultWait is how long Collect waits for other nodes to file their entries.
 const resultWait = 8 * linger
 
 // Collect makes this process's directory show its own ended entries, and all entries that its replicas of the groups have. It calls
@@ -126,7 +123,6 @@ func (f *Filer) Collect(ctx context.Context, pause func()) error {
 	return cmp.Or(logs.file(ctx, unfiled), f.cluster.AwaitWrites(ctx, directoryGroup), unread)
 }
 
-// awaitResults waits up to resultWait until the directory has the entries, and returns those that it may still lack.
 func (f *Filer) awaitResults(ctx context.Context, entries []*audit.Entry) []*audit.Entry {
 	ctx, cancel := context.WithTimeout(ctx, resultWait)
 	defer cancel()

@@ -12,14 +12,12 @@ import (
 // while the node is cut off.
 const overdue = 10 * time.Second
 
-// queued is an entry that has ended, and waits to be filed.
 type queued struct {
 	directory.AuditFiling
-	stored bool // a group's outbox has had a copy
+	stored bool
 	ended  time.Time
 }
 
-// filings returns what to file of the entries now.
 func filings(entries []queued) []directory.AuditFiling {
 	all := make([]directory.AuditFiling, len(entries))
 	for i := range entries {
@@ -32,8 +30,7 @@ func filings(entries []queued) []directory.AuditFiling {
 	return all
 }
 
-// withoutPersonalData removes from an action all that any erasure might: the holder, the reason, the query, and the path's segments that
-// could be an e-mail address.
+// withoutPersonalData removes from an action all that any erasure might, including path segments that could be an e-mail address.
 func withoutPersonalData(action string) string {
 	var record directory.AuditRecord
 	_ = json.Unmarshal([]byte(action), &record) // this process has encoded it

@@ -56,7 +56,6 @@ func Decode(data []byte, name string) ([]byte, error) {
 	return text, nil
 }
 
-// errorAfter returns an error in the last line of text. Lines may end in LF, CR LF or CR.
 func errorAfter(text []byte, cause string) *Error {
 	return &Error{Line: 1 + max(bytes.Count(text, []byte("\n")), bytes.Count(text, []byte("\r"))), Cause: cause}
 }

@@ -10,7 +10,6 @@ type Kind struct {
 	Retryable bool
 }
 
-// Entry gives a kind to the errors that match Err.
 type Entry struct {
 	Err  error
 	Kind Kind

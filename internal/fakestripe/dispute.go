@@ -7,9 +7,7 @@ import (
 	"time"
 )
 
-// This file imitates Stripe's disputes (chargebacks). An intent is Stripe's record of one payment.
-
-// dispute is a Dispute. Server.mu guards the fields.
+// dispute is guarded by Server.mu.
 type dispute struct {
 	status string
 	amount int64
@@ -49,7 +47,6 @@ func (s *Server) setDispute(pi *intent, status string, amount int64) {
 	s.event(kind, pi, pi.disputeObject(pi.id))
 }
 
-// inDispute reports whether a chargeback is open.
 func (pi *intent) inDispute() bool {
 	if pi.dispute == nil {
 		return false
@@ -57,18 +54,16 @@ func (pi *intent) inDispute() bool {
 	return pi.dispute.status == "needs_response" || pi.dispute.status == "under_review"
 }
 
-// refusesAsDisputed reports whether a dispute prevents a refund of amount.
 func (pi *intent) refusesAsDisputed(amount int64) bool {
 	if pi.inDispute() {
 		return true
 	}
 
-	// After a lost dispute, only what the chargeback has left can be refunded.
 	isLost := pi.dispute != nil && pi.dispute.status == "lost"
 	return isLost && amount > pi.amount-pi.refunded()-pi.dispute.amount
 }
 
-// disputeObject returns the intent's dispute as JSON. intent is the value of its field payment_intent: an id, or the expanded object.
+// disputeObject takes the value of the field payment_intent: an id, or the expanded object.
 func (pi *intent) disputeObject(intent any) map[string]any {
 	return map[string]any{
 		"id": "dp_" + pi.id, "object": "dispute", "amount": pi.dispute.amount, "currency": pi.currency, "status": pi.dispute.status,
@@ -76,10 +71,9 @@ func (pi *intent) disputeObject(intent any) map[string]any {
 	}
 }
 
-// listDisputes returns the disputes of one intent or of all, in one page.
 func (s *Server) listDisputes(query url.Values) response {
 	data := []any{}
-	wanted := query.Get("payment_intent") // empty for all intents
+	wanted := query.Get("payment_intent")
 	for _, pi := range slices.Backward(s.order) {
 		isWanted := wanted == "" || wanted == pi.id
 		if pi.dispute == nil || !isWanted {

@@ -9,10 +9,6 @@ import (
 	"time"
 )
 
-// This file imitates the life of a PaymentIntent, Stripe's record of one payment: it is created, confirmed with a payment method, and
-// then captured or canceled. The payment method's name selects what happens; the package comment lists the names.
-
-// The states of an intent.
 const (
 	requiresMethod  = "requires_payment_method"
 	requiresAction  = "requires_action"
@@ -21,21 +17,21 @@ const (
 	canceled        = "canceled"
 )
 
-// intent is a PaymentIntent with its charge. Server.mu guards the fields.
+// intent is a PaymentIntent with its charge, guarded by Server.mu.
 type intent struct {
 	id, status, currency      string
-	method                    string // the payment method that it was confirmed with
+	method                    string
 	methodType, captureMethod string
 	returnURL                 string
 	amount                    int64
 	created                   int64 // unix seconds
 	metadata                  map[string]string
 	lastError                 *apiError
-	sdk                       bool   // the buyer's page handles the bank's authentication
-	charge                    string // the id of its charge, if there is one
-	captures                  int    // how often the money was taken; more than once is a bug in this package
+	sdk                       bool // the buyer's page handles the bank's authentication
+	charge                    string
+	captures                  int // how often the money was taken; more than once is a bug in this package
 	refunds                   []*refund
-	dispute                   *dispute // nil: none
+	dispute                   *dispute
 }
 
 func (s *Server) nextID(prefix string) string {
@@ -43,7 +39,7 @@ func (s *Server) nextID(prefix string) string {
 	return prefix + "_fake" + strconv.FormatInt(s.ids, 36)
 }
 
-// execute handles a request. The caller holds s.mu.
+// execute runs under s.mu.
 func (s *Server) execute(c Call, r *http.Request) response {
 	switch c.Op {
 	case Create:
@@ -142,7 +138,6 @@ func (s *Server) confirm(pi *intent, form url.Values) response {
 	return done(pi.id, pi.object(expands(form)))
 }
 
-// declineCode turns e.g. "InsufficientFunds" into "insufficient_funds".
 func declineCode(why string) string {
 	if why == "" {
 		return "generic_decline"
@@ -217,7 +212,6 @@ func metadataOf(form url.Values) map[string]string {
 	return m
 }
 
-// expansion is how much of an intent's charge a response includes.
 type expansion int
 
 const (
@@ -226,7 +220,6 @@ const (
 	chargeAndRefunds
 )
 
-// expands returns the deepest expansion that a request's expand parameters ask for.
 func expands(form url.Values) (deepest expansion) {
 	for name, values := range form {
 		if !strings.HasPrefix(name, "expand[") {

@@ -6,26 +6,22 @@ import (
 	"time"
 )
 
-// This file imitates Stripe's limits on the rate and the concurrency of requests.
-
-// Limits bounds the requests; a Server returns 429 to those beyond it. 0 means no limit. The rates
-// are counted over the last second.
+// Limits bounds the requests of the last second, and those in flight. A Server returns 429 beyond them. 0 means no limit.
 type Limits struct {
-	PerSecond   int // of all requests
-	PerEndpoint int // of those to one endpoint, such as POST /v1/payment_intents
-	AtOnce      int // requests in progress
+	PerSecond   int
+	PerEndpoint int
+	AtOnce      int
 }
 
-// usage counts requests. Their times are in order of arrival. Server.mu guards the fields.
+// usage is guarded by Server.mu.
 type usage struct {
 	all       []time.Time
 	endpoints map[Op][]time.Time
 	inFlight  int
-	refused   map[string]int // by Stripe-Rate-Limited-Reason
+	refused   map[string]int
 }
 
-// limited returns Stripe's name for the limit that a request exceeds. If it exceeds none, limited counts the request and returns "",
-// and the caller must call requestEnded afterwards.
+// limited returns Stripe's name for the limit that a request exceeds. After "", the caller must call requestEnded.
 func (s *Server) limited(op Op, now time.Time) (reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -61,7 +57,7 @@ func (s *Server) requestEnded() {
 	s.usage.inFlight--
 }
 
-// Limited returns the number of requests that were refused, by Stripe-Rate-Limited-Reason.
+// Limited counts the refused requests by Stripe-Rate-Limited-Reason.
 func (s *Server) Limited() map[string]int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -9,9 +9,6 @@ import (
 	"time"
 )
 
-// This file imitates Stripe's lists of payment intents and refunds, and its search.
-
-// Backdate makes all existing intents and refunds older by d.
 func (s *Server) Backdate(d time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -23,7 +20,6 @@ func (s *Server) Backdate(d time.Duration) {
 	}
 }
 
-// listIntents returns a page of the intents, newest first.
 func (s *Server) listIntents(query url.Values) response {
 	e := chargeID
 	if query.Get("expand[0]") == "data.latest_charge" {
@@ -36,7 +32,7 @@ func (s *Server) listIntents(query url.Values) response {
 	return pageOf("/v1/payment_intents", all, query)
 }
 
-// searchIntents returns the intents that match a query, newest first. It knows only queries for one value of the metadata.
+// searchIntents knows only queries for one value of the metadata.
 func (s *Server) searchIntents(query string) response {
 	var key, value string
 	if _, err := fmt.Sscanf(query, "metadata[%q]:%q", &key, &value); err != nil {
@@ -51,7 +47,6 @@ func (s *Server) searchIntents(query string) response {
 	return done("", map[string]any{"object": "search_result", "url": "/v1/payment_intents/search", "has_more": false, "data": data})
 }
 
-// listAllRefunds returns a page of the refunds of all intents.
 func (s *Server) listAllRefunds(query url.Values) response {
 	var all []listed
 	for _, pi := range slices.Backward(s.order) {
@@ -68,17 +63,15 @@ func (s *Server) listAllRefunds(query url.Values) response {
 	return pageOf("/v1/refunds", all, query)
 }
 
-// listed is an object of a list.
 type listed struct {
 	id      string
 	created int64 // unix seconds
 	object  func() any
 }
 
-// pageOf returns the page that starting_after and created[gte] select.
 func pageOf(path string, all []listed, query url.Values) response {
-	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64)                                     // 0 if it is absent
-	cursor := slices.IndexFunc(all, func(l listed) bool { return l.id == query.Get("starting_after") }) // −1 for the first page
+	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64)
+	cursor := slices.IndexFunc(all, func(l listed) bool { return l.id == query.Get("starting_after") })
 	all = all[cursor+1:]
 	all = slices.DeleteFunc(all, func(l listed) bool { return l.created < since })
 	data := []any{}

@@ -1,8 +1,5 @@
 package fakestripe
 
-// This file renders the fake server's payment intents, charges and refunds as the JSON objects of Stripe's API.
-
-// object returns the intent as JSON, with as much of its charge as e says.
 func (pi *intent) object(e expansion) map[string]any {
 	o := map[string]any{
 		"id": pi.id, "object": "payment_intent", "status": pi.status, "amount": pi.amount, "currency": pi.currency,
@@ -63,7 +60,6 @@ func (r *refund) object(pi *intent) map[string]any {
 	return o
 }
 
-// refundList returns up to limit refunds, newest first.
 func (pi *intent) refundList(limit int) map[string]any {
 	data := []any{}
 	for i := len(pi.refunds) - 1; i >= 0 && len(data) < limit; i-- {

@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// This file imitates payment methods that redirect the buyer to another site, such as iDEAL. An intent is Stripe's record of one
-// payment, and the request that confirms it names the payment method.
-
 // redirects are the methods with which a buyer pays on another site, by type.
 var redirects = map[string]struct {
 	canAuthorize bool // the money can be reserved first, and captured later
@@ -23,12 +20,10 @@ var redirects = map[string]struct {
 
 func (pi *intent) isRedirect() bool { return pi.methodType != "card" }
 
-// setMethodType applies the type, capture method and return URL of a confirmation, unless they do not suit its payment method.
 func (pi *intent) setMethodType(method string, form url.Values) *apiError {
 	allowedType := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType)
 	capture := cmp.Or(form.Get("capture_method"), pi.captureMethod)
 
-	// Find the type of the payment method, and check the intent against that type's rules.
 	usedType := strings.TrimPrefix(method, "pm_")
 	rules, isRedirect := redirects[usedType]
 	if !isRedirect {
@@ -37,7 +32,7 @@ func (pi *intent) setMethodType(method string, form url.Values) *apiError {
 	switch {
 	case usedType != allowedType:
 		return &apiError{Type: invalid, Code: "payment_intent_incompatible_payment_method", Param: "payment_method", Message: "The PaymentMethod is not allowed for this PaymentIntent."}
-	case !isRedirect: // cards have no further rules
+	case !isRedirect:
 	case capture == "manual" && !rules.canAuthorize:
 		return &apiError{Type: invalid, Param: "capture_method", Message: "Manual capture is not supported by " + usedType}
 	case !slices.Contains(rules.currencies, pi.currency):

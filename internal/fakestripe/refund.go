@@ -10,17 +10,13 @@ import (
 	"time"
 )
 
-// This file imitates Stripe's refunds, and lets tests make and change them. A refund belongs to an intent (pi), Stripe's record of one
-// payment. Amounts are in minor units.
-
-// The states of a refund.
 const (
 	refundPending   = "pending"
 	refundSucceeded = "succeeded"
 	refundFailed    = "failed"
 )
 
-// refund is a Refund. Server.mu guards the fields.
+// refund is guarded by Server.mu.
 type refund struct {
 	id       string
 	amount   int64
@@ -30,11 +26,9 @@ type refund struct {
 	created  int64 // unix seconds
 }
 
-// counts reports whether the refund has neither failed nor been canceled.
 func (r *refund) counts() bool { return r.status == refundPending || r.status == refundSucceeded }
 
-// refunded returns amount_refunded of the intent's charge. It includes pending refunds, but not
-// failed ones.
+// refunded returns amount_refunded, which includes pending refunds.
 func (pi *intent) refunded() (sum int64) {
 	for _, r := range pi.refunds {
 		if r.counts() {
@@ -44,7 +38,6 @@ func (pi *intent) refunded() (sum int64) {
 	return sum
 }
 
-// refund handles a request to refund some of an intent's money. The caller holds s.mu.
 func (s *Server) refund(pi *intent, form url.Values) response {
 	amount, err := strconv.ParseInt(form.Get("amount"), 10, 64)
 	left := pi.amount - pi.refunded()
@@ -83,7 +76,6 @@ func (s *Server) newRefund(pi *intent, amount int64, metadata map[string]string)
 	return r
 }
 
-// findRefund returns a refund and its intent, or nil. The caller holds s.mu.
 func (s *Server) findRefund(id string) (*intent, *refund) {
 	for _, pi := range s.order {
 		if i := slices.IndexFunc(pi.refunds, func(r *refund) bool { return r.id == id }); i >= 0 {
@@ -106,14 +98,12 @@ func (s *Server) updateRefund(id string, form url.Values) response {
 	return done(pi.id, r.object(pi))
 }
 
-// RefundInfo is the present state of a refund.
 type RefundInfo struct {
 	ID, Status, Why string
 	Amount          int64
 	Call            string // metadata[usher_call]
 }
 
-// Refunds returns an intent's refunds, oldest first.
 func (s *Server) Refunds(intentID string) (all []RefundInfo) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -137,9 +127,8 @@ func (s *Server) RefundByHand(intentID string, amount int64) (RefundInfo, error)
 	return RefundInfo{ID: r.id, Status: r.status, Amount: amount}, nil
 }
 
-// SetRefund changes a refund's status to "succeeded", "failed", "canceled", or to "pending" with
-// another reason. A succeeded refund can still fail, because a bank may return the money. Repeating
-// a call does nothing.
+// SetRefund changes a refund's status to "succeeded", "failed", "canceled", or "pending" with another reason. A succeeded refund
+// can still fail, because a bank may return the money.
 func (s *Server) SetRefund(refundID, status, why string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

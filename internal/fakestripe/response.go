@@ -5,17 +5,12 @@ import (
 	"net/http"
 )
 
-// This file builds the fake server's responses, and imitates Stripe's idempotency keys: the response to a POST is stored under its
-// key, and replayed to a retry.
-
-// Types of errors.
 const (
 	invalid     = "invalid_request_error"
 	cardError   = "card_error"
 	idempotency = "idempotency_error"
 )
 
-// apiError is the error object of a response.
 type apiError struct {
 	Type          string `json:"type"`
 	Code          string `json:"code,omitempty"`
@@ -25,18 +20,16 @@ type apiError struct {
 	PaymentIntent any    `json:"payment_intent,omitempty"`
 }
 
-// response is the result of a request. A retry under the same key returns it again.
 type response struct {
 	status int
 	body   []byte
-	intent string // the id of the intent in question
-	// stored is true if Stripe would store the response under the key. It does not do so for requests that it refused at once.
+	intent string
+	// stored is false for a request that Stripe refuses at once, and does not store under its key.
 	stored bool
 }
 
-// storedResponse is what an idempotency key replays.
 type storedResponse struct {
-	request  string // method, path and parameters
+	request  string
 	response response
 }
 
@@ -44,7 +37,6 @@ func done(intentID string, body any) response {
 	return response{http.StatusOK, encode(body), intentID, true}
 }
 
-// failed returns an error response. Errors about a parameter are not stored under the key.
 func failed(status int, e apiError) response {
 	return response{status: status, body: encode(map[string]any{"error": e}), stored: e.Param == ""}
 }
@@ -52,7 +44,7 @@ func failed(status int, e apiError) response {
 func encode(v any) []byte {
 	raw, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // unreachable: v has only strings, numbers and maps
+		panic(err)
 	}
 	return raw
 }
@@ -66,12 +58,10 @@ func (a response) write(w http.ResponseWriter, replayed bool) {
 	_, _ = w.Write(a.body) // the client may have left
 }
 
-// requestOf returns the parts of a request that must be equal under the same key.
 func requestOf(r *http.Request) string {
 	return r.Method + " " + r.URL.Path + "?" + r.Form.Encode()
 }
 
-// storeResponse stores a response under a key.
 func (s *Server) storeResponse(key string, r *http.Request, a response) {
 	if key == "" {
 		return
@@ -88,7 +78,6 @@ func (s *Server) ForgetKeys() {
 	clear(s.keys)
 }
 
-// respondOnce executes a request once for each idempotency key. replayed is true if it returns the stored response.
 func (s *Server) respondOnce(c Call, r *http.Request) (a response, replayed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,32 +12,24 @@ import (
 	"time"
 )
 
-// This file has the fake's HTTP handler. ServeHTTP identifies a request, applies the rate limits, and injects the faults that a test
-// chooses, before and after the request has its effect. An intent is Stripe's record of one payment.
-
 // Config says how a Server behaves. The zero Config produces no faults.
 type Config struct {
-	// Before and After choose a fault for each request, before and after it is handled. They are
-	// called from many goroutines at once. nil means no faults.
+	// Before and After, if set, choose a fault before and after each request is handled. They are called concurrently.
 	Before, After func(Call) Fault
-	// Webhook says where to send events; the zero value sends none.
-	Webhook Webhook
-	Limits  Limits
+	Webhook       Webhook
+	Limits        Limits
 }
 
-// Call is a request.
 type Call struct {
-	N      int64  // the number of the request, from 1
-	Op     Op     // the kind of request
-	Intent string // the intent's id; empty for Create
-	Charge string // metadata[usher_charge] of the intent, if it has one
+	N      int64 // from 1
+	Op     Op
+	Intent string // empty for Create
+	Charge string // metadata[usher_charge] of the intent
 	Key    string // Idempotency-Key
 }
 
-// Op is a kind of request.
 type Op string
 
-// The requests that a Server handles.
 const (
 	Create      Op = "create"
 	Retrieve    Op = "retrieve"
@@ -62,11 +54,9 @@ type Fault struct {
 	After time.Duration // sent as Retry-After; 0: no such header
 }
 
-// Kind is a kind of fault.
 type Kind int
 
-// The kinds of faults. With a fault from Config.Before the request has no effect. With one from
-// Config.After it has its full effect, and only the response is lost.
+// A fault from Config.Before leaves the request without effect. One from Config.After only loses the response.
 const (
 	None        Kind = iota
 	Hang             // no response until the client disconnects
@@ -80,23 +70,22 @@ const (
 	Unprocessed      // 402 processing_error, stored under the idempotency key and replayed
 )
 
-// Server imitates Stripe. It is an http.Handler, safe for concurrent use. Close it after use.
+// Server is an http.Handler that imitates Stripe. Close it after use.
 type Server struct {
 	cfg    Config
 	closed chan struct{}
 	outbox *outbox // nil: no webhooks
 
 	mu      sync.Mutex
-	calls   int64                      // how many requests were numbered
-	ids     int64                      // how many object ids were made
-	intents map[string]*intent         // by id
-	order   []*intent                  // oldest first
-	keys    map[string]*storedResponse // by idempotency key
+	calls   int64
+	ids     int64
+	intents map[string]*intent
+	order   []*intent // oldest first
+	keys    map[string]*storedResponse
 	usage   usage
 	events  []storedEvent // oldest first
 }
 
-// New returns a server without payments.
 func New(cfg Config) *Server {
 	s := &Server{cfg: cfg, closed: make(chan struct{}), intents: map[string]*intent{}, keys: map[string]*storedResponse{}}
 	s.usage = usage{endpoints: map[Op][]time.Time{}, refused: map[string]int{}}
@@ -128,7 +117,6 @@ func (s *Server) Drain() {
 	}
 }
 
-// ServeHTTP handles a request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !strings.HasPrefix(r.Header.Get("Authorization"), "Bearer sk_") {
 		failed(http.StatusUnauthorized, apiError{Type: invalid, Message: "no API key"}).write(w, false)
@@ -153,7 +141,6 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	// Execute the request, or replay the response that is stored under its idempotency key. A fault may then replace the response.
 	a, replayed := s.respondOnce(c, r)
 	if s.cfg.After != nil {
 		c.Intent = cmp.Or(c.Intent, a.intent)
@@ -164,7 +151,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.write(w, replayed)
 }
 
-// applyFault applies a fault. It returns true if the fault replaces the response.
+// applyFault returns true if the fault replaces the response.
 func (s *Server) applyFault(w http.ResponseWriter, r *http.Request, c Call, f Fault) bool {
 	if f.Delay > 0 {
 		timer := time.NewTimer(f.Delay)
@@ -215,7 +202,6 @@ func (s *Server) applyFault(w http.ResponseWriter, r *http.Request, c Call, f Fa
 	return true
 }
 
-// call returns what a request asks for; ok is false if the Server does not handle it.
 func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	path, ok := strings.CutPrefix(r.URL.Path, "/v1/")
 	if !ok {
@@ -234,7 +220,6 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	}
 	c.Key = r.Header.Get("Idempotency-Key")
 
-	// Number the call, and name the charge of its intent.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calls++
@@ -245,7 +230,6 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	return c, true
 }
 
-// getCall identifies a GET request by its path after /v1/.
 func getCall(path string, query url.Values) (c Call, ok bool) {
 	switch path {
 	case "payment_intents":
@@ -259,13 +243,12 @@ func getCall(path string, query url.Values) (c Call, ok bool) {
 	case "disputes":
 		return Call{Op: ListDisputes}, true
 	}
-	if segments := strings.Split(path, "/"); len(segments) == 2 && segments[0] == "payment_intents" { // payment_intents/ID
+	if segments := strings.Split(path, "/"); len(segments) == 2 && segments[0] == "payment_intents" {
 		return Call{Op: Retrieve, Intent: segments[1]}, true
 	}
 	return Call{}, false
 }
 
-// postCall identifies a POST request by its path after /v1/.
 func postCall(path string, form url.Values) (c Call, ok bool) {
 	segments := strings.Split(path, "/")
 	switch {
@@ -273,9 +256,9 @@ func postCall(path string, form url.Values) (c Call, ok bool) {
 		return Call{Op: Create, Charge: form.Get("metadata[usher_charge]")}, true
 	case path == "refunds":
 		return Call{Op: Refund, Intent: form.Get("payment_intent")}, true
-	case len(segments) == 2 && segments[0] == "refunds": // refunds/ID
+	case len(segments) == 2 && segments[0] == "refunds":
 		return Call{Op: UpdateRefund}, true
-	case len(segments) == 3 && segments[0] == "payment_intents": // payment_intents/ID/OP
+	case len(segments) == 3 && segments[0] == "payment_intents":
 		op := Op(segments[2])
 		return Call{Op: op, Intent: segments[1]}, op == Confirm || op == Capture || op == Cancel
 	}
@@ -284,7 +267,7 @@ func postCall(path string, form url.Values) (c Call, ok bool) {
 
 var errNotPending = errors.New("fakestripe: the intent does not require action")
 
-// Authenticate acts for the buyer at the bank: ok says whether the authentication succeeds.
+// Authenticate acts for the buyer at the bank.
 func (s *Server) Authenticate(intentID string, ok bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

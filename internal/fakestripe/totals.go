@@ -1,11 +1,8 @@
 package fakestripe
 
-// This file tells tests what has happened to the money. Each payment is an intent in Stripe's terms, and has one of Stripe's statuses.
-
-// Sum counts payments, and adds up their amounts.
 type Sum struct {
-	Count int64 // the number of payments
-	Cents int64 // their amounts, in minor units, whatever the currency
+	Count int64
+	Cents int64 // minor units, whatever the currency
 }
 
 func (s *Sum) add(cents int64) {
@@ -13,7 +10,7 @@ func (s *Sum) add(cents int64) {
 	s.Cents += cents
 }
 
-// Totals adds up all payments. Each payment is in exactly one of the first six sums.
+// Totals has each payment in exactly one of its first six sums.
 type Totals struct {
 	Unconfirmed Sum // created, never confirmed
 	Declined    Sum
@@ -26,7 +23,6 @@ type Totals struct {
 	Twice int64
 }
 
-// Totals returns the totals of all payments.
 func (s *Server) Totals() (t Totals) {
 	for _, p := range s.Payments() {
 		t.of(p).add(p.Amount)
@@ -40,7 +36,6 @@ func (s *Server) Totals() (t Totals) {
 	return t
 }
 
-// of returns the sum that a payment belongs to by its status.
 func (t *Totals) of(p Payment) *Sum {
 	switch {
 	case p.Status == requiresMethod && p.Declined:
@@ -57,18 +52,16 @@ func (t *Totals) of(p Payment) *Sum {
 	return &t.Voided
 }
 
-// Payment is the present state of an intent.
 type Payment struct {
-	ID       string
-	Charge   string // metadata[usher_charge]
-	Hold     string // metadata[hold_id]
-	Status   string // Stripe's
-	Amount   int64  // in minor units, as is Refunded
-	Currency string // in lower case
-	Declined bool   // the last confirmation was declined
-	Captures int    // how often it was captured
-	Refunded int64
-	// ReturnURL is where the bank sends the buyer back to.
+	ID        string
+	Charge    string // metadata[usher_charge]
+	Hold      string // metadata[hold_id]
+	Status    string // Stripe's
+	Amount    int64  // in minor units, as is Refunded
+	Currency  string // in lower case
+	Declined  bool   // the last confirmation was declined
+	Captures  int
+	Refunded  int64
 	ReturnURL string
 }
 

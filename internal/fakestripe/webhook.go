@@ -18,53 +18,43 @@ import (
 	stripego "github.com/stripe/stripe-go/v84"
 )
 
-// This file imitates Stripe's events. Each change of a payment becomes an event, which is kept for GET /v1/events and posted to a
-// webhook. The outbox posts them in the background, and can delay, duplicate or lose them as a test asks.
-
-// Webhook says where and how events are sent.
 type Webhook struct {
 	URL    string // empty: no events are sent
 	Secret string // "whsec_…"
-	// Sendings returns when to send an event: one delay for each time. Two delays send a duplicate,
-	// a long one a late event, random ones change the order, and an empty list loses the event. nil
-	// means once, at once. Sendings is called for one event at a time and must not call the Server.
+	// Sendings returns one delay for each time that an event is sent, so an empty list loses it. nil means once, at once. It is
+	// called for one event at a time, and must not call the Server.
 	Sendings func(Event) []time.Duration
 	// Client sends the events; nil means a client with a timeout of 10 s.
 	Client *http.Client
 }
 
-// Event describes an event.
 type Event struct{ ID, Type, Charge, Intent string }
 
 const (
-	// maxOutbox bounds the waiting events. Any beyond it are lost, and counted.
-	maxOutbox = 1 << 17
-	pageSize  = 100 // objects in one page of a list
-	senders   = 32  // goroutines that post events
-	// If the receiver does not return 2xx, the event is sent again, with a growing delay.
+	maxOutbox  = 1 << 17
+	pageSize   = 100
+	senders    = 32
 	maxTries   = 6
 	retryAfter = 20 * time.Millisecond
 )
 
-// sending is one planned transmission of an event.
 type sending struct {
 	at    time.Time
 	tries int
 	body  []byte
 }
 
-// outbox sends events. It owns the goroutines that do so.
 type outbox struct {
 	hook   Webhook
 	ctx    context.Context
 	cancel context.CancelFunc
-	all    sync.WaitGroup // the sending goroutines
+	all    sync.WaitGroup
 
 	mu      sync.Mutex
 	changed *sync.Cond // signals a change of queue, busy or ctx
 	queue   sendings
-	busy    int   // how many sendings are in progress
-	lost    int64 // how many sendings were given up
+	busy    int
+	lost    int64
 }
 
 func newOutbox(hook Webhook) *outbox {
@@ -80,7 +70,6 @@ func newOutbox(hook Webhook) *outbox {
 	return o
 }
 
-// sendEvent sends an event with the intent's present state. The caller holds s.mu.
 func (s *Server) sendEvent(kind string, pi *intent) {
 	object := pi.object(chargeID)
 	if kind == "charge.refunded" {
@@ -89,10 +78,9 @@ func (s *Server) sendEvent(kind string, pi *intent) {
 	s.event(kind, pi, object)
 }
 
-// sendRefundEvent sends an event with the refund's present state. The caller holds s.mu.
 func (s *Server) sendRefundEvent(kind string, pi *intent, r *refund) { s.event(kind, pi, r.object(pi)) }
 
-// event records an event about an object of the intent, and hands it to the outbox. The caller holds s.mu.
+// event records an event and hands it to the outbox. The caller holds s.mu.
 func (s *Server) event(kind string, pi *intent, object map[string]any) {
 	e := Event{ID: s.nextID("evt"), Type: kind, Charge: pi.metadata["usher_charge"], Intent: pi.id}
 	now := time.Now().Unix()
@@ -106,14 +94,12 @@ func (s *Server) event(kind string, pi *intent, object map[string]any) {
 	}
 }
 
-// storedEvent is an event as GET /v1/events lists it.
 type storedEvent struct {
 	Event
 	created int64 // unix seconds
 	body    json.RawMessage
 }
 
-// listEvents returns a page of the events that a query selects by type and age, newest first.
 func (s *Server) listEvents(query url.Values) response {
 	var types []string
 	for name, values := range query {
@@ -122,21 +108,18 @@ func (s *Server) listEvents(query url.Values) response {
 		}
 	}
 
-	// Leave out the events that are too old. s.events is in the order of creation.
-	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64) // 0 if it is absent
+	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64)
 	oldest := len(s.events)
 	for oldest > 0 && s.events[oldest-1].created >= since {
 		oldest--
 	}
 	events := s.events[oldest:]
 
-	// Earlier pages have listed the event starting_after and all newer ones. An unknown id leaves nothing to list.
 	if after := query.Get("starting_after"); after != "" {
 		cursor := slices.IndexFunc(events, func(e storedEvent) bool { return e.ID == after })
 		events = events[:max(cursor, 0)]
 	}
 
-	// Fill the page.
 	data := []json.RawMessage{}
 	more := false
 	for _, e := range slices.Backward(events) {
@@ -152,7 +135,6 @@ func (s *Server) listEvents(query url.Values) response {
 	return done("", map[string]any{"object": "list", "url": "/v1/events", "has_more": more, "data": data})
 }
 
-// add queues the sendings that the test has planned for an event.
 func (o *outbox) add(e Event, body []byte) {
 	after := []time.Duration{0}
 	if o.hook.Sendings != nil {
@@ -166,7 +148,7 @@ func (o *outbox) add(e Event, body []byte) {
 	o.changed.Broadcast()
 }
 
-// push adds to the queue. The caller holds o.mu.
+// push runs under o.mu.
 func (o *outbox) push(s sending) {
 	if len(o.queue) >= maxOutbox || o.ctx.Err() != nil {
 		o.lost++
@@ -175,7 +157,6 @@ func (o *outbox) push(s sending) {
 	heap.Push(&o.queue, s)
 }
 
-// run sends events when they are due, until the outbox is closed.
 func (o *outbox) run() {
 	for {
 		s, ok := o.next()
@@ -197,7 +178,6 @@ func (o *outbox) run() {
 	}
 }
 
-// next waits until a sending is due and returns it; ok is false once the outbox is closed.
 func (o *outbox) next() (s sending, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -242,7 +222,6 @@ func (o *outbox) send(s sending) error {
 	return nil
 }
 
-// Signature returns the Stripe-Signature header of an event.
 func Signature(secret string, at time.Time, body []byte) string {
 	return fmt.Sprintf("t=%d,v1=%s", at.Unix(), hex.EncodeToString(stripego.ComputeSignature(at, body, secret)))
 }
@@ -264,8 +243,7 @@ func (o *outbox) close() {
 	o.hook.Client.CloseIdleConnections()
 }
 
-// LostEvents returns the number of sendings that were given up: the receiver never returned 2xx, or
-// the outbox was full.
+// LostEvents counts the sendings that never got a 2xx, or that found the outbox full.
 func (s *Server) LostEvents() int64 {
 	if s.outbox == nil {
 		return 0
@@ -275,17 +253,14 @@ func (s *Server) LostEvents() int64 {
 	return s.outbox.lost
 }
 
-// sendings is a heap, earliest first.
 type sendings []sending
 
 func (q sendings) Len() int           { return len(q) }
 func (q sendings) Less(i, j int) bool { return q[i].at.Before(q[j].at) }
 func (q sendings) Swap(i, j int)      { q[i], q[j] = q[j], q[i] }
 
-// Push implements heap.Interface.
 func (q *sendings) Push(s any) { *q = append(*q, s.(sending)) }
 
-// Pop implements heap.Interface.
 func (q *sendings) Pop() any {
 	old := *q
 	s := old[len(old)-1]

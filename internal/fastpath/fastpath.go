@@ -7,7 +7,6 @@ import (
 	"net/http"
 )
 
-// Server has the methods of an [http.Server] that start and stop it.
 type Server interface {
 	Serve(net.Listener) error
 	Shutdown(context.Context) error

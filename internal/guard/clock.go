@@ -7,24 +7,21 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// This file wraps a clock that an embedder supplies, so that a panic in the clock does not end the process.
-
-// Clock guards a clock. After the first panic, the machine's own clock replaces it. Monotonic then
-// continues from the last value of the given clock, so that no hold ends early.
+// Clock guards a clock. After its first panic the system's clock replaces it. Monotonic continues from the last value, so that no
+// hold ends early.
 func (g *Guard) Clock(c clock.Clock) clock.Clock {
 	return &guardedClock{guard: g, inner: c, system: clock.System()}
 }
 
-// guardedClock reads the embedder's clock, inner, until it panics, and the system's clock from then on.
 type guardedClock struct {
 	guard  *Guard
 	inner  clock.Clock
 	system clock.Clock
-	broken atomic.Bool  // inner has panicked
+	broken atomic.Bool
 	ahead  atomic.Int64 // inner.Monotonic − system.Monotonic when last read; nanoseconds
 }
 
-// ask calls one of the given clock's methods. It returns false if the given clock has panicked, now or before.
+// ask returns false if the inner clock has panicked, now or before.
 func (c *guardedClock) ask(method string, read func()) bool {
 	if c.broken.Load() {
 		return false

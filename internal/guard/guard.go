@@ -1,9 +1,9 @@
-// Package guard isolates panics in the code that an embedder passes to Usher, such as
-// payment providers, a logger or a clock. On one of Usher's goroutines, a panic would crash the process, and then each node
-// that takes over its work. This package turns the panic into an error, or into the result that the wrapper documents.
+// Package guard isolates panics in the code that an embedder passes to Usher, such as payment providers, a logger or a clock. On
+// one of Usher's goroutines, a panic would crash the process, and then each node that takes over its work. This package turns the
+// panic into an error, or into the result that the wrapper documents.
 //
-// Some faults cannot be caught and still end the process: os.Exit, a panic on a goroutine that the embedder's
-// code started, and fatal errors of the runtime, such as two goroutines that write to one map.
+// Some faults cannot be caught and still end the process: os.Exit, a panic on a goroutine that the embedder's code started, and
+// fatal errors of the runtime, such as concurrent map writes.
 //
 // Usher's own code does not run through this package, because its bugs should not be hidden.
 package guard
@@ -17,20 +17,20 @@ import (
 	"time"
 )
 
-// logEvery is the minimum interval between logging panics, with their stack, from the same code.
+// logEvery is the minimum interval between logged panics of one method.
 const logEvery = time.Minute
 
 // Panic is the error that a panic is turned into. It does not wrap the panic's value, which must not be mistaken for an
 // error that the code returned.
 type Panic struct {
 	In    string // the method that panicked, e.g. Config.Clock.Wall
-	Value any    // of the panic
+	Value any
 	Stack []byte
 }
 
 func (p *Panic) Error() string { return fmt.Sprintf("usher: %s panicked: %v", p.In, p.Value) }
 
-// Guard runs the code of one embedder. Its methods are safe for concurrent use.
+// Guard is safe for concurrent use.
 type Guard struct {
 	log   *slog.Logger
 	alarm func()
@@ -39,13 +39,13 @@ type Guard struct {
 	logged map[string]time.Time // when a panic was last logged, by Panic.In
 }
 
-// New returns a guard that logs panics to log, and calls alarm for each panic logged. log should come from Logger.
+// New returns a guard that calls alarm for each panic that it logs. log should come from Logger.
 func New(log *slog.Logger, alarm func()) *Guard {
 	return &Guard{log: log, alarm: alarm, logged: make(map[string]time.Time)}
 }
 
-// Run calls f. The log identifies f as owner.method, such as Config.Clock.Wall. If f panics, the error is a *Panic. The same
-// applies if f returns an error whose methods panic, such as a nil pointer in an error.
+// Run calls f, which the log identifies as owner.method. The error is a *Panic if f panics, or returns an error whose methods do,
+// such as a nil pointer.
 func (g *Guard) Run(owner, method string, f func() error) error {
 	crash, err := catch(owner, method, f)
 	if crash == nil {
@@ -55,7 +55,6 @@ func (g *Guard) Run(owner, method string, f func() error) error {
 	return crash
 }
 
-// catch calls f, and returns either its panic or its error.
 func catch(owner, method string, f func() error) (crash *Panic, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -79,7 +78,6 @@ func callMethods(err error) {
 // errUnused matches nothing, so errors.Is calls the methods of every error in a chain.
 var errUnused = errors.New("matches no other error")
 
-// report logs a panic and calls the alarm, unless the same method has had a panic logged within logEvery.
 func (g *Guard) report(p *Panic) {
 	g.mu.Lock()
 	last, wasLogged := g.logged[p.In]

@@ -7,11 +7,8 @@ import (
 	"time"
 )
 
-// This file wraps a net.Listener that an embedder supplies, so that a panic in the listener or in its connections becomes an error.
-// Guard.Run calls a function, and logs and returns its panic.
-
-// Listener guards a listener and the connections that it accepts. name identifies it in errors and in the log. TCP and
-// Unix listeners, and TCP, Unix and TLS connections, are returned as they are, because servers check for their types.
+// Listener guards a listener and its connections. TCP and Unix listeners, and TCP, Unix and TLS connections, are returned as they
+// are, because servers check for their types.
 func (g *Guard) Listener(name string, l net.Listener) net.Listener {
 	switch l.(type) {
 	case *net.TCPListener, *net.UnixListener:
@@ -48,7 +45,6 @@ func (l *listener) Close() error { return l.guard.Run(l.name, "Close", l.inner.C
 
 func (l *listener) Addr() net.Addr { return l.guard.addr(l.name, l.inner.Addr) }
 
-// addr returns the result of getAddr, or a *net.TCPAddr without an IP if getAddr panics.
 func (g *Guard) addr(name string, getAddr func() net.Addr) (a net.Addr) {
 	err := g.Run(name, "Addr", func() error {
 		a = getAddr()
@@ -63,7 +59,7 @@ func (g *Guard) addr(name string, getAddr func() net.Addr) (a net.Addr) {
 
 type conn struct {
 	guard *Guard
-	name  string // of its listener
+	name  string
 	inner net.Conn
 }
 
@@ -85,8 +81,7 @@ func (c *conn) Close() error         { return c.run("Close", c.inner.Close) }
 func (c *conn) LocalAddr() net.Addr  { return c.guard.addr(c.name, c.inner.LocalAddr) }
 func (c *conn) RemoteAddr() net.Addr { return c.guard.addr(c.name, c.inner.RemoteAddr) }
 
-// CloseWrite closes the sending side. net/http looks for this method, so that a client can read the response before the
-// connection is reset.
+// CloseWrite is for net/http, which calls it so that a client can read the response before the connection is reset.
 func (c *conn) CloseWrite() error {
 	half, ok := c.inner.(interface{ CloseWrite() error })
 	if !ok {

@@ -17,14 +17,13 @@ func Logger(l *slog.Logger) *slog.Logger {
 	return slog.New(&handler{l.Handler(), slog.NewTextHandler(os.Stderr, nil), &sync.Once{}})
 }
 
-// handler wraps the embedder's handler. It must never log through the guarded logger, because that would call it again.
+// handler must never log through the guarded logger, which would call it again.
 type handler struct {
 	inner    slog.Handler
 	fallback slog.Handler // with the attributes and groups of inner
-	first    *sync.Once   // reports the first panic; shared with all handlers derived from this one
+	first    *sync.Once   // reports the first panic; shared with derived handlers
 }
 
-// runSafely calls f and reports whether f returned without a panic.
 func (h *handler) runSafely(f func()) (done bool) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -37,7 +36,6 @@ func (h *handler) runSafely(f func()) (done bool) {
 	return true
 }
 
-// Enabled implements slog.Handler.
 func (h *handler) Enabled(ctx context.Context, level slog.Level) (on bool) {
 	if !h.runSafely(func() { on = h.inner.Enabled(ctx, level) }) {
 		return h.fallback.Enabled(ctx, level)
@@ -45,7 +43,6 @@ func (h *handler) Enabled(ctx context.Context, level slog.Level) (on bool) {
 	return on
 }
 
-// Handle implements slog.Handler.
 func (h *handler) Handle(ctx context.Context, r slog.Record) (err error) {
 	if !h.runSafely(func() { err = h.inner.Handle(ctx, r) }) {
 		return h.fallback.Handle(ctx, r)
@@ -53,17 +50,14 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) (err error) {
 	return err
 }
 
-// WithAttrs implements slog.Handler.
 func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
 	return h.with(func(base slog.Handler) slog.Handler { return base.WithAttrs(attrs) })
 }
 
-// WithGroup implements slog.Handler.
 func (h *handler) WithGroup(name string) slog.Handler {
 	return h.with(func(base slog.Handler) slog.Handler { return base.WithGroup(name) })
 }
 
-// with returns a handler in which add was applied to both inner and fallback. If inner panics, the new handler uses only the fallback.
 func (h *handler) with(add func(slog.Handler) slog.Handler) slog.Handler {
 	next := &handler{fallback: add(h.fallback), first: h.first}
 	if !h.runSafely(func() { next.inner = add(h.inner) }) {

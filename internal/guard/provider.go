@@ -10,14 +10,10 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file wraps a payment provider that an embedder supplies, so that a panic in one of its methods becomes an error. The wrapper
-// must implement payment.Notifier and payment.Believer exactly if the provider does, so there is one type for each combination.
-
-// Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is unknown, and
-// the provider is queried again later. The result implements payment.Notifier or payment.Believer if p does.
+// Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is unknown, and the provider
+// is queried again later. The result implements payment.Notifier or payment.Believer if p does.
 //
-// gate, which may be nil, is consulted before each call that begins a payment or may reach the provider's servers. If it returns an
-// error, that error is returned and the call is not made.
+// gate, if not nil, can refuse each call that begins a payment or may reach the provider's servers. Its error is then returned.
 func (g *Guard) Provider(method string, p payment.Provider, gate func(context.Context) error) payment.Provider {
 	guarded := provider{g, fmt.Sprintf("Config.Payments[%q]", method), p, gate}
 	_, believes := p.(payment.Believer)
@@ -33,23 +29,20 @@ func (g *Guard) Provider(method string, p payment.Provider, gate func(context.Co
 	return &guarded
 }
 
-// provider is the guarded form of a payment.Provider.
 type provider struct {
-	guard *Guard                      // its Run method turns a panic into an error
-	name  string                      // the setting that supplied the provider, for reports of panics
-	inner payment.Provider            // the embedder's provider
-	gate  func(context.Context) error // can refuse a call; may be nil
+	guard *Guard
+	name  string
+	inner payment.Provider
+	gate  func(context.Context) error
 }
 
-// notifier is a separate type, because callers check for payment.Notifier to find out whether a provider sends
-// webhooks.
+// notifier is a separate type, because callers check for payment.Notifier to learn whether a provider sends webhooks.
 type notifier struct {
 	provider
 	inner payment.Notifier
 }
 
-// These wrap a payment.Believer, a provider that accepts the caller's word that it has collected the money. Callers check for that
-// interface to find out who may pay with a provider.
+// These are separate types, because callers check for payment.Believer to learn who may pay with a provider.
 type (
 	believer          struct{ *provider }
 	believingNotifier struct{ *notifier }
@@ -86,7 +79,6 @@ func (n *notifier) ReadNotice(h http.Header, body []byte, now time.Time) (paymen
 	return call(context.Background(), &n.provider, "ReadNotice", func() (payment.Notice, error) { return n.inner.ReadNotice(h, body, now) })
 }
 
-// run consults the gate, and then calls f with its panics turned into errors.
 func (p *provider) run(ctx context.Context, method string, f func() error) error {
 	if p.gate != nil {
 		if err := p.gate(ctx); err != nil {
@@ -96,7 +88,6 @@ func (p *provider) run(ctx context.Context, method string, f func() error) error
 	return p.guard.Run(p.name, method, f)
 }
 
-// call runs a method of the provider that has a result, behind the gate and the guard.
 func call[T any](ctx context.Context, p *provider, method string, f func() (T, error)) (result T, err error) {
 	err = p.run(ctx, method, func() (err error) {
 		result, err = f()

@@ -8,12 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file forwards the optional methods of a payment provider. provider wraps the embedder's provider, p.inner, and p.guard.Run turns
-// a panic in it into an error. p.run and call do the same, but first consult a gate that can refuse the call.
-
-// A guarded provider implements all optional interfaces of payment.Provider. If the wrapped provider lacks one, the wrapper uses a
-// default: it accepts every price, has no limits, and reports no failed refunds. The other methods that list things return
-// errors.ErrUnsupported.
+// A guarded provider implements all optional interfaces. Where the wrapped one lacks them, it accepts every price, has no limits
+// and knows no failed refunds. The other lists return errors.ErrUnsupported.
 var (
 	_ payment.PriceChecker  = (*provider)(nil)
 	_ payment.Limited       = (*provider)(nil)
@@ -74,8 +70,6 @@ func (p *provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 	return call(ctx, p, "FailedRefunds", func() ([]payment.FailedRefund, error) { return inner.FailedRefunds(ctx) })
 }
 
-// SeeTo implements payment.RefundWatcher: it marks a failed refund as settled in another way. A provider that does not watch refunds
-// knows no failed refund, so the result is then payment.ErrUnknownPayment.
 func (p *provider) SeeTo(ctx context.Context, refund, how string) error {
 	inner, ok := p.inner.(payment.RefundWatcher)
 	if !ok {

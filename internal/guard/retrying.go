@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
-// Retrying returns a listener whose Accept retries, with backoff, after a system error that does not mean that the listener is
-// broken: the process is out of files or memory, or one connection failed. failed is told of each such error.
+// Retrying returns a listener whose Accept retries, with backoff, when the process is out of files or memory or one connection
+// has failed. failed is told of each such error.
 func Retrying(l net.Listener, failed func(error)) net.Listener {
 	closed := make(chan struct{})
 	return &retrying{Listener: l, failed: failed, closed: closed, close: sync.OnceFunc(func() { close(closed) })}
@@ -20,14 +20,14 @@ func Retrying(l net.Listener, failed func(error)) net.Listener {
 type retrying struct {
 	net.Listener
 	failed func(error)
-	closed chan struct{} // interrupts a backoff
-	close  func()        // closes the channel, once
+	closed chan struct{}
+	close  func()
 }
 
 func (l *retrying) Accept() (net.Conn, error) {
 	for backoff := 5 * time.Millisecond; ; backoff = min(2*backoff, time.Second) {
 		c, err := l.Listener.Accept()
-		_, isSystemError := errors.AsType[syscall.Errno](err) // false if Accept has succeeded
+		_, isSystemError := errors.AsType[syscall.Errno](err)
 		worthRetrying := isSystemError && !syserr.BadSocket(err)
 		if !worthRetrying {
 			return c, err

@@ -12,10 +12,8 @@ import (
 	"encoding/json/jsontext"
 )
 
-// decoder is a jsontext.Decoder over a string. The values that it returns are substrings, so reading allocates nothing. It keeps
-// the first syntax error; after that, objects and lists seem empty and values are "".
-//
-// It accepts a name twice, because callers report that with its path.
+// decoder is a jsontext.Decoder whose values are substrings of its text, so reading allocates nothing. After the first syntax
+// error, objects and lists seem empty and values are "". It accepts a name twice, because callers report that with its path.
 type decoder struct {
 	tokens jsontext.Decoder
 	source bytes.Buffer
@@ -24,7 +22,6 @@ type decoder struct {
 	ahead  *decoder // reused by lookAhead
 }
 
-// Reset starts to read text.
 func (d *decoder) Reset(text string) {
 	d.text = text
 	d.err = nil
@@ -35,10 +32,8 @@ func (d *decoder) Reset(text string) {
 	d.tokens.Reset(&d.source, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
 
-// Peek returns the kind of the next token.
 func (d *decoder) Peek() jsontext.Kind { return d.tokens.PeekKind() }
 
-// Step reads one token, such as the bracket that opens an object or a list.
 func (d *decoder) Step() {
 	if d.err == nil {
 		_, d.err = d.tokens.ReadToken()
@@ -79,7 +74,6 @@ type Malformed struct {
 	Syntax string // what is wrong with the JSON; "" if the byte is not UTF-8
 }
 
-// Checker checks the syntax of JSON texts, and reuses its memory. The zero value is ready to use.
 type Checker struct{ in decoder }
 
 // Check returns nil if text is one well-formed value in UTF-8. It recurses for each level of the value.

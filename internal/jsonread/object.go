@@ -7,32 +7,28 @@ import (
 	"encoding/json/jsontext"
 )
 
-// Field describes one field of an object that fills a T: its name, whether it is required, and how to read its value.
 type Field[T any] struct {
 	name     string
 	required bool
 	read     func(*Reader, *T)
 }
 
-// Need returns a required field.
 func Need[T any](name string, read func(*Reader, *T)) Field[T] {
 	return Field[T]{name: name, required: true, read: read}
 }
 
-// May returns an optional field.
 func May[T any](name string, read func(*Reader, *T)) Field[T] {
 	return Field[T]{name: name, read: read}
 }
 
-// Object reads the next value, which must be an object, into *into. It notes unknown fields, fields given twice, and required fields that are missing
-// or null. A lenient Reader skips unknown fields. There may be at most 32 fields.
+// Object reads an object into *into. It notes unknown and repeated fields, and required ones that are missing or null. There may
+// be at most 32 fields.
 func Object[T any](r *Reader, fields []Field[T], into *T) {
 	if !r.opens('{', "an object") {
 		return
 	}
 
-	// Read the members. Bit i stands for fields[i].
-	var seen uint32    // the key has occurred
+	var seen uint32    // bit i: the key of fields[i] has occurred
 	var present uint32 // it had a value other than null
 	for r.more() {
 		key := Unquote(r.in.Value())
@@ -60,7 +56,6 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 		r.pop()
 	}
 
-	// Report the required fields that had no value.
 	for i := range fields {
 		if fields[i].required && present&(1<<i) == 0 {
 			r.missing(fields[i].name, seen&(1<<i) != 0)
@@ -77,7 +72,7 @@ func find[T any](fields []Field[T], key string) int {
 	return -1
 }
 
-// List reads the next value, which must be an array, and calls readElement for each element. Beyond MaxElements, it stops the Reader.
+// List reads an array. Beyond MaxElements, it stops the Reader.
 func List[T any](r *Reader, readElement func(*Reader, *T)) []T {
 	if !r.opens('[', "a list") {
 		return nil
@@ -109,7 +104,6 @@ func (r *Reader) push(s step) {
 
 func (r *Reader) pop() { r.path = r.path[:len(r.path)-1] }
 
-// missing notes that a required field has no value. null means that it was given as null.
 func (r *Reader) missing(name string, null bool) {
 	r.push(step{name, notInList})
 	if null {
@@ -120,7 +114,6 @@ func (r *Reader) missing(name string, null bool) {
 	r.pop()
 }
 
-// opens steps into an object or list. If the next value is anything else, it notes and skips the value and returns false.
 func (r *Reader) opens(bracket jsontext.Kind, want string) bool {
 	if r.in.Peek() != bracket {
 		r.wrong(want)

@@ -5,7 +5,6 @@ import (
 	"strings"
 )
 
-// Skip steps past the next value, whatever its type.
 func (r *Reader) Skip() { r.in.Value() }
 
 // Text reads a string. Like the other methods that read a value, it notes and skips one of the wrong type, and returns a zero value.
@@ -17,8 +16,7 @@ func (r *Reader) Text() string {
 	return r.quoted()
 }
 
-// Shared reads a string that often repeats the previous one, such as the category of neighbouring seats. Equal values in succession
-// share their memory.
+// Shared reads a string that shares the memory of the previous one if they are equal, like the categories of neighbouring seats.
 func (r *Reader) Shared() string {
 	if r.in.Peek() != '"' {
 		r.wrong("a string")
@@ -30,7 +28,7 @@ func (r *Reader) Shared() string {
 	return r.lastText
 }
 
-// Numbered reads a string and returns its number in Texts, counted from 1. Equal strings have the same number. The empty one has 0.
+// Numbered reads a string and returns its number in Texts, from 1. The empty string has 0.
 func (r *Reader) Numbered() uint32 {
 	text := r.Text()
 	if text != "" && r.numbers[text] == 0 {
@@ -43,10 +41,9 @@ func (r *Reader) Numbered() uint32 {
 	return r.numbers[text]
 }
 
-// Texts returns the strings that Numbered has read, in the order of their numbers.
 func (r *Reader) Texts() []string { return r.texts }
 
-// Label reads a string, or a number as it is written. Equal strings in succession share their memory.
+// Label is Name with the sharing of Shared.
 func (r *Reader) Label() string {
 	if r.in.Peek() == '"' {
 		return r.Shared()
@@ -54,7 +51,7 @@ func (r *Reader) Label() string {
 	return r.Name()
 }
 
-// Name reads a string, or a number as it is written. People who number seats, rows and blocks often leave out the quotes.
+// Name reads a string, or a number as it is written, since people who number seats often leave out the quotes.
 func (r *Reader) Name() string {
 	if r.in.Peek() == '"' {
 		return r.quoted()
@@ -63,7 +60,6 @@ func (r *Reader) Name() string {
 	return strings.Clone(literal)
 }
 
-// Bool reads true or false.
 func (r *Reader) Bool() bool {
 	kind := r.in.Peek()
 	if kind != 't' && kind != 'f' {
@@ -74,7 +70,7 @@ func (r *Reader) Bool() bool {
 	return kind == 't'
 }
 
-// Number reads a number. It returns nil if there is none, or if it does not fit in a float64.
+// Number returns nil if there is no number that fits in a float64.
 func (r *Reader) Number() *float64 {
 	literal, ok := r.literal("a number")
 	if !ok {
@@ -88,7 +84,6 @@ func (r *Reader) Number() *float64 {
 	return &v
 }
 
-// Whole reads an integer. A number with a fraction or an exponent is noted as a problem.
 func (r *Reader) Whole() int {
 	literal, ok := r.literal("a whole number")
 	if !ok {
@@ -102,9 +97,8 @@ func (r *Reader) Whole() int {
 	return v
 }
 
-// literal returns a number as it is written. A lenient Reader also accepts a number in quotes, and drops the ".0" that
-// some applications append to whole numbers. For any other value, literal notes that it must be want, and returns false.
-// The result shares the document's memory.
+// literal returns a number as it is written, in the document's memory. A lenient Reader accepts quotes, and drops the ".0" that
+// some applications append to whole numbers.
 func (r *Reader) literal(want string) (string, bool) {
 	kind := r.in.Peek()
 	inQuotes := r.lenient && kind == '"'
@@ -126,16 +120,13 @@ func (r *Reader) literal(want string) (string, bool) {
 	return literal, true
 }
 
-// quoted reads the next string and resolves its escapes.
 func (r *Reader) quoted() string { return strings.Clone(Unquote(r.in.Value())) }
 
-// wrong notes that the next value does not have the wanted type, and skips it.
 func (r *Reader) wrong(want string) {
 	r.Note("must be " + want + ", not " + Kind(byte(r.in.Peek())))
 	r.Skip()
 }
 
-// Kind describes the type of a JSON value, given its first byte, for use in messages.
 func Kind(first byte) string {
 	switch first {
 	case '{':

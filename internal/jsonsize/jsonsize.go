@@ -6,7 +6,6 @@ import (
 	"time"
 )
 
-// The usual lengths in JSON, in bytes.
 const (
 	nameSize   = 14 // with quotes, colon and comma
 	scalarSize = 6
@@ -16,8 +15,6 @@ const (
 // Of estimates the length of the JSON of v, without building it. v must have no cycle.
 func Of(v any) int { return sizeOf(reflect.ValueOf(v)) }
 
-// sizeOf estimates the length of a value's JSON. It adds a byte for each comma and colon, and two for the brackets around a list or
-// an object.
 func sizeOf(v reflect.Value) (n int) {
 	switch v.Kind() {
 	case reflect.String:
@@ -53,7 +50,7 @@ func sizeOf(v reflect.Value) (n int) {
 	return n + 2
 }
 
-// textSize estimates the length of a quoted string. encoding/json writes control characters, <, > and & as six bytes.
+// textSize allows for encoding/json, which writes control characters, <, > and & as six bytes.
 func textSize[Text string | []byte](text Text) int {
 	n := len(text) + 2
 	for i := range len(text) {

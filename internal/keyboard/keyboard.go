@@ -12,16 +12,12 @@ import (
 	"unicode"
 )
 
-// The tables are in layouts.go. alphabet lists the characters that a ticket can contain: a to z, then A to Z, then the digits and
-// three punctuation marks. A layout is a string that lists what arrives for each character of alphabet.
-
 // header is how each signed ticket begins: {"alg":"EdDSA","kid":" in base64url.
 const header = "eyJhbGciOiJFZERTQSIsImtpZCI6I"
 
 // Fault says what is wrong with a scanner, and what staff should do about it. The empty one means that nothing is known to be wrong.
 type Fault string
 
-// The faults.
 const (
 	CapsLock    Fault = "Caps Lock is on: turn it off"
 	WrongLayout Fault = "the scanner and the computer have different keyboard layouts: set both to the same one"
@@ -52,14 +48,14 @@ func Recover(text string) (string, Fault) {
 	return text, ""
 }
 
-// hasKeysOfHeader reports whether a text may be a ticket in an unknown layout. Wherever the header repeats a character, the scanner
-// presses the same key, so the text must repeat a character there too, whatever the layout.
+// hasKeysOfHeader reports whether a text may be a ticket in an unknown layout. Wherever the header repeats a character, the
+// scanner presses the same key, so the text must repeat one too.
 func hasKeysOfHeader(text string) bool {
-	arrivedFor := make(map[rune]rune, len(header)) // what has arrived for each character of the header
-	distinct := make(map[rune]bool, len(header))   // the characters that have arrived
+	arrivedFor := make(map[rune]rune, len(header))
+	distinct := make(map[rune]bool, len(header))
 	at := 0
 	for _, r := range text {
-		if at == len(header) { // the text has matched the whole header, and goes on
+		if at == len(header) {
 			return len(distinct) > len(header)/2 // a text such as "aaaa…" fits any pattern, but is not a ticket
 		}
 		arrived := unicode.ToLower(r)
@@ -71,16 +67,15 @@ func hasKeysOfHeader(text string) bool {
 		distinct[arrived] = true
 		at++
 	}
-	return false // the text is no longer than the header
+	return false
 }
 
-// A mapping undoes one fault. It maps each character that arrives to the character that was scanned.
+// A mapping undoes one fault: it maps each character that arrives to the one that was scanned.
 type mapping struct {
 	scanned map[rune]byte
 	fault   Fault
 }
 
-// newMapping returns the mapping for a layout in which typed[i] arrives for alphabet[i].
 func newMapping(typed []rune, fault Fault) mapping {
 	m := mapping{make(map[rune]byte, len(typed)), fault}
 	for i, r := range typed {
@@ -89,7 +84,6 @@ func newMapping(typed []rune, fault Fault) mapping {
 	return m
 }
 
-// undo returns what was scanned. It returns false if that cannot be a ticket.
 func (m mapping) undo(text string) (string, bool) {
 	var original []byte
 	for _, r := range text {
@@ -106,7 +100,7 @@ func (m mapping) undo(text string) (string, bool) {
 	return string(original), len(original) > len(header)
 }
 
-// mappings returns a mapping for each known layout, with and without Caps Lock. The first is the identity.
+// mappings has each known layout with and without Caps Lock, the identity first.
 var mappings = sync.OnceValue(func() []mapping {
 	all := []mapping{newMapping([]rune(alphabet), ""), newMapping(withCapsLock(alphabet), CapsLock)}
 	for _, typed := range layouts {
