@@ -11,18 +11,14 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// An erasure removes one person's data. This file handles a person who is only an attendee in somebody else's imported order, whose
-// metadata (Order.Free) lists the attendees' e-mail addresses. The order loses only what may be about that person. The commands only
-// remove fields, so that two erasures cannot bring back each other's data.
-//
-// The "subject" recognizes the person by a hash of their address. "findings" collect the person's records in one event, f.at. An
-// erasure stores "notes" of the records that it finds, so that it can find them again in a restored backup.
+// A person may be only an attendee in somebody else's imported order, whose metadata (Order.Free) lists the attendees' addresses.
+// The order loses only what may be about that person. The commands only remove fields, so that two erasures cannot bring back
+// each other's data.
 
 // AttendeeKey begins the keys of the metadata fields that list an imported order's attendees, as "Name <address>".
 const AttendeeKey = "imported attendee "
 
-// ofAttendee marks a booking in which the person was an attendee, in an erasure's notes (notes.go). It is stored in logs, so never
-// change it.
+// ofAttendee marks, in an erasure's notes, a booking in which the person was an attendee. It is stored in logs, so never change it.
 const ofAttendee group.EraseKind = 128
 
 // The keys of imported metadata are the headers of a file. Some say whom a field is about.
@@ -34,10 +30,9 @@ var (
 
 func listsAttendees(d boxoffice.OrderField) bool { return strings.HasPrefix(d.Key, AttendeeKey) }
 
-// mayBeCopied reports whether a field shows that its metadata may be from an import. The console's exchange copies it to a new order.
+// mayBeCopied reports whether a field may be from an import, whose metadata the console's exchange copies to a new order.
 func mayBeCopied(d boxoffice.OrderField) bool { return listsAttendees(d) || d.Key == "exchanged_from" }
 
-// namesIn returns the names in a field that lists attendees.
 func namesIn(d boxoffice.OrderField) (names []string) {
 	if listsAttendees(d) {
 		for _, entry := range attendee.FindAllStringSubmatch(d.Value, -1) {
@@ -47,8 +42,7 @@ func namesIn(d boxoffice.OrderField) (names []string) {
 	return names
 }
 
-// isIn reports whether a text of an order contains the person's e-mail address. Unlike isMentioned, it also finds addresses with
-// characters such as &.
+// isIn reports whether text contains the person's address. Unlike isMentioned, it also finds addresses with characters such as &.
 func (s *subject) isIn(text string) bool {
 	if !strings.Contains(text, "@") {
 		return false
@@ -61,12 +55,11 @@ func (s *subject) isIn(text string) bool {
 // A mention is a change that removes the person from somebody else's order.
 type mention struct {
 	boxoffice.ChangeOrder
-	// attends is true if the person is an attendee. It is false if the order names them only as staff, such as its seller.
+	// attends is false if the order names the person only as staff, such as its seller.
 	attends bool
 }
 
-// visitMentions looks for the person in the order of booking booking, which belongs to somebody else, and notes the change that removes
-// them. Only imported orders and their copies are searched.
+// visitMentions looks for the person in somebody else's order.
 func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	if f.Kind != directory.OfEmail {
 		return
@@ -81,7 +74,7 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 		return
 	}
 
-	// Find the fields that contain the address. In a change, a field with a key and no value means its removal.
+	// In a change, a field without a value is removed.
 	found := mention{Event: f.at.event, Booking: booking}
 	found.attends = slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return f.isIn(t.Name) })
 	for _, field := range order.Free {
@@ -91,7 +84,6 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 		}
 	}
 
-	// An attendee loses more than those fields.
 	switch {
 	case found.attends:
 		found.Change = f.withoutAttendee(&order.Order)
@@ -105,20 +97,18 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	f.mentions = append(f.mentions, found)
 }
 
-// attendsByNoteOnly handles an erasure that is repeated after a restore. The restored order may not contain the person's address, but
-// the original erasure has noted that they attend. It reports whether the booking has such a note, and this run has not erased it yet.
+// attendsByNoteOnly reports whether the original erasure noted the person as an attendee of a restored booking, whose order may
+// lack their address.
 func (f *findings) attendsByNoteOnly(o *boxoffice.Office, booking uint32) bool {
 	return f.isRestore() && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking)
 }
 
-// personInOrder is what an order's metadata says about the person.
 type personInOrder struct {
 	*subject
-	names   []string // the names that are listed in the same fields as the person's address
+	names   []string // listed in the same fields as the person's address
 	isBuyer bool     // the person is also the order's buyer, under a second address
 }
 
-// findInOrder learns about the person from the fields of an order that contain their address.
 func (s *subject) findInOrder(order *boxoffice.Order) personInOrder {
 	p := personInOrder{subject: s}
 	for _, field := range order.Free {
@@ -134,10 +124,8 @@ func (p *personInOrder) hasName(name string) bool {
 	return name != "" && slices.ContainsFunc(p.names, func(own string) bool { return strings.EqualFold(own, name) })
 }
 
-// isNamedBy reports whether a text contains the person's address, or is one of their names.
 func (p *personInOrder) isNamedBy(text string) bool { return p.isIn(text) || p.hasName(text) }
 
-// isAboutOthers reports whether a field is clearly about other attendees, or about a buyer who is not the person.
 func (p *personInOrder) isAboutOthers(field boxoffice.OrderField) bool {
 	if p.isNamedBy(field.Value) || slices.ContainsFunc(namesIn(field), p.hasName) {
 		return false
@@ -146,7 +134,6 @@ func (p *personInOrder) isAboutOthers(field boxoffice.OrderField) bool {
 	return listsAttendees(field) || isAboutOtherBuyer
 }
 
-// hasKnownTickets reports whether the person's names are known, and each of them is still on a ticket.
 func (p *personInOrder) hasKnownTickets(tickets []boxoffice.SeatName) bool {
 	for _, name := range p.names {
 		if !slices.ContainsFunc(tickets, func(ticket boxoffice.SeatName) bool { return ticket.Name == name }) {
@@ -156,11 +143,10 @@ func (p *personInOrder) hasKnownTickets(tickets []boxoffice.SeatName) bool {
 	return len(p.names) > 0
 }
 
-// withoutAttendee returns the change that removes the person's names from the tickets, and all metadata that is not known to be about
-// somebody else.
+// withoutAttendee removes the person's names from the tickets, and all metadata that is not known to be about somebody else.
 func (s *subject) withoutAttendee(order *boxoffice.Order) (change boxoffice.OrderChange) {
 	person := s.findInOrder(order)
-	var keptNames, removedNames []string // the attendees in the fields that stay, and in those that are removed
+	var keptNames, removedNames []string
 	for _, field := range order.Free {
 		if person.isAboutOthers(field) {
 			keptNames = append(keptNames, namesIn(field)...)
@@ -182,8 +168,7 @@ func (s *subject) withoutAttendee(order *boxoffice.Order) (change boxoffice.Orde
 	return change
 }
 
-// eraseMentions commits the changes that visitMentions has collected. It notes an attendee's booking first, because the address is
-// gone afterwards.
+// eraseMentions notes an attendee's booking before it changes the order, because the address is gone afterwards.
 func (f *findings) eraseMentions(ctx context.Context) error {
 	for i := range f.mentions {
 		m := &f.mentions[i]

@@ -15,13 +15,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file is the last step of an erasure, which removes the data of one person, or of all buyers of one event. The audit log records
-// API calls, and its entries can contain a holder id, a free-text reason, or an e-mail address in the path. A "run" is one attempt to
-// apply the erasure, and remembers the holds and bookings that it has erased.
-//
-// An entry's Action and Result are each a directory.AuditRecord in JSON. The record's own Action is the method and path of the call.
-// r.is and r.isMentioned test whether a text is the person's holder id or address, or contains the address.
-
 // redactAtOnce is how many redactions are in flight, so that they share log entries.
 const redactAtOnce = 16
 
@@ -48,7 +41,7 @@ func (r *run) redactAudit(ctx context.Context) error {
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
 	for entry := range search.found.Newest() {
-		if !search.selects(entry) { // this cheap test of the JSON text rules out most entries without decoding them
+		if !search.selects(entry) { // rules out most entries without decoding them
 			continue
 		}
 		redaction, err := search.redactionOf(entry)
@@ -67,20 +60,19 @@ func (r *run) redactAudit(ctx context.Context) error {
 	return nil
 }
 
-// redactionOf decodes an entry, and returns the command that removes the person's data from it, or nil if it has none.
+// redactionOf returns nil if the entry has none of the person's data.
 func (s *auditSearch) redactionOf(entry *directory.AuditEntry) (*directory.RedactAudit, error) {
 	var call, result directory.AuditRecord
 	if json.Unmarshal([]byte(entry.Action), &call) != nil {
 		return nil, nil
 	}
 
-	// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
+	// An address in the path has an "@", or is escaped with "%".
 	mayBePersonal := call.Holder != "" || call.Reason != "" || strings.ContainsAny(call.Action, "@%")
 	if !mayBePersonal {
 		return nil, nil
 	}
 
-	// Find out what the call was about, from the ids in its path and the id of what it has created (Made).
 	_ = json.Unmarshal([]byte(entry.Result), &result) // an entry may have no result
 	searched, erased, err := s.refersTo(call.Action + "/" + result.Made)
 	if err != nil {
@@ -95,29 +87,28 @@ func (s *auditSearch) redactionOf(entry *directory.AuditEntry) (*directory.Redac
 	if next == call {
 		return nil, nil
 	}
-	text, _ := json.Marshal(next) // strings and numbers can always be encoded
+	text, _ := json.Marshal(next)
 	return &directory.RedactAudit{Number: entry.Number, Action: string(text)}, nil
 }
 
-// coversCaller reports whether the erasure covers a call because of who made it, whatever the call was about. Such a call may still
-// contain the person's holder id or address.
+// coversCaller reports whether the erasure covers a call because of who made it, whatever the call was about.
 func (s *auditSearch) coversCaller(call *directory.AuditRecord) bool {
 	switch {
 	case s.Kind == directory.OfEvent:
-		return false // only the calls about the event count
+		return false
 	case len(s.Venues) == 0:
-		return true // the erasure is for all venues
+		return true
 	case s.ownKeys[call.KeyID]:
 		return true // the API key is limited to the erasure's venues
 	}
 	return call.Venues != "" && s.coversVenues(strings.Split(call.Venues, ","))
 }
 
-// kindsInPaths lists the kinds of public ids that can link an API call to a person.
+// kindsInPaths are the kinds of ids that can link an API call to a person.
 var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party}
 
-// refersTo examines the ids in a request's path. searched reports whether one belongs to an event that the erasure searches, and
-// erased whether one is a hold or booking that it has erased, or a check-in of such a booking.
+// refersTo reports whether an id in path belongs to a searched event, and whether one is an erased hold or booking, or a check-in
+// of such a booking.
 func (r *run) refersTo(path string) (searched, erased bool, err error) {
 	segments := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
 	for i, segment := range segments {
@@ -144,7 +135,6 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 	return searched, erased, nil
 }
 
-// searchesEventID reports whether the erasure searches the event whose escaped id is a segment of a path.
 func (r *run) searchesEventID(segment string) bool {
 	id, _ := url.PathUnescape(segment) // "" is no event's id
 	if r.Kind == directory.OfEvent && id != r.EventID {
@@ -153,14 +143,12 @@ func (r *run) searchesEventID(segment string) bool {
 	return r.hasVenueOf(id)
 }
 
-// hasErased reports whether this run has erased the hold or booking with a number. It does not remember the parties of waiting lists.
 func (r *run) hasErased(at eventRef, kind publicid.Kind, number uint32) bool {
 	return kind != publicid.Party && r.erased[record{eventRef: at, booking: kind == publicid.Booking, number: number}]
 }
 
-// isErasedCheckin reports whether a check-in belongs to a booking that this run has erased. The state may forget a check-in that was
-// undone, once inventory.Retention has passed. Its booking is then unknown. To be safe, the result is true if this run has erased any
-// booking of the check-in's event.
+// isErasedCheckin reports whether a check-in belongs to a booking that this run has erased. The state may forget an undone
+// check-in after inventory.Retention. To be safe, any erased booking of its event then counts.
 func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	var scan boxoffice.Checkin
 	var known bool
@@ -176,8 +164,8 @@ func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	return false, nil
 }
 
-// redacted returns a record without the person's data. isAbout says that the call is already known to be about the person. No text
-// gets longer. A reason is free text, so it is removed entirely.
+// redacted returns call without the person's data. isAbout says that the call is known to be about them. No text gets longer. A
+// reason is free text, so it is removed entirely.
 func (r *run) redacted(call directory.AuditRecord, isAbout bool) directory.AuditRecord {
 	mentions := func(segment string) bool {
 		if r.isMentioned([]byte(segment)) {

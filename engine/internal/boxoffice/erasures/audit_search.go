@@ -10,21 +10,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file finds the entries of the audit log that an erasure of personal data may have to redact. Decoding an entry is expensive, so
-// the search skips other organizers' partitions ("shares") of the log, and prefilters the rest by their JSON text, without allocating.
-// In that text, "v" is the caller's venues, "k" the API key's id, "h" the holder and "r" the reason.
-//
-// A "run" is one attempt to apply the erasure. An entry's Action is the JSON text of the call, and its Result the JSON text of the
-// outcome.
-
-// auditSearch finds and holds the entries that an erasure must decode.
+// auditSearch finds the audit entries that an erasure must decode. Decoding is expensive, so it skips other organizers' shares of
+// the log, and prefilters the rest by their JSON text, without allocating. In that text, "v" is the caller's venues, "k" the API
+// key's id, "h" the holder and "r" the reason.
 type auditSearch struct {
 	*run
-	ownKeys map[string]bool // the ids of the API keys that are limited to the erasure's venues
+	ownKeys map[string]bool // the API keys that are limited to the erasure's venues
 	found   directory.AuditLog
 }
 
-// searchAudit collects the API keys of the erasure's venues, and then the entries that the erasure must decode.
 func (r *run) searchAudit() (s *auditSearch, err error) {
 	s = &auditSearch{run: r, ownKeys: make(map[string]bool)}
 	if err := r.viewDirectory(func(d *directory.Directory) {
@@ -40,14 +34,12 @@ func (r *run) searchAudit() (s *auditSearch, err error) {
 	return s, err
 }
 
-// coversVenues reports whether a caller is limited to venues of the erasure.
 func (r *run) coversVenues(venues []string) bool {
 	return len(venues) > 0 && !slices.ContainsFunc(venues, func(v string) bool { return !r.hasVenueOf(v) })
 }
 
-// isForeign reports whether the search can skip the share of the audit log that contains e. It can if the share belongs to an organizer
-// who has none of the erasure's venues, because that organizer's accepted calls cannot concern those venues. Rejected calls can, so
-// they are never skipped.
+// isForeign reports whether the share of the audit log that contains e belongs to an organizer with none of the erasure's venues.
+// That organizer's accepted calls cannot concern those venues, but rejected calls can.
 func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry) bool {
 	var venues []string
 	if v := rawField(e.Action, `"v":"`); v != "" {
@@ -58,16 +50,14 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry)
 	if e.Pool == directory.AuditRejected || len(venues) == 0 || slices.ContainsFunc(venues, s.hasVenueOf) {
 		return false
 	}
-	// Check that the entry is in that organizer's own share. It may not be: if the node that logged the call did not know the API key,
-	// it stored the entry in the share for callers with all venues.
+	// A node that did not know the API key stored the entry in the share for callers with all venues, not in the organizer's own.
 	var record directory.AuditRecord
 	return json.Unmarshal([]byte(e.Action), &record) == nil && e.Share == directory.AuditShareOf(strings.Join(venues, ","), record.Name)
 }
 
-// selects reports whether an entry may have personal data, and its caller or its path may be of the erasure's venues.
 func (s *auditSearch) selects(e *directory.AuditEntry) bool {
 	text := e.Action
-	if e.At > s.Until[directoryGroup] { // the entry is newer than the erasure
+	if e.At > s.Until[directoryGroup] {
 		return false
 	}
 	mayBePersonal := strings.Contains(text, `"h":"`) || strings.Contains(text, `"r":"`) || strings.ContainsAny(text, "@%")
@@ -79,8 +69,8 @@ func (s *auditSearch) selects(e *directory.AuditEntry) bool {
 	return callerMayBeInScope || s.mayReferTo(text) || s.mayReferTo(e.Result)
 }
 
-// rawField returns a field of a directory.AuditRecord in JSON, whose value must need no escapes. opening is the text before the value,
-// such as `"k":"`, which cannot occur inside a JSON string.
+// rawField returns a field of a JSON directory.AuditRecord, whose value must need no escapes. An opening such as `"k":"` cannot
+// occur inside a JSON string.
 func rawField(text, opening string) string {
 	_, value, _ := strings.Cut(text, opening)
 	value, _, _ = strings.Cut(value, `"`)
@@ -111,7 +101,6 @@ func (s *auditSearch) mayReferTo(text string) bool {
 	return false
 }
 
-// knows reports whether an event is at one of the erasure's venues.
 func (r *run) knows(at eventRef) bool {
 	_, ok := r.events[at]
 	return ok

@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file follows a person's bundles into their other events, for an erasure of personal data. A "bundle" is a hold or booking over
-// several events, with one "part" in each. Its events may be in several Raft groups, of which one, its "home", coordinates it.
-// "findings" collect what is to be erased in one event, f.at, and f.events lists all events at the erasure's venues.
-
-// eraseOtherParts erases what the bundles that were found have in the other events of the erasure's venues.
+// eraseOtherParts follows the bundles that were found into the other events of the erasure's venues.
 func (f *findings) eraseOtherParts(ctx context.Context) error {
 	var others []*findings
 	if err := f.wholes.EachPart(f.at.group, f.viewOffice, func(group int, p shard.Part) {
@@ -37,7 +33,6 @@ func (f *findings) eraseOtherParts(ctx context.Context) error {
 	return nil
 }
 
-// eraseParts erases f.parts, with their holds and payments.
 func (f *findings) eraseParts(ctx context.Context) error {
 	defer f.pin(f.at)()
 	count := func(*boxoffice.Office) uint32 { return uint32(len(f.parts)) }
@@ -50,7 +45,6 @@ func (f *findings) eraseParts(ctx context.Context) error {
 	return f.commitAll(ctx)
 }
 
-// addPart adds the booking of a part to the findings, with the payments for its moves, and links the part's hold.
 func (f *findings) addPart(o *boxoffice.Office, p shard.Part) {
 	f.linkedHolds[p.Hold] = true
 	if p.Booking != 0 {

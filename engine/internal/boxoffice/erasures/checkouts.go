@@ -10,17 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This file erases a person's data from checkouts, the payments that have not made a booking. Such a checkout can have an unpaid
-// order, with names and an address, and "options", which the buyer has given for the payment provider.
-//
-// A "run" is one attempt to apply an erasure. Its method owns tests whether a holder id or an address is covered, and isMentioned
-// whether a text contains the address. "findings" collect what is to be erased in one event. walk visits the numbers from 1, a few
-// under each lock.
-
 // eraseCheckouts erases the orders of payments that have made no booking, with their holds. Options stay while their payment is in
 // progress, because providers need them for retries: see endPayments.
 func (r *run) eraseCheckouts(ctx context.Context, g int) error {
-	// List the checkouts that still have an order or provider options.
 	var numbers []uint32
 	if err := r.viewOffice(g, func(o *boxoffice.Office) {
 		searched := func(event uint32) bool { return r.searches(eventRef{g, event}) }
@@ -34,7 +26,6 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 		return err
 	}
 
-	// Find the checkouts that are the person's, and erase them.
 	var items []group.EraseItem
 	var holds []*findings
 	known := len(r.progress.Payments)
@@ -60,12 +51,12 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	return r.erase(ctx, eventRef{group: g}, items)
 }
 
-// visitCheckout appends the items that erase checkout n, if it is the person's. It also returns findings with the checkout's hold, if
-// the search of the event would miss that hold.
+// visitCheckout appends the items that erase checkout n, if it is the person's. hold is set if the search of the event would miss
+// the checkout's hold.
 func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.EraseItem) (_ []group.EraseItem, hold *findings) {
 	checkout, known := o.Seats().Checkout(n)
 	order := o.UnpaidOrder(n)
-	// The checkout's record is gone, so the order's buyer is unknown. The order can never become a booking, so it is safe to erase.
+	// The buyer is unknown, but the order can never become a booking, so it is safe to erase.
 	if !known {
 		return append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n}), nil
 	}
@@ -74,8 +65,7 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		return items, nil
 	}
 
-	// The later search of the event finds holds by their holder id. It would miss this hold if the person's address is only in the
-	// checkout's order or options. So add the hold here, with its parts in other events.
+	// The search of the event goes by holder id, and would miss this hold if the address is only in the checkout's order or options.
 	var holder []byte
 	h, holdIsKnown := o.Seats().Event(checkout.Event).Hold(checkout.Hold) // the state forgets holds some time after their end
 	if holdIsKnown {
@@ -90,23 +80,20 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		hold = f
 	}
 
-	// Erase the whole order if its hold is gone, or if the shop's reference itself identifies the person (isPersonal). Otherwise erase
-	// only the order's personal details.
 	switch {
-	case order == nil: // the checkout has only options
+	case order == nil:
 	case !holdIsKnown || f.isPersonal(order, holder): // without its hold it can no longer be booked
 		items = append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n})
 	default:
 		items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
 	}
 
-	// The provider needs the options until the payment ends, so track the checkout for later. If too many are tracked, erase the
-	// options now.
+	// Track the checkout, to erase its options when the payment ends. If too many are tracked, erase them now.
 	at := directory.CheckoutAt{Group: uint16(g), Number: n}
 	hasUnknownBuyer := !holdIsKnown && r.Kind != directory.OfEvent
 	switch {
-	case len(checkout.Options) == 0: // there is nothing to track
-	case slices.Contains(r.progress.Payments, at): // it is tracked already
+	case len(checkout.Options) == 0:
+	case slices.Contains(r.progress.Payments, at):
 	case hasUnknownBuyer && !r.isMentioned(checkout.Options): // the options may be anybody's
 	case len(r.progress.Payments) < directory.MaxErasurePayments:
 		r.progress.Payments = append(r.progress.Payments, at)
@@ -116,8 +103,6 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 	return items, hold
 }
 
-// ownsCheckout reports whether a checkout's options or its order have the person's address, or an earlier run has noted its hold. order
-// may be nil.
 func (f *findings) ownsCheckout(o *boxoffice.Office, checkout *shard.CheckoutInfo, order *boxoffice.Order) bool {
 	if f.isMentioned(checkout.Options) {
 		return true

@@ -14,23 +14,14 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// People in a waiting room with a ballot can leave a "contact", an e-mail address at which they are told of their turn. This file
-// removes contacts in two cases: for an erasure of personal data, and when the events that they wait for have ended. A "line" is one
-// queue of a waiting room, and a "family" is all lines of one room.
-//
-// Each line is stored as a waitroom.Room with a number of its own, and a contact has the number of its queue ticket. A "run" is one
-// attempt to apply an erasure. It stores "notes" of what it finds in the directory, each with a "tag" that tells the queue ticket from
-// another with the same number after a restore.
-
-// line is a waiting room's line that has contacts.
+// line is a waiting room's line that has contacts: the addresses at which people in a ballot are told of their turn.
 type line struct {
-	eventRef          // any of its events
-	room     uint32   // the line's number among the group's rooms
-	index    int      // the line's index in its family
-	events   []uint32 // the numbers of the events that it admits to
+	eventRef // any of its events
+	room     uint32
+	index    int // in its family, which is all lines of one waiting room
+	events   []uint32
 }
 
-// appendLine appends the line with the room number no in group g, if it has contacts.
 func appendLine(lines []line, rs *waitroom.Rooms, g int, no uint32) []line {
 	if _, archived := rs.Archived(no); archived || rs.Room(no).LastContact() == 0 { // a room with contacts is not evicted
 		return lines
@@ -39,7 +30,6 @@ func appendLine(lines []line, rs *waitroom.Rooms, g int, no uint32) []line {
 	return append(lines, line{eventRef: eventRef{g, events[0]}, room: no, index: slices.Index(rs.Family(events[0]), no), events: events})
 }
 
-// find returns the items that erase the matching contacts.
 func (l *line) find(ctx context.Context, c cluster, matches func(room *waitroom.Room, n uint32) bool) (items []group.EraseItem, _ error) {
 	view := func(g int, f func(*waitroom.Room)) error {
 		return c.viewRooms(g, func(rs *waitroom.Rooms) { f(rs.Room(l.room)) })
@@ -52,7 +42,6 @@ func (l *line) find(ctx context.Context, c cluster, matches func(room *waitroom.
 	return items, err
 }
 
-// eraseContacts erases the person's contacts in all lines of some events of group g.
 func (r *run) eraseContacts(ctx context.Context, g int, events []eventRef) error {
 	var lines []line
 	seen := make(map[uint32]bool)
@@ -76,8 +65,7 @@ func (r *run) eraseContacts(ctx context.Context, g int, events []eventRef) error
 	return nil
 }
 
-// eraseInLine erases the matching contacts of one line. The erasure of an event spares people who also wait for another event that is
-// still on sale.
+// eraseInLine erases a line's contacts. The erasure of an event spares people who also wait for another event that is still on sale.
 func (r *run) eraseInLine(ctx context.Context, l *line) error {
 	searched := func(event uint32) bool { return r.searches(eventRef{l.group, event}) }
 	spared := make(map[uint32]bool)
@@ -89,7 +77,6 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 		return err
 	}
 
-	// Find the contacts, by their holder or address, or because an earlier attempt has noted them.
 	var notes []directory.ErasedRecord
 	items, err := l.find(ctx, r, func(room *waitroom.Room, n uint32) bool {
 		ticket, _ := room.Admission(n)
@@ -109,7 +96,7 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 		return true
 	})
 
-	// Note them in the directory before erasing them, so that the erasure can be repeated after a restore.
+	// Note the contacts first, so that the erasure can be repeated after a restore.
 	for some := range slices.Chunk(notes, directory.MaxErasedRecords) {
 		if err == nil && r.takesNotes() {
 			err = r.commit(ctx, directoryGroup, &directory.NoteErased{ID: r.ID, Records: some})
@@ -149,7 +136,6 @@ func (s *Service) ExpireContacts(term *jobs.Runner, g int) {
 	})
 }
 
-// endedEvents returns the events of a line that are archived, deleted, cancelled or over.
 func (s *Service) endedEvents(l *line) (ended []uint32) {
 	_ = s.viewOffice(l.group, func(o *boxoffice.Office) { // a halted replica has none
 		for _, no := range l.events {
@@ -161,7 +147,6 @@ func (s *Service) endedEvents(l *line) (ended []uint32) {
 	return ended
 }
 
-// hasEnded reports whether an event is archived, deleted, cancelled or over.
 func hasEnded(o *boxoffice.Office, event uint32) bool {
 	seats := o.Seats()
 	if seats.Archived(event) || seats.Deleted(event) {
@@ -170,7 +155,6 @@ func hasEnded(o *boxoffice.Office, event uint32) bool {
 	return o.IsCancelled(event) || seats.NewestNews(event).Kind == inventory.NewsEventEnded
 }
 
-// expireInLine erases the contacts of the people in a line whose wanted events are all among ended.
 func (s *Service) expireInLine(ctx context.Context, l *line, ended []uint32) error {
 	items, err := l.find(ctx, s, func(room *waitroom.Room, n uint32) bool {
 		for _, event := range room.WantedEvents(n) {

@@ -10,11 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// A chargeback's reason is free text, and may name the buyer. This file removes such reasons for an erasure of personal data. A "run"
-// is one attempt to apply the erasure, and its "findings" are the person's records in one event.
-
-// eraseReasonsOfBookings erases the reasons of the chargebacks of the bookings that were found. It runs before the bookings are
-// erased, so that each booking's last entry in the feed is its own change, booking.changed.
+// eraseReasonsOfBookings erases the reasons of chargebacks, which are free text and may name the buyer. It runs before the
+// bookings are erased, so that each booking's last entry in the feed is booking.changed.
 func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	if len(f.bookings)+len(f.mentions) == 0 {
 		return nil
@@ -26,18 +23,13 @@ func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	})
 }
 
-// eraseOtherReasons erases the chargeback reasons in a group that contain the person's address, or whose bookings were erased
-// earlier.
 func (r *run) eraseOtherReasons(ctx context.Context, g int) error {
 	return r.eraseReasons(ctx, g, r.searches, func(s *shard.State, d *dispute.Record) bool {
 		return r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking))
 	})
 }
 
-// eraseReasons removes the reasons of the selected disputes of some events in group g. It records each dispute again in its current
-// state, with dispute.ErasedReason as its reason.
 func (r *run) eraseReasons(ctx context.Context, g int, events func(eventRef) bool, selected func(*shard.State, *dispute.Record) bool) error {
-	// List the candidates.
 	var withReason []dispute.Report
 	err := r.viewOffice(g, func(o *boxoffice.Office) {
 		for _, d := range o.Seats().Disputes().All() {
@@ -48,7 +40,6 @@ func (r *run) eraseReasons(ctx context.Context, g int, events func(eventRef) boo
 		}
 	})
 
-	// Work through them. A candidate leaves the list only when a fresh read shows nothing to erase.
 	for len(withReason) > 0 && err == nil {
 		var cmd *shard.RecordDispute
 		release := r.pin(eventRef{g, withReason[0].Event})

@@ -26,22 +26,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file is the API of erasures: it records a request in the directory, which is Raft group 0, and reports its progress. An erasure
-// is "open" until it is finished, and Erased is set once the replicated state holds nothing more of the person. An "organizer" is
-// identified by the venues of the caller's API key.
-//
-// The type key is the "erasure key": the cluster's secret for hashing the person's holder id or address. It is unrelated to API keys
-// and idempotency keys.
-
-// ErrUnknown means that there is no erasure with an id.
 var ErrUnknown = errors.New("usher: no such erasure")
 
-// Wait is how long Begin waits until the state is erased. It is also the erasure's cutoff: records that are created more than Wait
-// after the request are spared. So if Begin times out and the erasure continues in the background, it does not erase what the caller
-// creates afterwards.
+// Wait is how long Begin waits until the state is erased. It is also the cutoff: records created more than Wait after the request
+// are spared, so an erasure that outlasts Begin does not erase what the caller creates afterwards.
 const Wait = 10 * time.Second
 
-// Service begins erasures, and applies them.
 type Service struct {
 	Replicas *replicas.Set
 	Filer    *auditlog.Filer
@@ -51,7 +41,6 @@ type Service struct {
 	adding sync.Map // a lock for each organizer, so that this process adds one of its erasures at a time
 }
 
-// Request is a valid request for an erasure.
 type Request struct {
 	Kind    directory.ErasureKind
 	Subject string // the holder id, the e-mail address or the event's id
@@ -62,7 +51,6 @@ type Request struct {
 	Caller, Key string
 }
 
-// Progress is an erasure, with the nodes whose files may still have its data.
 type Progress struct {
 	*directory.Erasure
 	Unpurged []string
@@ -85,8 +73,8 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 	return p, replicas.Applied(err)
 }
 
-// idOf returns the id of a request's erasure, and whether that erasure exists. The id is derived from the idempotency key and the
-// organizer. Before cluster version 17 it was "unscoped", derived without the organizer, and a retry must find such an erasure too.
+// idOf derives an erasure's id from the idempotency key and the organizer. Before cluster version 17 the id was "unscoped",
+// without the organizer, and a retry must find such an erasure too.
 func (s *Service) idOf(k key, r *Request) (id [16]byte, exists bool, err error) {
 	scoped, unscoped := k.sum("scoped erasure", strings.Join(r.Organizer, ","), r.Caller, r.Key), k.sum("erasure", r.Caller, r.Key)
 	id = [16]byte(scoped[:])
@@ -100,8 +88,7 @@ func (s *Service) idOf(k key, r *Request) (id [16]byte, exists bool, err error) 
 	return id, exists, err
 }
 
-// add stores an erasure in the directory, and waits until this node shows it. A new erasure must fit into the organizer's share of the
-// open erasures, but a retry is not checked.
+// add stores an erasure in the directory, and waits until this node shows it. A retry is not checked against the organizer's share.
 func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err error) {
 	unlock, err := s.lock(ctx, r.Organizer)
 	if err != nil {
@@ -117,8 +104,8 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 		return id, err
 	}
 
-	// Describe the person only by keyed hashes. A guest, who is a buyer without an account, has holder ids that are derived from a hash
-	// of their e-mail address. An erasure by address stores that hash in Guest, so that it finds those holder ids too.
+	// Store only keyed hashes of the person. A guest's holder ids derive from a hash of their address, so an erasure by address
+	// stores that hash in Guest to find them.
 	now := s.Replicas.Reader(directoryGroup).Now()
 	spec := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
 	if r.Kind == directory.OfEvent {
@@ -134,7 +121,7 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 		return id, err
 	}
 
-	// Each group has its own clock, so each gets its own cutoff. Records that are created later are spared.
+	// Each group has its own clock, so each gets its own cutoff.
 	for g := range s.Replicas.Groups() {
 		spec.Until = append(spec.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())
 	}
@@ -151,7 +138,6 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 	wait, cancel := context.WithTimeout(ctx, Wait)
 	defer cancel()
 
-	// Read the progress after each entry that the directory applies, and once more after the timeout.
 	for timedOut := false; ; {
 		dir := s.Replicas.Reader(directoryGroup)
 		seen := dir.Applied()
@@ -175,7 +161,7 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 	return p, err
 }
 
-// key returns the cluster's secret key for erasures. The first erasure creates and stores it.
+// key returns the cluster's erasure key, which the first erasure creates.
 func (s *Service) key(ctx context.Context) (k key, err error) {
 	var events []*directory.Listed
 	read := func(d *directory.Directory) {
@@ -189,7 +175,7 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 		return k, err
 	}
 
-	// There is no key yet. Derive it from the oldest event if possible, so that older backups can derive it too.
+	// Derive the key from the oldest event if possible, so that older backups can derive it too.
 	if len(events) == 0 {
 		rand.Read(k[:])
 	} else {
@@ -242,16 +228,14 @@ func (s *Service) progress(id [16]byte) (p Progress, err error) {
 
 const idPrefix = "erase_"
 
-// PublicID returns an erasure's id as callers see it.
 func PublicID(id [16]byte) string { return idPrefix + publicid.Encoding.EncodeToString(id[:]) }
 
-// open returns the erasure key, and the erasures that are not finished; none if the directory has halted.
+// open returns no erasures if the directory has halted.
 func (s *Service) open() (k key, open []*directory.Erasure) {
 	_ = s.viewDirectory(func(d *directory.Directory) {
 		all := d.Erasures()
 		k = d.ErasureKey()
 		open = make([]*directory.Erasure, d.OpenErasures())
-		// Search from the newest erasure, and fill the result from its end, until all open erasures are found.
 		for i, left := len(all)-1, len(open); left > 0; i-- {
 			if all[i].Sequence == 0 { // it is not finished
 				left--

@@ -10,16 +10,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file erases a person's data from the invitations of waiting rooms. An invitation has a code, which may be an e-mail address,
-// and may have a holder id. A "run" is one attempt to apply an erasure, which is about one person or, with the kind OfEvent, about all
-// buyers of one event.
-
-// eraseInvitations erases the person's invitations in the waiting rooms of the given events of group g. Events can share a room, which
-// is searched only once.
 func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) error {
 	seen := make(map[uint32]bool)
 	for _, at := range events {
-		// Find the event's room. roomEvents stays empty if the room was seen before, or is archived without invitations.
+		// roomEvents stays empty if the room was seen before, or is archived without invitations.
 		var room uint32
 		var roomEvents []uint32
 		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
@@ -48,14 +42,10 @@ func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) er
 	return nil
 }
 
-// eraseInRoom erases invitations in the waiting room of an event.
 func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
 	defer r.pinRoom(at.group, room)()
 	var items []group.EraseItem
 	if err := walk(ctx, at.group, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
-		// Erase the invitation's code if it is the person's holder id or address. When all buyers of an event are erased, erase every
-		// code that is an e-mail address. If the code can stay but the holder id belongs to the person, replace that id with a
-		// pseudonym.
 		invitation, ok := rs.Room(room).InvitationAt(n)
 		if !ok {
 			return
@@ -74,9 +64,8 @@ func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
 	return r.erase(ctx, at, items)
 }
 
-// coversRoom reports whether the invitations of a waiting room with these events may be erased. Two conditions apply. All the events
-// must be at the erasure's venues. And if the room also serves events that the erasure is not about, their sales must have ended,
-// because they need the invitations until then.
+// coversRoom reports whether the invitations of a waiting room may be erased. All its events must be at the erasure's venues.
+// Those that the erasure is not about need the invitations until their sales end.
 func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 	if len(events) == 0 {
 		return false, nil
@@ -84,7 +73,7 @@ func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 	err = r.viewOffice(g, func(o *boxoffice.Office) {
 		keepsInvitations := func(no uint32) bool {
 			at := eventRef{g, no}
-			if r.events[at] == "" { // r.events has only the events at the erasure's venues
+			if r.events[at] == "" {
 				return true
 			}
 			return !r.searches(at) && r.isOnSale(o, at)
@@ -94,7 +83,6 @@ func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 	return covered, err
 }
 
-// isOnSale reports whether an event's sale has no end, or ends after both the present time and the erasure's cutoff.
 func (r *run) isOnSale(o *boxoffice.Office, at eventRef) bool {
 	end := o.Seats().Facts(at.event).OffsaleAt
 	return end == 0 || end > max(o.Seats().Now(), r.Until[at.group])

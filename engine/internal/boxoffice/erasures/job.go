@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// This file schedules the erasures of personal data. The leader of the directory (group 0) polls its list of open erasures, and
-// applies each one to all groups. Organizers take turns, and an erasure that fails is retried after a backoff.
-
 const (
 	pollInterval = 50 * time.Millisecond
 	retryBackoff = 5 * time.Second
@@ -21,12 +18,12 @@ const (
 // job applies erasures during one term of the directory's leader.
 type job struct {
 	*Service
-	failedAt map[[16]byte]time.Time // when the last attempt failed, by erasure id
-	rotation rotation               // chooses the organizer whose turn it is
+	failedAt map[[16]byte]time.Time
+	rotation rotation
 }
 
-// Start starts the job that applies erasures while this process leads the directory. No other process may apply them. It could still be
-// searching after the caller was told that the erasure is done, and would then erase records that the caller creates afterwards.
+// Start applies erasures while this process leads the directory. No other process may: it could still be searching after the
+// caller was told that the erasure is done, and erase records that the caller creates afterwards.
 func (s *Service) Start(r *jobs.Runner) {
 	for _, n := range s.Replicas.Nodes() {
 		r.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) {
@@ -36,7 +33,7 @@ func (s *Service) Start(r *jobs.Runner) {
 	}
 }
 
-// applyOpen continues the erasures that are not finished. It returns in how long more work is due, as jobs.Runner.Poll expects.
+// applyOpen returns in how long more work is due.
 func (j *job) applyOpen(ctx context.Context) time.Duration {
 	if _, open := j.open(); len(open) == 0 {
 		j.rotation = rotation{}
@@ -46,8 +43,8 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 		return jobs.Never
 	}
 
-	// Make as many attempts as there are open erasures. If e.Erased is set, e only waits for the person's unfinished payments, so
-	// attempt e itself. Otherwise give the attempt to the organizer whose turn it is, which may mean another erasure than e.
+	// An erasure with Erased set only waits for payments, and needs no turn. Any other yields its attempt to the organizer whose
+	// turn it is.
 	k, open := j.open()
 	for _, e := range open {
 		if e.Erased {
@@ -62,8 +59,8 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 	return jobs.Never
 }
 
-// waiting returns the erasures whose search can begin, in order. Erasures that have failed come last: while a group is down, the
-// others must still get their turn in the remaining groups.
+// waiting returns the erasures whose search can begin. Those that have failed come last, so that the others get their turn in the
+// remaining groups while a group is down.
 func (j *job) waiting() []*directory.Erasure {
 	_, open := j.open()
 	open = slices.DeleteFunc(open, func(e *directory.Erasure) bool { return e.Erased || j.isBackingOff(e) })
@@ -76,7 +73,6 @@ func (j *job) isBackingOff(e *directory.Erasure) bool {
 	return failed && time.Since(at) < retryBackoff
 }
 
-// attempt applies an erasure once, unless it is backing off. k is the cluster's secret key for erasures.
 func (j *job) attempt(ctx context.Context, k key, e *directory.Erasure) {
 	if j.isBackingOff(e) || ctx.Err() != nil {
 		return

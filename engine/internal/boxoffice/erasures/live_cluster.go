@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// An erasure works on a cluster, an interface that hides whether the state is live or is being restored. This file implements that
-// interface for a running engine, with the node's replicas of the Raft groups. A view runs its function under the group's read lock. A
-// pin keeps an event or a waiting room in memory until the returned function is called.
-
 func (s *Service) viewDirectory(f func(*directory.Directory)) error {
 	return s.Replicas.Reader(directoryGroup).ViewDirectory(f)
 }

@@ -11,20 +11,15 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// An erasure by e-mail address stores a list of the records that it finds, its "notes", in the directory. A booking's address can
-// change, so the address alone may not find the booking again in a restored backup. Erasures by holder id or event id need no notes,
-// because those ids never change.
-//
-// A restore can reuse record numbers, so each note also has a "tag" that identifies the original record. "findings" are the person's
-// records in one event.
+// An erasure by e-mail address stores "notes" of the records that it finds in the directory, because a booking may have another
+// address in a restored backup. Holder ids and event ids never change, so the other kinds need no notes.
 
-// record returns the note for a record of the event, without its tag.
 func (at eventRef) record(kind group.EraseKind, n uint32) directory.ErasedRecord {
 	return directory.ErasedRecord{Group: uint8(at.group), Kind: uint8(kind), Event: at.event, Number: n}
 }
 
-// tagOf returns a value that tells a record from another one that got the same number after a restore. A hold's tag does not
-// depend on the hold itself, which is forgotten a day after it ends.
+// tagOf tells a record from another that got the same number after a restore. A hold's tag does not depend on the hold itself,
+// which is forgotten a day after it ends.
 func tagOf(o *boxoffice.Office, note directory.ErasedRecord) uint64 {
 	kind := group.EraseKind(note.Kind)
 	event := o.Seats().Event(note.Event)
@@ -33,7 +28,7 @@ func tagOf(o *boxoffice.Office, note directory.ErasedRecord) uint64 {
 		return uint64(p.JoinedAt)
 	}
 
-	// Each restore begins a new era with a new salt. Hash the salt of the era in which the record was made.
+	// Each restore begins an era with a new salt. Hash the salt of the record's era.
 	secret := event.Secret()
 	salt := [16]byte{}
 	for _, era := range event.Eras() {
@@ -49,7 +44,6 @@ func tagOf(o *boxoffice.Office, note directory.ErasedRecord) uint64 {
 	return binary.LittleEndian.Uint64(sum[:])
 }
 
-// notedTags indexes an erasure's notes. It maps each noted record, with its Tag cleared, to the tags noted for it.
 func notedTags(e *directory.Erasure) map[directory.ErasedRecord][]uint64 {
 	tags := make(map[directory.ErasedRecord][]uint64)
 	for _, note := range e.Notes {
@@ -62,18 +56,15 @@ func notedTags(e *directory.Erasure) map[directory.ErasedRecord][]uint64 {
 	return tags
 }
 
-// isNoted reports whether an earlier run has found a record of the event.
 func (f *findings) isNoted(o *boxoffice.Office, kind group.EraseKind, n uint32) bool {
 	r := f.at.record(kind, n)
 	return f.noted[r] != nil && slices.Contains(f.noted[r], tagOf(o, r))
 }
 
-// takesNotes reports whether this attempt stores notes. Only an erasure by address does, and not during a restore, because
-// only the original run saw the person's latest addresses.
+// takesNotes is false during a restore, because only the original run saw the person's latest addresses.
 func (r *run) takesNotes() bool { return r.Kind == directory.OfEmail && !r.isRestore() }
 
-// note stores the findings in the directory. It includes each booking's holds, since a restored state may be from before the
-// payment.
+// note includes each booking's holds, since a restored state may be from before the payment.
 func (f *findings) note(ctx context.Context) error {
 	if !f.takesNotes() {
 		return nil
@@ -96,7 +87,6 @@ func (f *findings) note(ctx context.Context) error {
 	return nil
 }
 
-// addNotes adds the notes for one item of the findings to cmd, without duplicates.
 func (f *findings) addNotes(cmd *directory.NoteErased, o *boxoffice.Office, item group.EraseItem) {
 	add := func(kind group.EraseKind, n uint32) {
 		r := f.at.record(kind, n)
@@ -117,7 +107,6 @@ func (f *findings) addNotes(cmd *directory.NoteErased, o *boxoffice.Office, item
 	}
 }
 
-// noteAttendee records that the person is an attendee in a booking.
 func (f *findings) noteAttendee(ctx context.Context, booking uint32) error {
 	if !f.takesNotes() {
 		return nil

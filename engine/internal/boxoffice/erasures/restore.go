@@ -21,16 +21,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A restore from a backup would bring back erased personal data, revoked API keys and removed staff. So the continuous backup stores
-// each such change as a separate "record" (see Records), and a restore applies the records to the restored state machines before any
-// node starts (Reapply).
-//
-// An erasure stores only a keyed hash of the person, and "notes" that list the holds, bookings and other data that it has found. The
-// directory, Raft group 0, holds erasures, API keys and staff.
-
-// Records returns the erasures, revocations of API keys and removals of staff that a continuous backup has not stored yet, so that
-// Reapply can repeat them after a restore. Each is an encoded command, and never changes. An erasure has a keyed hash of the person,
-// but not the cluster's erasure key, which is the secret for that hash.
+// Records returns the erasures, revocations of API keys and removals of staff that a continuous backup has not stored yet. A
+// restore would undo them, so Reapply repeats them before any node starts. Each is an encoded command, and never changes. An
+// erasure has a keyed hash of the person, but not the key.
 func (s *Service) Records(stored func(name string) bool) (records []continuous.Record, err error) {
 	var all []*directory.Erasure
 	var keys []*directory.Key
@@ -65,22 +58,19 @@ func (s *Service) Records(stored func(name string) bool) (records []continuous.R
 	return records, err
 }
 
-// Reapplied is what Reapply has done.
 type Reapplied struct {
 	Erasures int
-	Keys     []string // the ids of the API keys that it has revoked
+	Keys     []string // the ids of the revoked API keys
 	Warnings []string
 }
 
-// Reapply applies erasures and revocations to a restored state, except for those that the state already contains. machines holds the
-// state machines of all groups by number, all restored to the same moment, the "cut". records holds the data of Records, in any order,
-// and may have duplicates.
+// Reapply applies the records that a restored state does not contain yet. machines are indexed by group, and all restored to the
+// same moment, the "cut". records may be in any order, and have duplicates.
 func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 	r := newRestored(machines)
 	var list []*directory.PutErasure
 	notes := make(map[[16]byte][]command.Command)
 
-	// Apply the revocations at once, and collect the erasures with their notes.
 	for _, data := range records {
 		switch c := decodeRecord(data).(type) {
 		case *directory.PutErasure:
@@ -98,7 +88,6 @@ func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 		}
 	}
 
-	// Apply each erasure once, the oldest first.
 	slices.SortFunc(list, func(a, b *directory.PutErasure) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), slices.Compare(a.ID[:], b.ID[:]))
 	})
@@ -110,8 +99,7 @@ func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 	return r.done, nil
 }
 
-// decodeRecord decodes a record, which is the number of an operation followed by the command's fields. It returns nil if the data is
-// not a command.
+// decodeRecord decodes the number of an operation followed by the command's fields. It returns nil if data is not a command.
 func decodeRecord(data []byte) command.Command {
 	if len(data) == 0 || opcode.Find(data[0], false) == nil {
 		return nil
@@ -123,17 +111,15 @@ func decodeRecord(data []byte) command.Command {
 	return c
 }
 
-// revoke revokes an API key, if the state has it, and says so in the audit log. The other groups need no entry: no node of the new
-// cluster has ever accepted the key.
+// revoke changes only the directory, because no node of the new cluster has ever accepted the key.
 func (r *restored) revoke(c *directory.RevokeKey) {
-	if r.apply(directoryGroup, c).Count == 0 { // nothing has changed
+	if r.apply(directoryGroup, c).Count == 0 {
 		return
 	}
 	r.done.Keys = append(r.done.Keys, c.ID)
 	r.audit("DELETE /v1/keys/"+c.ID, "it was revoked after the moment that was restored")
 }
 
-// audit adds a call that the restore has repeated to the audit log.
 func (r *restored) audit(call, reason string) {
 	action := directory.AuditRecord{Name: "restore", Action: call, Reason: reason}
 	result := directory.AuditRecord{Status: http.StatusOK}
@@ -141,7 +127,6 @@ func (r *restored) audit(call, reason string) {
 	r.apply(directoryGroup, &directory.EndAudit{Number: begun.Number, Result: result.Text()})
 }
 
-// erase stores an erasure and its notes in the restored directory, and applies it to all groups.
 func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error {
 	if e := r.dir.Erasure(c.ID); e != nil && e.Erased {
 		return nil
@@ -167,8 +152,7 @@ func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error
 	return apply(context.Background(), r, k, e, r.dir.Now())
 }
 
-// findKey returns the erasure key with the given id. That is the directory's key or, in a state from before the first erasure, a key
-// derived from one of its events.
+// findKey returns the erasure key with an id. A state from before the first erasure derives it from one of its events.
 func findKey(d *directory.Directory, id [8]byte) (key, bool) {
 	if k := key(d.ErasureKey()); k != (key{}) {
 		return k, k.id() == id
@@ -181,8 +165,7 @@ func findKey(d *directory.Directory, id [8]byte) (key, bool) {
 	return key{}, false
 }
 
-// restored is a cluster of state machines that no log drives. Their time stands still. Its methods implement the interface cluster, on
-// which an erasure works.
+// restored is a cluster of state machines that no log drives. Their time stands still.
 type restored struct {
 	machines []machine.Machine
 	dir      *directory.Directory
@@ -225,7 +208,6 @@ func (r *restored) commit(_ context.Context, group int, c command.Command) error
 	return r.apply(group, c).Err
 }
 
-// apply applies a command directly to a group's state machine, at that machine's present time.
 func (r *restored) apply(group int, c command.Command) (out command.Result) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -12,23 +12,17 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// Restoring an old moment of a backup must not bring back access that was withdrawn later. This file repeats the later changes of
-// staff, of the guest secret, of webhooks and of web origins in a restored state.
+// A restore must not bring back access that was withdrawn after the cut. Changes of staff, the guest secret, webhooks and origins
+// have no records in the backup, because records are never pruned and would keep addresses and secrets beyond the retention time.
+// They are found by comparing the directory's first and last state in the backup, which works whichever release made them.
 //
-// Unlike the revocation of an API key, such a change has no record of its own in the backup. Records are never pruned, so they would
-// keep addresses and secrets beyond the retention time. Instead, the changes are found by comparing the directory's first and last
-// state in the backup. That works whichever release has made them.
-//
-// Below, "own" is a record as the restored state has it. The "other cluster" is the one that wrote the backup after the restored
-// moment, which is called the "cut". A record's revision rises with each change.
+// "Own" is a record as the restored state has it. The "other cluster" wrote the backup after the cut.
 
-// AccessHistory is what one backup location knows about the time after the restored cut. Before is its first state in that time,
-// and After its last.
+// AccessHistory is the first and the last state that one backup location has after the cut.
 type AccessHistory struct{ Before, After directory.Access }
 
-// RepeatAccess gives the staff, the guest secret, the webhooks and the origins of a restored state their form in h.After, and removes
-// those that h has removed. It adds none. It returns what it has repeated, and what an operator must check, without addresses of
-// people and without secrets.
+// RepeatAccess repeats h's changes and removals in a restored state, and adds no record. It returns what it has repeated, and
+// what an operator must check, without addresses of people and without secrets.
 func RepeatAccess(machines []machine.Machine, h AccessHistory) (repeated, unknown []string) {
 	m := &accessMerge{restored: newRestored(machines), AccessHistory: h}
 	own := m.dir.TakeAccess()
@@ -47,15 +41,13 @@ func RepeatAccess(machines []machine.Machine, h AccessHistory) (repeated, unknow
 	return m.repeated, m.unknown
 }
 
-// accessMerge is one call of RepeatAccess.
 type accessMerge struct {
 	*restored
 	AccessHistory
 	repeated, unknown []string
 }
 
-// label names a record for the report. change and removal are the API calls under which the audit log lists its change and its
-// removal.
+// label names a record for the report, with the API calls under which the audit log lists its change and its removal.
 type label struct{ name, change, removal string }
 
 func (m *accessMerge) putStaff(own *directory.Staff) {
@@ -102,8 +94,7 @@ func (m *accessMerge) putWebhook(own *directory.Webhook) {
 	}
 }
 
-// putOrigins removes the web origins of a venue that were removed after the cut. Origins have no revisions, so all count as revision
-// 0.
+// putOrigins removes the origins that were removed after the cut. Origins have no revisions, so all count as revision 0.
 func (m *accessMerge) putOrigins(own *directory.SetOrigins) {
 	kept := slices.DeleteFunc(slices.Clone(own.Origins), func(origin string) bool {
 		l := label{name: "origin " + origin + " of " + own.Venue, removal: "PUT /v1/venues/" + own.Venue + "/origins"}
@@ -117,21 +108,20 @@ func (m *accessMerge) putOrigins(own *directory.SetOrigins) {
 	m.put(label{name: "the list of origins of " + own.Venue}, &directory.SetOrigins{Venue: own.Venue, Origins: kept})
 }
 
-// latest returns the version of a record that the restored state should have, or nil if the record was removed. own is the restored
-// state's version. find returns the record and its revision in another state, or nil.
+// latest returns the version of a record that the restored state should have, or nil if it was removed. find looks the record up
+// in another state.
 func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find func(directory.Access) (*T, uint32)) *T {
 	before, revisionBefore := find(m.Before)
 	after, revisionAfter := find(m.After)
 	switch {
-	case reflect.DeepEqual(own, after): // both clusters agree
+	case reflect.DeepEqual(own, after):
 		return own
 	case before != nil && after == nil:
 		m.noteRepeated(l.name+" was removed", l.removal)
 		return nil
 	case revisionAfter > min(ownRevision, revisionBefore):
-		// The other cluster has changed the record. Repeat only the fields that it has changed, which are those that differ between
-		// base and after. base is the version that the other cluster began with, which may be older than own. Copying all fields would
-		// then undo the changes that own has and base lacks.
+		// Repeat only the fields that the other cluster has changed. The version that it began with may be older than own, so
+		// copying all fields could undo changes.
 		base := own
 		if before != nil && revisionBefore <= ownRevision {
 			base = before
@@ -145,8 +135,8 @@ func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find fun
 	return own
 }
 
-// applyChanges returns a copy of the struct own with the fields that differ between before and after, and the names of these fields.
-// So a corrected name in one cluster does not undo a demotion in another.
+// applyChanges returns a copy of own with the fields that differ between before and after. So a corrected name in one cluster
+// does not undo a demotion in another.
 func applyChanges[T any](own, before, after *T) (merged *T, names []string) {
 	merged = new(*own)
 	for field, value := range reflect.ValueOf(after).Elem().Fields() {
@@ -164,7 +154,7 @@ func (m *accessMerge) noteRepeated(what, call string) {
 	m.audit(call, what+" after the moment that was restored")
 }
 
-// put stores a record. That fails only if two clusters have given one address or URL to different records.
+// put fails only if two clusters have given one address or URL to different records.
 func (m *accessMerge) put(l label, c command.Command) {
 	if err := m.apply(directoryGroup, c).Err; err != nil {
 		m.unknown = append(m.unknown, fmt.Sprintf("%s is left out, because the backups contradict each other (%v)", l.name, err))

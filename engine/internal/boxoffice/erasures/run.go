@@ -16,14 +16,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file applies one erasure, which removes the data of a person, or of all buyers of an event. apply searches every Raft group and
-// the audit log, and then waits for the person's unfinished payments. search.go finds and erases the records of one event. Group 0 is
-// the directory, which stores the erasure's progress.
-//
-// The "subject" recognizes the person, and also holds the erasure's specification: its Kind, its Venues, and in Until the time of each
-// group after which new records are spared. An erasure by e-mail address stores "notes" of the records that it finds, so that it can
-// be repeated after a restore.
-
 // cluster is what an erasure is applied to: the replicas of a running engine, or the state machines of a restore.
 type cluster interface {
 	viewDirectory(func(*directory.Directory)) error
@@ -40,24 +32,22 @@ type cluster interface {
 	isRestore() bool
 }
 
-// eventRef identifies an event by its group and its number there.
 type eventRef struct {
 	group int
 	event uint32
 }
 
-// run is one attempt to apply an erasure. Whatever it has done stays done, so the next attempt continues by searching again.
+// run is one attempt to apply an erasure. What it has done stays done, so the next attempt just searches again.
 type run struct {
 	cluster
 	*subject
-	progress directory.AdvanceErasure // what saveProgress writes to the directory
+	progress directory.AdvanceErasure
 
-	events map[eventRef]string                 // the ids of the events in the erasure's venues
-	erased map[record]bool                     // the holds and bookings that this run has erased
-	noted  map[directory.ErasedRecord][]uint64 // the records that earlier attempts have found, with their tags
+	events map[eventRef]string // the ids of the events in the erasure's venues
+	erased map[record]bool
+	noted  map[directory.ErasedRecord][]uint64 // the tags of the notes of earlier attempts, by untagged record
 }
 
-// directoryGroup is the number of the Raft group that stores erasures and the audit log.
 const directoryGroup = 0
 
 // record is a hold or a booking.
@@ -78,7 +68,6 @@ func apply(ctx context.Context, target cluster, k key, erasure *directory.Erasur
 	r := &run{cluster: target, subject: newSubject(k, &erasure.ErasureSpec), events: make(map[eventRef]string), erased: make(map[record]bool), noted: notedTags(erasure)}
 	r.progress = directory.AdvanceErasure{ID: erasure.ID, Erased: erasure.Erased, Found: erasure.Found, Payments: slices.Clone(erasure.Payments)}
 
-	// Erase the state, unless an earlier attempt has completed that.
 	var err error
 	if !erasure.Erased {
 		err = r.eraseState(ctx)
@@ -96,7 +85,7 @@ func apply(ctx context.Context, target cluster, k key, erasure *directory.Erasur
 
 	// Save any progress, even after an error.
 	if p := &r.progress; p.Erased == erasure.Erased && p.Found == erasure.Found && slices.Equal(p.Payments, erasure.Payments) {
-		return err // nothing new
+		return err
 	}
 	return errors.Join(err, r.saveProgress(ctx))
 }
@@ -107,7 +96,7 @@ func (r *run) saveProgress(ctx context.Context) error {
 	return r.commit(ctx, directoryGroup, &saved)
 }
 
-// eraseState erases in all groups. An error in one group does not stop the others. r.Until has one element for each group.
+// eraseState erases in all groups. An error in one does not stop the others. r.Until has each group's cutoff.
 func (r *run) eraseState(ctx context.Context) error {
 	errs := make([]error, len(r.Until))
 	events := make([][]eventRef, len(r.Until))
@@ -134,7 +123,6 @@ func (r *run) eraseState(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// listEvents returns the events of a group that must be searched.
 func (r *run) listEvents(ctx context.Context, g int) (search []eventRef, err error) {
 	if err := r.catchUp(ctx, g); err != nil {
 		return nil, err
@@ -152,13 +140,12 @@ func (r *run) listEvents(ctx context.Context, g int) (search []eventRef, err err
 	return search, err
 }
 
-// hasVenueOf reports whether an event is at one of the erasure's venues. An erasure without venues covers all of them.
 func (r *run) hasVenueOf(eventID string) bool {
 	return len(r.Venues) == 0 || slices.Contains(r.Venues, access.VenueOf(eventID))
 }
 
-// searches reports whether the erasure scans an event for the person's records. The erasure of a person scans all events at its venues.
-// The erasure of an event scans only that event, but still follows a multi-event booking into the other events at its venues.
+// searches reports whether the erasure scans an event. The erasure of an event scans only that event, but still follows bundles
+// into the others at its venues.
 func (r *run) searches(at eventRef) bool {
 	id, ok := r.events[at]
 	if r.Kind == directory.OfEvent {
@@ -167,8 +154,7 @@ func (r *run) searches(at eventRef) bool {
 	return ok
 }
 
-// eraseGroup erases the person in the given events of group g. Orders that wait for their payment go first, before the bookings that
-// they may become.
+// eraseGroup erases unpaid orders first, before the bookings that they may become.
 func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	if err := r.eraseCheckouts(ctx, g); err != nil {
 		return err
@@ -187,8 +173,8 @@ func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	return r.eraseInvitations(ctx, g, events)
 }
 
-// endPayments stops tracking the person's payments whose provider options are gone. The options may contain personal data, but are
-// kept for retries while the payment is in progress. With force, it erases the remaining options too.
+// endPayments stops tracking the payments whose provider options, which may contain personal data, are gone. With force, it
+// erases the remaining options.
 func (r *run) endPayments(ctx context.Context, force bool) error {
 	var open []directory.CheckoutAt
 	for _, at := range r.progress.Payments {
@@ -209,7 +195,7 @@ func (r *run) endPayments(ctx context.Context, force bool) error {
 	return nil
 }
 
-// erase commits items of one event in order, in commands that delay sales by about a millisecond each.
+// erase commits items in order, in commands that delay sales by about a millisecond each.
 func (r *run) erase(ctx context.Context, at eventRef, items []group.EraseItem) error {
 	for some := range slices.Chunk(items, group.MaxErase) {
 		if err := r.commit(ctx, at.group, &group.Erase{Event: at.event, Items: some}); err != nil {
@@ -222,8 +208,8 @@ func (r *run) erase(ctx context.Context, at eventRef, items []group.EraseItem) e
 	return nil
 }
 
-// count adds an erased item to the progress, and remembers erased holds and bookings for the search of the audit log. Bookings are
-// counted by findings.commitAll, since not every booking record is visible to callers.
+// count remembers erased holds and bookings for the search of the audit log. It leaves counting bookings to commitAll, since not
+// every booking record is visible to callers.
 func (r *run) count(at eventRef, it group.EraseItem) {
 	switch found := &r.progress.Found; it.Kind {
 	case group.EraseHold:

@@ -13,31 +13,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds a person's bookings, holds and waiting-list parties in one event, and erases them. eraseEvent is the entry point.
-// An erasure knows its subject only by a keyed hash, which no index has. So each kind of record is scanned, a few at a time, and a visit
-// method decides about each record by its number.
-//
-// Erasing replaces the holder id with a pseudonym, and removes names and addresses. A "run" is one attempt to apply an erasure. Its
-// method "owns" tests whether the erasure covers a record with some holder id and address, and its method "is" tests whether a text is
-// exactly the holder id or address to erase. A record is "noted" if an earlier attempt has found it.
-//
-// A "bundle" is a hold or booking over several events, with one "part" in each; bundle number 0 means none. The payment for a move is
-// a booking record of its own, which callers do not see.
-
-// findings is what a search has found in one event.
+// findings is what a search has found in one event. No index has the subject's hash, so a search scans every record.
 type findings struct {
 	*run
-	at eventRef // the event
+	at eventRef
 
-	// These fields list what is to be erased.
 	parties, holds, bookings []group.EraseItem
 	shown                    uint32         // how many of bookings are visible to callers: not payments for moves, nor later parts
 	wholes                   records.Wholes // the holds and bookings whose parts in other events must be erased too
 	mentions                 []mention      // other people's orders that name the person
 	parts                    []shard.Part   // this event's parts of the bundles that were found in another event
 
-	// These sets hold the numbers of the holds and bookings that belong to a record of the person, such as the hold of a booking. They
-	// are erased whatever their own holder and time.
+	// linkedHolds and linkedBookings belong to a record of the person, and are erased whatever their own holder and time.
 	linkedHolds, linkedBookings map[uint32]bool
 }
 
@@ -45,17 +32,14 @@ func (r *run) newFindings(at eventRef) *findings {
 	return &findings{run: r, at: at, linkedHolds: make(map[uint32]bool), linkedBookings: make(map[uint32]bool)}
 }
 
-// predatesErasure reports whether a record is old enough for the erasure to cover it. created is in unix ms of the group's
-// time.
+// predatesErasure takes unix ms of the group's time.
 func (f *findings) predatesErasure(created int64) bool { return created <= f.Until[f.at.group] }
 
-// eraseEvent erases the person in one event. It searches twice if it finds anything, because a hold may have become a booking between
-// the search and the command.
+// eraseEvent searches twice if it finds anything, because a hold may have become a booking between the search and the command.
 func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	defer r.pin(at)()
 	for range 2 {
 		f := r.newFindings(at)
-		// eraseRenewals also erases the next season's holds and bookings that were made from the bookings found.
 		if err := cmp.Or(f.search(ctx), f.eraseRenewals(ctx)); err != nil {
 			return err
 		}
@@ -69,11 +53,10 @@ func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	return nil
 }
 
-// searchAtOnce is how many records are compared under one lock of a group. That takes about a millisecond.
+// searchAtOnce records are compared under one lock of a group, in about a millisecond.
 const searchAtOnce = 1024
 
-// walk calls visit for the numbers from 1 to last. It releases the group's lock, which view takes, after every searchAtOnce numbers,
-// and evaluates last again.
+// walk visits the numbers from 1 to last. It releases the group's lock and evaluates last again after every searchAtOnce numbers.
 func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last func(S) uint32, visit func(S, uint32)) error {
 	for n, done := uint32(0), false; !done; {
 		if err := ctx.Err(); err != nil {
@@ -93,7 +76,7 @@ func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last
 	return nil
 }
 
-// search scans the event's bookings, parties and holds, in that order, because a booking links parties and holds to the person.
+// search scans bookings first, because a booking links parties and holds to the person.
 func (f *findings) search(ctx context.Context) error {
 	g, no := f.at.group, f.at.event
 	if err := walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(no).Bookings() }, f.visitBooking); err != nil {
@@ -109,8 +92,7 @@ func (f *findings) searchHolds(ctx context.Context, visit func(*boxoffice.Office
 	return walk(ctx, f.at.group, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(f.at.event).LastHold() }, visit)
 }
 
-// commitAll erases everything that was found. Bookings go last: their orders hold the e-mail addresses, so an attempt that fails
-// earlier can find the rest again.
+// commitAll erases bookings last. Their orders hold the e-mail addresses, by which the rest can be found again after a failure.
 func (f *findings) commitAll(ctx context.Context) error {
 	if err := f.note(ctx); err != nil { // first, because erased records cannot be found again
 		return err
@@ -128,9 +110,6 @@ func (f *findings) commitAll(ctx context.Context) error {
 	return f.eraseMentions(ctx)
 }
 
-// ownsBooking reports whether booking n is the person's, and older than the erasure. A noted booking always counts. Otherwise it
-// depends on the kind of erasure. An erasure by address compares the holder id, the order's address and the shop's order reference. An
-// erasure by holder id compares only the holder id.
 func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 	e := o.Seats().Event(f.at.event)
 	b := e.Booking(n)
@@ -153,11 +132,10 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 	return ok && c.Booking == n && f.predatesErasure(c.Began)
 }
 
-// visitBooking adds booking n and the payments for its moves to the findings, if the booking is the person's. It spares a season
-// ticket that still has a night on sale.
+// visitBooking adds the person's booking n with the payments for its moves, which are booking records of their own.
 func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 	if f.linkedBookings[n] {
-		return // it has been added already
+		return
 	}
 	paidBooking := cmp.Or(o.PaidFor(f.at.event, n), n) // n itself, unless n is the payment for a move
 	if f.inRunningSeason(o, o.Seats().Event(f.at.event).Booking(paidBooking).Bundle) {
@@ -176,7 +154,7 @@ func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// addBooking adds booking n to the findings, and reports whether it had anything to erase.
+// addBooking reports whether booking n had anything to erase.
 func (f *findings) addBooking(o *boxoffice.Office, n uint32) bool {
 	f.linkedBookings[n] = true
 	holder := o.Seats().Event(f.at.event).BookingHolder(n)
@@ -194,8 +172,8 @@ func (f *findings) addBooking(o *boxoffice.Office, n uint32) bool {
 	return true
 }
 
-// isPersonal reports whether the reference of an order is the subject or the order's e-mail address. Other references stay, for
-// the shop's accounts.
+// isPersonal reports whether an order's reference is the subject or the order's address. Other references stay, for the shop's
+// accounts.
 func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 	reference := []byte(order.Reference)
 	if isErased(reference) {
@@ -211,7 +189,6 @@ func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 	return sum == f.hash([]byte(order.Email)) || sum == f.hash(holder)
 }
 
-// visitParty adds party n of the waiting list to the findings, if it is the person's.
 func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	p, ok := o.Party(f.at.event, n)
 	holder := []byte(p.Holder)
@@ -226,7 +203,6 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// visitHold adds hold n to the findings if it is the person's, or belongs to a record that was found before.
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
 	if !ok || !f.ownsHold(o, h, n) {
@@ -235,15 +211,14 @@ func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	}
 	f.addHold(h, n)
 
-	// A package is several events that are sold together. When its earlier events were erased, this unpaid hold may have been spared,
-	// because this event was still on sale. So erase the hold's parts in those events now.
+	// The erasure of a package's earlier nights may have spared this unpaid hold, because this night was still on sale. Erase
+	// those parts now.
 	isUnpaid := h.State() != inventory.HoldBooked
 	if f.Kind == directory.OfEvent && isUnpaid && o.PriceTerms(f.at.event, n).Package != nil {
 		f.wholes.AddHold(h)
 	}
 }
 
-// ownsHold reports whether the erasure covers hold h, whose number is n.
 func (f *findings) ownsHold(o *boxoffice.Office, h inventory.Hold, n uint32) bool {
 	if f.isNoted(o, group.EraseHold, n) {
 		return true
@@ -251,7 +226,7 @@ func (f *findings) ownsHold(o *boxoffice.Office, h inventory.Hold, n uint32) boo
 	return f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "") && !f.inRunningSeason(o, h.Bundle())
 }
 
-// visitLinkedHold adds hold n if it belongs to a booking or a party that was found before. Each move gives a booking another hold.
+// visitLinkedHold adds hold n if it belongs to a booking or a party that was found. Each move gives a booking another hold.
 func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
 	if !ok {
@@ -263,8 +238,8 @@ func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// addHold adds a hold to the findings. It skips a hold that a waiting room has made for a buyer who has not picked it up yet. Such a
-// hold has no holder id to erase, only a keyed hash, which the buyer's queue ticket stores anyway.
+// addHold skips a waiting room's hold that the buyer has not picked up. It has no holder id, only a keyed hash that the queue
+// ticket stores anyway.
 func (f *findings) addHold(h inventory.Hold, n uint32) {
 	if !isErased(h.Holder()) && !h.Pending() {
 		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})

@@ -13,32 +13,24 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file handles season tickets in an erasure of personal data. A season ticket is a "bundle": one booking over several events
-// ("nights"), usually sold as a package. A "renewal" holds the same seats for its subscriber in the next season, and may be in any
-// Raft group. "findings" are the person's records in one event.
-//
-// f.linkedBookings holds the numbers of the person's bookings in that event, and f.events lists the events at the erasure's venues. A
-// "campaign" is the stored request to renew one package.
-
-// inRunningSeason reports whether the erasure of an event must spare a season ticket, because another of its nights is still on sale.
-// Its buyer is erased with its last night.
+// inRunningSeason reports whether the erasure of an event must spare a season ticket, whose buyer is erased only with its last
+// night on sale.
 func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	isOtherOnSale := func(event uint32) bool { return event != f.at.event && f.isOnSale(o, eventRef{f.at.group, event}) }
 	return f.Kind == directory.OfEvent && records.SeasonHasNight(o, bundle, isOtherOnSale)
 }
 
-// eraseRenewals erases the renewals of the bookings that a search has found. The ordinary search can miss a renewal for two reasons.
-// The renewal may have no e-mail address to match. Or it may have copied the buyer's details from last season's booking after the
-// erasure began.
+// eraseRenewals erases the renewals of the bookings found, in any group. The ordinary search can miss a renewal, which may have
+// no address, or may have copied the buyer's details after the erasure began.
 //
-// A renewal may be paid while this runs, so the order of the steps matters. First the holds are erased, after which no new order copies
-// the buyer's details (see boxoffice.PayOrder.CopiedFrom). An order that has copied them already is either still unpaid, or has become
-// a booking. The second step erases the unpaid orders, and the third the new bookings.
+// A renewal may be paid meanwhile, so the order matters. Once the holds are erased, no new order copies the details (see
+// boxoffice.PayOrder.CopiedFrom). An order that has copied them is unpaid or has become a booking, so the unpaid orders go
+// second, and the new bookings third.
 func (f *findings) eraseRenewals(ctx context.Context) error {
 	if f.Kind == directory.OfEvent || len(f.linkedBookings) == 0 {
 		return nil
 	}
-	for g := 1; g < len(f.Until); g++ { // Until has one element for each group, and group 0 has no events
+	for g := 1; g < len(f.Until); g++ {
 		found, err := f.eraseRenewalsIn(ctx, g)
 		if err != nil {
 			return err
@@ -49,7 +41,6 @@ func (f *findings) eraseRenewals(ctx context.Context) error {
 		if err := f.eraseOrdersOfRenewals(ctx, g); err != nil {
 			return err
 		}
-		// An order may have become a booking meanwhile, so search once more.
 		if _, err := f.eraseRenewalsIn(ctx, g); err != nil {
 			return err
 		}
@@ -57,7 +48,6 @@ func (f *findings) eraseRenewals(ctx context.Context) error {
 	return nil
 }
 
-// eraseRenewalsIn erases the holds and bookings of the renewals in one group, and reports whether it has any.
 func (f *findings) eraseRenewalsIn(ctx context.Context, g int) (found bool, _ error) {
 	var toErase []*findings
 	_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group fails its own search, so the erasure is retried
@@ -75,7 +65,6 @@ func (f *findings) eraseRenewalsIn(ctx context.Context, g int) (found bool, _ er
 	return len(toErase) > 0, nil
 }
 
-// eraseOrdersOfRenewals erases the orders that wait for the payment of a renewal in one group.
 func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 	var items []group.EraseItem
 	if err := f.viewOffice(g, func(o *boxoffice.Office) {
@@ -95,7 +84,6 @@ func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 	return f.erase(ctx, eventRef{group: g}, items)
 }
 
-// renewsOwnBooking reports whether a renewal, which may be nil, was made from one of the person's bookings in this event.
 func (f *findings) renewsOwnBooking(renewal *boxoffice.Renewal) bool {
 	if renewal == nil {
 		return false
@@ -104,7 +92,6 @@ func (f *findings) renewsOwnBooking(renewal *boxoffice.Renewal) bool {
 	return isFromThisEvent && f.linkedBookings[renewal.From.Booking]
 }
 
-// subscription returns the reference by which a renewal names one of this event's bookings.
 func (f *findings) subscription(booking uint32) boxoffice.Subscription {
 	return boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: booking}
 }
@@ -114,8 +101,6 @@ func (r *run) ownsRenewed(email string) bool {
 	return r.Kind == directory.OfHolder || email == "" || r.is([]byte(email))
 }
 
-// appendRenewal appends the findings for a renewal in group g to toErase: its booking, if that is the subscriber's, and its holds.
-// renewal may be nil.
 func (r *run) appendRenewal(toErase []*findings, o *boxoffice.Office, g int, renewal *boxoffice.Renewal) []*findings {
 	if renewal == nil {
 		return toErase
@@ -131,7 +116,7 @@ func (r *run) appendRenewal(toErase []*findings, o *boxoffice.Office, g int, ren
 		at := eventRef{g, event}
 		h, ok := o.Seats().Event(event).Hold(n)
 		if !ok || r.events[at] == "" {
-			continue // the hold is forgotten, or is at another venue
+			continue
 		}
 		if h.State() == inventory.HoldBooked && !ownsBooking {
 			continue // somebody else has bought the seats

@@ -12,21 +12,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Only a limited number of erasures of personal data can be open at once. This file divides those slots, and the time of the job that
-// applies erasures, fairly among organizers. An organizer is identified by the venues of its API key, and an empty list means all
-// venues.
+// Organizers share the slots for open erasures. An organizer is identified by the venues of its API key, and an empty list means
+// all venues.
 //
-// A node checks an organizer's share before it proposes. The state machine enforces only the total, so that replicas of all releases
-// agree, and a restore never fails because of a share.
+// A node checks the share before it proposes. The state machine enforces only the total, so that replicas of all releases agree,
+// and a restore never fails because of a share.
 
-// reservedSlots is how many of the last slots are only for organizers without an open erasure. Otherwise ten keys with different
-// venues, or one key for all venues, could take all slots.
+// reservedSlots are only for organizers without an open erasure. Otherwise ten keys with different venues, or one key for all
+// venues, could take all slots.
 const reservedSlots = directory.MaxOpenErasures / 10
 
-// checkShare returns an error unless an organizer may open another erasure. An organizer may use half of the slots that other
-// organizers leave free. An open erasure counts as the organizer's own even if it covers only some of the organizer's venues. That is
-// because a call from a web page is limited to the venues that allow the page's origin, so one API key can appear with several lists of
-// venues.
+// checkShare lets an organizer use half of the slots that others leave free. An erasure of only some of its venues counts as its
+// own, because a call from a web page is limited to the venues that allow the page's origin.
 func checkShare(organizer []string, open []*directory.Erasure) error {
 	own := 0
 	free := directory.MaxOpenErasures - len(open)
@@ -38,7 +35,7 @@ func checkShare(organizer []string, open []*directory.Erasure) error {
 		}
 	}
 	if own == 0 {
-		return nil // an organizer's first erasure may take any free slot
+		return nil
 	}
 	onlyReservedLeft := free <= reservedSlots
 	hasHalf := len(organizer) > 0 && own >= free // an organizer with all venues is not limited to half
@@ -52,8 +49,7 @@ func overloaded(format string, args ...any) error {
 	return replicas.NotApplied(fmt.Errorf("%w: %s", outcome.ErrOverload, fmt.Sprintf(format, args...)))
 }
 
-// lock lets this process add one erasure of an organizer at a time, so that concurrent calls exceed a share by at most one for each
-// other node.
+// lock serializes an organizer's erasures in this process, so that concurrent calls exceed a share by at most one for each other node.
 func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), err error) {
 	stored, _ := s.adding.LoadOrStore(strings.Join(organizer, ","), make(chan struct{}, 1))
 	slot := stored.(chan struct{})
@@ -68,14 +64,14 @@ func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), 
 	return nil, overloaded("too many erasures of the caller are being recorded")
 }
 
-// rotation schedules erasures round-robin: by their first venue, and then by their whole list of venues. So an organizer gets
-// no more turns than it has venues, however many keys it has. The zero value is ready to use.
+// rotation schedules erasures round-robin, by first venue and then by the whole list of venues. So an organizer gets no more
+// turns than it has venues, however many keys it has. The zero value is ready to use.
 type rotation struct {
-	turns         int            // how many turns have been given
+	turns         int
 	venues, lists map[string]int // the number of the last turn, by first venue and by list of venues
 }
 
-// next returns the erasure whose turn it is. Among erasures with the same venues, it takes the first. waiting must not be empty.
+// next takes the first among erasures with the same venues. waiting must not be empty.
 func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
 	r.turns++
 	if r.turns == 1 {
@@ -83,7 +79,6 @@ func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
 		r.lists = make(map[string]int)
 	}
 
-	// Choose the erasure whose first venue has waited longest for a turn and, after that, whose list of venues has.
 	venue := func(e *directory.Erasure) string { return cmp.Or(e.Venues...) }
 	list := func(e *directory.Erasure) string { return strings.Join(e.Venues, ",") }
 	e := slices.MinFunc(waiting, func(a, b *directory.Erasure) int {

@@ -12,39 +12,31 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This file recognizes the person whom an erasure is about, its "subject". The erasure must not itself store the holder id or e-mail
-// address that it removes, so it stores a keyed hash, and each candidate text is hashed for comparison. An erased holder id is
-// replaced with a pseudonym.
-//
-// An erasure is of one of three kinds: by holder id, by e-mail address, or of all buyers of an event. A "guest" is a buyer without an
-// account, whose holder id at each venue is derived from their confirmed address.
-
 // key is the cluster's secret for everything that an erasure stores about a person.
 type key [32]byte
 
-// sum returns the HMAC of some texts. purpose keeps the hashes of different uses apart.
+// sum returns an HMAC. purpose keeps different uses apart.
 func (k key) sum(purpose string, pieces ...string) [32]byte {
 	h := hmac.New(sha256.New, k[:])
 	h.Write([]byte(strings.Join(append([]string{purpose}, pieces...), "\x00")))
 	return [32]byte(h.Sum(nil))
 }
 
-// id identifies the key without revealing it.
 func (k key) id() [8]byte {
 	sum := k.sum("id")
 	return [8]byte(sum[:])
 }
 
-// keyOfEvent derives a key from the secret of an event. A cluster uses its oldest event, so that a backup from before its first
-// erasure can derive the key too.
+// keyOfEvent derives a key from an event's secret. A cluster uses its oldest event.
 func keyOfEvent(p *directory.Placement) key { return key(p.Create.Secret).sum("erasure key") }
 
-// subject recognizes the person of one erasure, by a keyed hash. Use it from one goroutine.
+// subject recognizes the person of one erasure by a keyed hash, because the erasure must not store the holder id or address that
+// it removes. Use it from one goroutine.
 type subject struct {
 	*directory.ErasureSpec
-	hashes, pseudonyms hash.Hash       // keyed for this erasure alone, so that two erasures of one person look unrelated
-	buf                [32]byte        // reused for the result of digest
-	guestIDs           map[string]bool // the holder ids that confirming the address gives, at the venues in scope
+	hashes, pseudonyms hash.Hash // keyed for this erasure alone, so that two erasures of one person look unrelated
+	buf                [32]byte
+	guestIDs           map[string]bool // the person's holder ids as a guest, at the venues in scope
 }
 
 func newSubject(k key, e *directory.ErasureSpec) *subject {
@@ -52,7 +44,6 @@ func newSubject(k key, e *directory.ErasureSpec) *subject {
 	return &subject{ErasureSpec: e, guestIDs: map[string]bool{}, hashes: hmac.New(sha256.New, hashes[:]), pseudonyms: hmac.New(sha256.New, pseudonyms[:])}
 }
 
-// addVenue makes the subject match the holder id that the person has at a venue, as a guest with a confirmed address.
 func (s *subject) addVenue(venue string) {
 	if s.Guest != [32]byte{} {
 		s.guestIDs[guests.HolderAt(s.Guest, venue)] = true
@@ -61,7 +52,7 @@ func (s *subject) addVenue(venue string) {
 
 func isAddress(text []byte) bool { return bytes.IndexByte(text, '@') > 0 }
 
-// digest returns the keyed hash of a text. The result is valid until the next call. E-mail addresses are case-insensitive.
+// digest ignores the case of e-mail addresses. The result is valid until the next call.
 func (s *subject) digest(h hash.Hash, text []byte) []byte {
 	if isAddress(text) {
 		text = bytes.ToLower(text)
@@ -81,13 +72,13 @@ func (s *subject) is(text []byte) bool {
 	case directory.OfEmail:
 		return isAddress(text) && s.hash(text) == s.Subject
 	}
-	return false // the erasure of an event names no person
+	return false
 }
 
-// owns reports whether a record of an event in scope is to be erased. email is that of its order, if it has one.
+// owns reports whether a record of an event in scope is to be erased. email is its order's, if any.
 func (s *subject) owns(holder []byte, email string) bool {
 	if s.Kind == directory.OfEvent {
-		return true // it covers all buyers
+		return true
 	}
 	if s.is(holder) || s.guestIDs[string(holder)] {
 		return true

@@ -20,24 +20,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file turns a change of an event's settings into one command for its group's log, and collects warnings for the caller. Settings
-// count against the venue's quota, which is reserved before the command is committed.
-//
-// ref is this node's copy of the event before the change, and "next" is its settings afterwards. "Meta" is the encoded settings. A
-// command is "Priced" if it changes prices. A "channel" keeps seats for some buyers, as in a presale.
-
-// Change is a change of an event's settings.
 type Change struct {
 	Override bool                       // make the change even if it breaks the waiting room's guarantee of tickets
 	Apply    func(*settings.Spec) error // edits a copy of the settings
-	// An event stores vouchers both in its settings and in a separate list. Vouchers names the codes from that list that Apply may
-	// edit. They are added to the copy of the settings that Apply gets.
+	// Vouchers names the codes of the event's separate voucher list that are added to the copy for Apply to edit.
 	Vouchers []string
 	Nights   []string // the events that a new waiting room of the series is for; empty: all whose sale has not ended
 }
 
-// PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
-// The caller sets the command's idempotency key.
+// PlanChange reserves the venue's quota, and returns the command that applies change. The caller sets the command's idempotency key.
 func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change Change) (*boxoffice.ChangeEvent, []chart.Problem, error) {
 	planned, err := m.plan(ctx, ref, change)
 	if err != nil {
@@ -52,7 +43,7 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change Cha
 	return planned.cmd, planned.warnings, m.reserve(ctx, ref, planned.cmd.Meta, planned.cmd.Priced, directory.Footprint{})
 }
 
-// plannedChange is a change that has passed its checks, but has reserved no quota yet.
+// plannedChange has passed its checks, but has reserved no quota yet.
 type plannedChange struct {
 	cmd      *boxoffice.ChangeEvent
 	next     *settings.Settings // with the vouchers as the change has left them, wherever they are stored
@@ -60,10 +51,8 @@ type plannedChange struct {
 	room     plannedRoom
 }
 
-// plan validates a change, and builds its command and its warnings. It reserves no quota, so previews use it too.
+// plan reserves no quota, so previews use it too.
 func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
-	// Apply the change to a copy of the settings. Vouchers are stored either in the settings or in a separate list of the event.
-	// vouchers.Begin lets the change edit both kinds as settings, and voucherEdit.Finish below stores them again.
 	voucherEdit, editableVouchers, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {
 		return nil, err
@@ -77,7 +66,6 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		return nil, err
 	}
 
-	// Derive what the state machine enforces: the times of the sale, the rules for claims, and the waiting room.
 	cmd.OffsaleAt, err = saleEndAfter(ref, next)
 	if err != nil {
 		return nil, err
@@ -96,7 +84,6 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		return nil, err
 	}
 
-	// Work out the warnings that depend on the event's state, and encode the settings.
 	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)
 	if err != nil {
 		return nil, err
@@ -134,8 +121,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	return &plannedChange{cmd: cmd, next: next, warnings: slices.Concat(warnings, seatWarnings, voucherEdit.Warnings(next)), room: room}, nil
 }
 
-// SpecOf returns a copy of an event's settings for a change. It lists every channel, but only with its presale, not its seats or the
-// secret key that buyers present.
+// SpecOf returns a copy of an event's settings for a change. It lists every channel with its presale, but without its seats or key.
 func SpecOf(ref *catalog.Event) (settings.Spec, error) {
 	spec, err := ref.Settings.DeepCopy()
 	if err != nil {
@@ -153,7 +139,6 @@ func SpecOf(ref *catalog.Event) (settings.Spec, error) {
 	return spec, err
 }
 
-// changed returns the checked settings after a change, and writes the changes of channels to channels.
 func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*settings.Spec) error, channels *inventory.ChannelChanges) (*settings.Settings, error) {
 	spec, err := SpecOf(ref)
 	if err != nil {
@@ -181,15 +166,13 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	return next, m.checkChange(ctx, ref, next)
 }
 
-// checkChange rejects valid settings that this event cannot change to. It checks only what differs, so that a new name
-// is not rejected because of a price that the current payment methods do not accept.
+// checkChange checks only what differs, so that a new name is not rejected because of a price that the current payment methods do
+// not accept.
 func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
 	was := &ref.Settings
 	if err := cmp.Or(m.awaitProducts(ctx, next), m.ensureGuestSecret(ctx, next)); err != nil {
 		return err
 	}
-	// An "orphan" is a single free seat that a claim would leave between taken seats. Preventing orphans needs the seating plan, which
-	// knows the neighbours of each seat.
 	lacksSeatingPlan := ref.PlanSum == [32]byte{}
 	restrictsOrphans := settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow]
 	if lacksSeatingPlan && next.Orphans != was.Orphans && restrictsOrphans {
@@ -204,15 +187,15 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 		}
 	}
 
-	// EventID derives an id from the settings' venue, date, time and space. If it differs, the event moves, and its new time must be free.
+	// The derived id differs only if the venue, date, time or space does.
 	if next.EventID() == was.EventID() {
 		return nil
 	}
 	return checkTimeIsFree(ctx, m.Catalog, next, ref.ID)
 }
 
-// newlyUnpriced returns the categories that lack a price only with the settings next. An event of an earlier release may lack some
-// already, which must not prevent other changes: they are not on sale.
+// newlyUnpriced returns the categories that lack a price only with next. An event of an earlier release may lack some already.
+// They are not on sale, and must not prevent other changes.
 func newlyUnpriced(ref *catalog.Event, next *settings.Settings) []string {
 	return slices.DeleteFunc(next.Unpriced(ref.Chart), func(category string) bool { return slices.Contains(ref.Prices.Unpriced, category) })
 }

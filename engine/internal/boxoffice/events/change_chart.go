@@ -22,15 +22,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file plans the move of an event to another chart, or seat map, while it may be on sale. Seats that stay keep their internal
-// numbers, so holds and bookings remain valid. A chart's "plan" is the form in which the state machine searches it for the best seats.
-// Charts and plans are identified by their SHA-256 "sums".
-//
-// ref is this node's copy of the event before the move. The event's chart "grows": its index still has the seats that were removed,
-// and Shown returns the chart as buyers see it.
+// An event can move to another chart while it is on sale. Seats that stay keep their numbers, so holds and bookings remain valid.
+// The event's chart therefore "grows": its index still has the removed seats, and Shown returns it as buyers see it.
 
-// Move says which chart an event moves to. Renamed and RenamedCategories map old seat ids and category names to new ones. The fields
-// are documented at engine.ChartChange.
+// Move says which chart an event moves to. See engine.ChartChange for the fields.
 type Move struct {
 	ChartID, SHA256            string
 	Renamed, RenamedCategories map[string]string
@@ -38,12 +33,12 @@ type Move struct {
 	Override                   bool
 	// Upload replaces ChartID with a chart that is not stored. Only a preview can use it.
 	Upload *chart.Index
-	// Items replaces ChartID for a stock, which keeps its items and gets these too, unless it has them.
+	// Items replaces ChartID for a stock, and adds to its items.
 	Items []string
 }
 
-// PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
-// chart, and warnings about prices and what is lost. The caller sets the command's key.
+// PlanChart writes a chart and its seating plan to an event's group, and returns the command that moves the event. The caller
+// sets the command's key.
 func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
 	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum, Override: to.Override && ref.Settings.Guarantees()}
 	rand.Read(cmd.Epoch[:])
@@ -65,15 +60,13 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 		}
 	}
 
-	// Build the command.
 	plan := move.plan
 	newChart := move.index
 	next := move.next
 	cmd.Chart = move.sum
 
-	// Priced makes the state machine keep a copy of the old settings and chart, for the sales that were made with them. That is needed
-	// if prices change. It is also needed if seats are renamed in a series, because a season pass identifies its seat by the id that
-	// the seat had when it was sold.
+	// Priced makes the state machine keep the old settings and chart for the sales made with them. Renaming seats in a series
+	// needs that too, because a pass identifies its seat by the id that it had when sold.
 	onlyAddsItems := len(to.Items) > 0 && ref.Settings.HasPrices() // no sale can depend on their prices yet
 	changesPrices := !onlyAddsItems && (!ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart))
 	renamesSeatsInSeries := move.renames && ref.Settings.Series != ""
@@ -88,7 +81,6 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	cmd.SetRenamed(renamedPlaces(ref.Chart, newChart))
 	cmd.Merged = move.merged
 
-	// Reserve the quota, and copy the chart and its plan to the event's group.
 	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(newChart.Len()), Charts: []directory.ChartUse{use}}); err != nil {
 		return nil, nil, err
@@ -105,19 +97,18 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	return cmd, append(warnings, m.chargeWarnings(next)...), err
 }
 
-// chartMove is what an event would have after its move to another chart.
 type chartMove struct {
-	sum     [32]byte           // zero for an upload
-	plan    *shard.Chart       // the encoded seating plan
-	index   *chart.Index       // of the new chart, in which existing seats keep their numbers: see chart.Grown
-	next    *settings.Settings // the event's settings on the new chart
+	sum     [32]byte // zero for an upload
+	plan    *shard.Chart
+	index   *chart.Index // of the new chart, grown: see chart.Grown
+	next    *settings.Settings
 	merged  []boxoffice.MergedCategory
-	renames bool // some seat or area gets another id
+	renames bool
 	// unpriced lists the categories that still need a price. A preview only reports them, since it is how a caller learns of them.
 	unpriced []string
 }
 
-// checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
+// checkChart checks all that does not depend on the event's sales. It writes nothing.
 func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (*chartMove, error) {
 	if err := ref.Settings.NeedSeats("chart_id"); err != nil {
 		return nil, err
@@ -134,7 +125,6 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, err
 	}
 
-	// Number the new chart's seats so that existing seats keep their numbers.
 	plan, grown, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed, to.RenamedCategories)
 	switch {
 	case errors.Is(err, chart.ErrBadRename):
@@ -154,7 +144,6 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, input.Invalid("renamed_categories", "has %d new names that the event has or once had, at most %d are allowed", len(merged), boxoffice.MaxMerged)
 	}
 
-	// Check the event's prices on the new chart.
 	next := ref.Settings.OnChart(to.ChartID, grown, to.Renamed, to.RenamedCategories, to.Prices)
 	if err := cmp.Or(next.CheckPrices(grown.Shown()), next.CheckGuarantee(grown.Shown())); err != nil {
 		return nil, err
@@ -201,7 +190,6 @@ func mergedCategories(old, next *chart.Index, renamed map[string]string) (merged
 	return merged
 }
 
-// destination returns the chart of a move.
 func (m *Manager) destination(ctx context.Context, ref *catalog.Event, to Move) (sum [32]byte, x *chart.Index, err error) {
 	switch {
 	case len(to.Items) > 0:
@@ -219,13 +207,11 @@ func (m *Manager) destination(ctx context.Context, ref *catalog.Event, to Move) 
 	return sum, x, err
 }
 
-// sameLabel reports whether a seat has the same section, row and printed number in both charts.
 func sameLabel(old, next *chart.Index, seat uint32) bool {
 	return old.Seat(seat).Number == next.Seat(seat).Number && old.Row(seat) == next.Row(seat) && old.Section(seat) == next.Section(seat)
 }
 
-// renamedPlaces lists the seats and areas whose ids, labels or categories differ between the two charts. A seat's code is its number,
-// and an area's code packs its number with the quantity 1.
+// renamedPlaces lists the codes of the seats and areas whose ids, labels or categories differ.
 func renamedPlaces(old, next *chart.Index) (codes []uint32) {
 	for seat := range uint32(old.Len()) {
 		if old.ID(seat) != next.ID(seat) || old.Category(seat) != next.Category(seat) || !sameLabel(old, next, seat) {
@@ -240,18 +226,16 @@ func renamedPlaces(old, next *chart.Index) (codes []uint32) {
 	return codes
 }
 
-// lockPlanning waits until no other chart change of the caller's organizer is being planned. A new plan takes as much memory as its
-// chart, before any quota can count it.
+// lockPlanning lets an organizer plan one chart change at a time. A new plan takes as much memory as its chart, before any quota
+// can count it.
 func (m *Manager) lockPlanning(ctx context.Context) (done func(), err error) {
 	return awaitTurn(ctx, &m.planning, strings.Join(m.Venues(ctx), ","))
 }
 
-// LockItems waits until no other caller of this node adds items to a stock of the same venue.
 func (m *Manager) LockItems(ctx context.Context, stock *catalog.Event) (done func(), err error) {
 	return awaitTurn(ctx, &m.addingItems, stock.Settings.VenueID)
 }
 
-// awaitTurn takes the lock with this name, which it creates on first use.
 func awaitTurn(ctx context.Context, locks *sync.Map, name string) (done func(), err error) {
 	v, _ := locks.LoadOrStore(name, make(chan struct{}, 1))
 	turn := v.(chan struct{})
@@ -261,7 +245,6 @@ func awaitTurn(ctx context.Context, locks *sync.Map, name string) (done func(), 
 	return func() { <-turn }, nil
 }
 
-// sameCategories reports whether every seat and area of the old chart has the same category in the new chart x.
 func sameCategories(old, x *chart.Index) bool {
 	for n := range uint32(old.Len()) {
 		if old.Category(n) != x.Category(n) {

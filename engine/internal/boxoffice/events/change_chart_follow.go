@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// renamedWithKept returns the caller's renamings, and adds those of the seats and areas that are blocked, in a channel or priced
-// individually, and that have only another id on the chart next. As new places, these would go on general sale at their category's
-// price. Held and booked seats need no such help: without a renaming, the log rejects the move.
+// renamedWithKept adds to the caller's renamings the seats and areas that are blocked, in a channel or priced individually, and
+// that only change their id. As new places, they would go on general sale at their category's price. For held and booked seats,
+// the log rejects the move instead.
 func renamedWithKept(ctx context.Context, ref *catalog.Event, next *chart.Index, given map[string]string) (map[string]string, error) {
 	successors := ref.Chart.Successors(next)
 	chosen := make(map[string]bool, len(given))
@@ -40,7 +40,6 @@ func renamedWithKept(ctx context.Context, ref *catalog.Event, next *chart.Index,
 	return successors, err
 }
 
-// isKeptSeat reports whether an id is that of a seat that is blocked, in a channel or priced individually.
 func isKeptSeat(v txn.View, id string) bool {
 	seat, isSeat := v.Chart.Find(id)
 	if !isSeat {

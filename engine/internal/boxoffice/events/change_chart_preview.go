@@ -14,12 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file previews the move of an event to another chart. ref is this node's copy of the event, with its present chart. Seats keep
-// their numbers across charts, so that chart's index also has the seats that earlier moves have removed, and Shown returns it as
-// buyers see it. A "plan" is the form in which the state machine searches a chart for seats.
-
-// PreviewChart checks a move as PlanChart and the log would, and writes nothing. res.Err is the log's reason to reject it. Quotas
-// are not checked, because only a reservation does that.
+// PreviewChart checks a move as PlanChart and the log would, except for quotas, and writes nothing. res.Err is the log's reason
+// to reject it.
 func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move) (p preview.ChartChange, res shard.Result, err error) {
 	done, err := m.lockPlanning(ctx)
 	if err != nil {
@@ -39,7 +35,6 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 		return p, res, err
 	}
 
-	// Count the seats that the new chart has, adds and removes.
 	shown := move.index.Shown()
 	p.Seats = shown.Len()
 	p.Warnings = append(p.Warnings, m.chargeWarnings(move.next)...)
@@ -55,7 +50,6 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	}
 	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
 
-	// Check the move against the event's sales, and list the taken seats whose labels change.
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		res = shard.Result{}
 		if v.Version != ref.Version {
@@ -64,7 +58,7 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 		}
 		res.Err = v.Office.RefuseChart(v.Now, v.No, plan, &res)
 		if ev := v.Inventory(); res.Err == nil && ev.Guarantees(v.Now) && !to.Override {
-			// The waiting room has guaranteed tickets to some buyers, so enough places must stay on general sale.
+			// Enough places must stay on general sale for the tickets that the waiting room has guaranteed.
 			res.Err = ev.RefusePromised(v.Now, nil, ev.GeneralLostToChart(plan), &res.Outcome)
 		}
 		res.Version = v.Inventory().Version()
@@ -82,7 +76,7 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	return p, res, err
 }
 
-// standingIn counts the places that an event's areas would have in a plan. Adjustments outlast the move, so the chart alone cannot tell.
+// standingIn counts the places of an event's areas in a plan. Adjustments outlast the move, so the chart alone cannot tell.
 func standingIn(ev *inventory.Event, plan *seating.Plan) (places int) {
 	for area := range plan.Areas() {
 		places += int(ev.CapacityIn(plan, uint32(area)))

@@ -20,11 +20,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file previews a change of an event's settings: it runs the checks, writes nothing, and lists what would differ. A "channel"
-// reserves seats for buyers who know its key.
-
-// PreviewChange returns the differences and warnings of a change. It makes the same checks as the real change, except for quotas. If
-// the state machine would reject the change, it sets res.Err to the reason.
+// PreviewChange checks a change, except for quotas, and writes nothing. res.Err is the log's reason to reject it.
 func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, change Change, res *shard.Result) ([]preview.Difference, []chart.Problem, error) {
 	p, err := m.plan(ctx, ref, change)
 	if err != nil {
@@ -48,7 +44,7 @@ func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, change 
 	return found, p.warnings, cmp.Or(fromErr, toErr, err)
 }
 
-// documentOf returns the settings as JSON, without those that are derived.
+// documentOf leaves out the derived settings.
 func documentOf(s *settings.Settings) (json.RawMessage, error) {
 	return json.Marshal(struct {
 		*settings.Spec
@@ -56,9 +52,8 @@ func documentOf(s *settings.Settings) (json.RawMessage, error) {
 	}{&s.Spec, s.Presales})
 }
 
-// differences compares two JSON values, of which either may be nil for absent, and lists where they differ below path. It descends
-// into objects, but treats two things as single values: an amount of money, and an entry of a setting that is added or removed, such
-// as a fee.
+// differences compares two JSON values, where nil means absent. An amount of money counts as a single value, and so does an entry
+// of a setting that is added or removed, such as a fee.
 func differences(path []string, from, to json.RawMessage) (found []preview.Difference) {
 	if slices.Equal(from, to) {
 		return nil
@@ -67,7 +62,7 @@ func differences(path []string, from, to json.RawMessage) (found []preview.Diffe
 	_, _ = json.Unmarshal(from, &fromFields), json.Unmarshal(to, &toFields) // a map stays nil if its value is not an object
 	isAmount := len(fromFields) == 2 && fromFields["amount"] != nil && fromFields["currency"] != nil
 	neitherIsObject := fromFields == nil && toFields == nil
-	isEntry := len(path) > 1 // the first element of path names a setting
+	isEntry := len(path) > 1
 	isAddedOrRemoved := from == nil || to == nil
 	isAddedOrRemovedEntry := isEntry && isAddedOrRemoved
 	if isAmount || neitherIsObject || isAddedOrRemovedEntry {
@@ -92,10 +87,9 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 		if c.End {
 			found = append(found, preview.Difference{Path: []string{"channels", c.Name}, From: json.RawMessage("{}")})
 		} else if c.Hash != [16]byte{} && c.Hash != ev.KeyOf(c.Name) {
-			note("key", "true") // the channel gets a new key, which is not shown
+			note("key", "true") // the new key is not shown
 		}
 
-		// Compare the seats after the change with those before it. The number removed follows from had + added - removed = after.
 		seats := seatsGiven(ev, &c)
 		had := counts[c.Name]
 		after := len(seats)
@@ -110,7 +104,7 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 	return found
 }
 
-// seatsGiven lists the seats that a change gives its channel: the named seats, and the optional seats (IfFree) that it can get.
+// seatsGiven includes the optional seats (IfFree) that the channel can get.
 func seatsGiven(ev *inventory.Event, c *inventory.ChannelChange) []uint32 {
 	named := slices.Collect(c.Seats.All())
 	var optional []uint32

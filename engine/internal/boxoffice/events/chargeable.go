@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file checks that the payment providers can charge an event's prices.
-
-// setRounding turns on rounding to amounts that a card can be charged, if the currency needs it.
 func setRounding(s *settings.Settings) {
 	s.Rounded = payment.Step(s.Pricing().Currency()) > 1
 }
@@ -29,7 +26,6 @@ func (m *Manager) checkCharges(s *pricing.Settings) error {
 	return nil
 }
 
-// whyNotCharged returns the reason of each payment method that rejects a price. Only a payment.PriceChecker can reject one.
 func (m *Manager) whyNotCharged(price payment.Money) (why []string) {
 	for _, method := range input.SortedKeys(m.Providers) {
 		if p, ok := m.Providers[method].(payment.PriceChecker); ok && price.Amount > 0 {
@@ -41,7 +37,6 @@ func (m *Manager) whyNotCharged(price payment.Money) (why []string) {
 	return why
 }
 
-// chargeWarnings warns once of each price that some buyers cannot pay, and of fixed fees that are rounded.
 func (m *Manager) chargeWarnings(s *settings.Settings) (warnings []chart.Problem) {
 	seen := make(map[payment.Money]bool)
 	for price, field := range s.Pricing().ForPlaces() {

@@ -1,5 +1,6 @@
-// Package events manages the life of an event: its creation with its waiting room, changes of its settings, date and
-// chart, the live figures of its sale, its end and its deletion. Package settings has the checks that need no state.
+// Package events manages the life of an event: its creation with its waiting room, changes of its settings, date and chart, the
+// live figures of its sale, its end and its deletion. Package settings has the checks that need no state. An event's "meta" is
+// its encoded settings.
 package events
 
 import (
@@ -33,17 +34,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file is the first half of an event's creation. Create checks the settings, and commits a "placement" to the directory: a record
-// that reserves the event's id and assigns it to a Raft group. Finish, in create_finish.go, later creates the event in that group.
-//
-// An event's "epoch" is a random value, unless the request has an idempotency key. It is then derived from the key, which lets a retry
-// recognize its own event. "Meta" is the encoded settings, and a chart is identified by its SHA-256 "sum". A "standalone" event has no
-// chart of its own.
-
-// directoryGroup is the number of the Raft group that lists all events and charts.
 const directoryGroup = 0
 
-// Manager creates events and plans their changes.
 type Manager struct {
 	Replicas  *replicas.Set
 	Charts    *catalog.ChartStore
@@ -59,9 +51,8 @@ type Manager struct {
 	addingItems sync.Map // a lock for each venue: see LockItems
 }
 
-// Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
-// when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about prices,
-// vouchers and guests.
+// Create checks an event's settings and commits its "placement", the directory's record that reserves the id and assigns a group.
+// Finish does the rest, when the catalog first looks the event up. Create returns the settings as they are stored.
 func (m *Manager) Create(ctx context.Context, spec *settings.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
 	set, err := m.newSettings(ctx, *spec, key)
 	if err != nil {
@@ -80,8 +71,8 @@ func (m *Manager) Create(ctx context.Context, spec *settings.Spec, key txn.Key) 
 	return created, nil, err
 }
 
-// createdBefore handles a retry that was rejected, for example because the chart has changed since the first attempt. It returns
-// the settings of the event that the first attempt created, or the rejection if there is none.
+// createdBefore handles a retry that was rejected, for example because the chart has changed since. It returns the settings of
+// the first attempt's event, or the rejection if there is none.
 func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key txn.Key, rejection error) (*settings.Settings, error) {
 	id := set.EventID()
 	var placement *directory.Placement
@@ -100,7 +91,6 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 		return nil, rejection
 	}
 
-	// The retry must also have the same settings.
 	first, err := settings.Read(id, placement.Create.Meta)
 	if err != nil {
 		return nil, err
@@ -115,8 +105,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	return &first, nil
 }
 
-// isEpochOfKey reports whether an event's epoch was derived from an idempotency key. With MayRetryAnonymous, the first attempt may have
-// derived it without the caller's name.
+// isEpochOfKey allows, with MayRetryAnonymous, for a first attempt without the caller's name.
 func isEpochOfKey(epoch [16]byte, eventID string, key txn.Key) bool {
 	if epoch == keyEpoch(key.Caller, eventID, key.Value) {
 		return true
@@ -124,9 +113,7 @@ func isEpochOfKey(epoch [16]byte, eventID string, key txn.Key) bool {
 	return key.MayRetryAnonymous && epoch == keyEpoch("", eventID, key.Value)
 }
 
-// create does the work of Create, for settings that have passed the checks that need no state.
 func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *settings.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
-	// Check the settings against the chart.
 	sum, err := m.chartOf(ctx, set)
 	if err != nil {
 		return nil, nil, err
@@ -143,7 +130,6 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 		return nil, nil, err
 	}
 
-	// Build the placement, which is the directory's record of the new event, and commit it.
 	assignment, err := newPlacement(set, sum, key)
 	if err != nil {
 		return nil, nil, err
@@ -156,7 +142,6 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 	if err != nil {
 		return nil, nil, err
 	}
-	// The plan is the form of the chart in which the state machine searches for the best seats.
 	assignment.Create.Plan, err = m.Charts.PutPlan(ctx, index)
 	if err != nil {
 		return nil, nil, err
@@ -170,8 +155,8 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 	return set, warnings, m.assignGroup(ctx, assignment, key)
 }
 
-// chartOf returns the chart of a new event. A standalone event gets an empty one, so that nothing else needs a case for it. A stock
-// begins with the items that it has prices for.
+// chartOf gives a standalone event an empty chart, so that nothing else needs a case for it. A stock begins with the items that
+// it has prices for.
 func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.ChartSum, error) {
 	if set.ChartID != "" {
 		return m.Catalog.ChartForEvent(ctx, set.ChartID, "")
@@ -184,11 +169,9 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 	return m.putItems(ctx, "prices", nil, input.SortedKeys(set.Prices))
 }
 
-// assignGroup commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
-// same epoch finds the first one's event.
+// assignGroup is safe to retry: a second placement with the same epoch finds the first one's event.
 func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEvent, key txn.Key) error {
 	id := assignment.Create.ID
-	// Keep the new event out of the groups whose replicas have stopped.
 	assignment.Avoid = m.Replicas.HaltedGroups()
 	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, assignment)) }
 	err := commit()
@@ -215,14 +198,13 @@ func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEv
 	}
 	// This process may still know an earlier event with the id.
 	if ref := m.Catalog.Cached(id); ref != nil {
-		// Current checks the cached event against the state, and drops it from the cache if it was deleted.
+		// Current drops a deleted event from the cache.
 		_, _ = m.Catalog.Current(ctx, ref)
 	}
 	return replicas.Applied(m.Replicas.AwaitWrites(ctx, directoryGroup))
 }
 
-// newPlacement returns the command that places the event in the directory. The epoch is derived from the idempotency key,
-// if there is one, so a retry is recognised however late it comes.
+// newPlacement derives the epoch from the idempotency key, if there is one, so a retry is recognised however late it comes.
 func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory.PlaceEvent, error) {
 	meta, err := set.Encode()
 	if err != nil {
@@ -233,7 +215,7 @@ func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory
 	rand.Read(p.Create.Secret[:])
 	rand.Read(p.Create.Epoch[:])
 	if key.MayRetryAnonymous { // the first attempt may have been sent without the caller's name
-		key.Caller = "" // the same request gives the same event, with or without a caller's name
+		key.Caller = ""
 	}
 	if key.Value != "" {
 		p.Create.Epoch = keyEpoch(key.Caller, p.Create.ID, key.Value)
@@ -241,7 +223,6 @@ func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory
 	return p, nil
 }
 
-// checkPossible rejects a new event that conflicts with the payment methods or other events.
 func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	if err := m.checkCharges(set.Pricing()); err != nil {
 		return err
@@ -264,7 +245,7 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	return err
 }
 
-// ensureGuestSecret creates the secret that signs guests' tokens if the settings need it, so that no buyer waits for that in a sale.
+// ensureGuestSecret creates the secret for guests' tokens early, so that no buyer waits for that in a sale.
 func (m *Manager) ensureGuestSecret(ctx context.Context, set *settings.Settings) error {
 	if !set.GuestCheckout && !set.ConfirmEmail && set.MailTo == "" {
 		return nil
@@ -273,22 +254,20 @@ func (m *Manager) ensureGuestSecret(ctx context.Context, set *settings.Settings)
 	return err
 }
 
-// keyEpoch returns the epoch of an event that a caller creates with an idempotency key.
 func keyEpoch(caller, eventID, key string) [16]byte {
 	h := sha256.Sum256([]byte("epoch\x00" + caller + "\x00" + eventID + "\x00" + key))
 	return [16]byte(h[:])
 }
 
-// saleEnd returns when a new event's sale ends, in unix ms, or 0 for never. If the settings name no end, it is the end of the event's
-// day, so a past event is created with its sale over.
+// saleEnd returns when a new event's sale ends, in unix ms, or 0 for never. The default is the end of the event's day, so a past
+// event is created with its sale over.
 func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
 	now := time.UnixMilli(m.Replicas.Reader(directoryGroup).Now())
 	chosenEnd, chosen := set.ChosenOffsale()
 	if !chosen {
 		return set.DefaultOffsale()
 	}
-	// Reject an explicit offsale_at that has passed while the event's day has not. An end that is relative to the event's start is
-	// accepted even if it has passed, so that a whole day's time slots can be created at noon.
+	// An end relative to the event's start may have passed, so that a whole day's time slots can be created at noon.
 	explicitEndHasPassed := set.OffsaleAt != nil && !now.Before(chosenEnd)
 	if explicitEndHasPassed && now.Before(set.EndOfDay()) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
@@ -302,7 +281,6 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 	return max(chosenEnd.UnixMilli(), 1), nil
 }
 
-// isPlaced reports whether the directory has the event.
 func (m *Manager) isPlaced(ctx context.Context, eventID string) (placed bool, err error) {
 	if err := m.Replicas.AwaitWrites(ctx, directoryGroup); err != nil {
 		return false, err

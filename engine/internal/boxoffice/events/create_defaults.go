@@ -17,8 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// newSettings validates the settings of a new event. What the spec leaves out comes from other events: the time zone from those of its
-// venue, and the waiting room from those of its series.
+// newSettings takes what the spec leaves out from other events: the time zone from the venue's, and the waiting room from the series'.
 func (m *Manager) newSettings(ctx context.Context, spec settings.Spec, key txn.Key) (*settings.Settings, error) {
 	if spec.WithoutWaitingRoom && spec.WaitingRoom != nil {
 		return nil, input.Invalid("without_waiting_room", "cannot be combined with waiting_room")
@@ -57,7 +56,7 @@ func (m *Manager) newSettings(ctx context.Context, spec settings.Spec, key txn.K
 	return m.inRoomOfSeries(ctx, spec, set)
 }
 
-// firstAttempt returns the settings with which the request's idempotency key has already placed the event, or nil.
+// firstAttempt returns the settings with which key has already placed the event, or nil.
 func (m *Manager) firstAttempt(spec *settings.Spec, key txn.Key) (*settings.Settings, error) {
 	id := (&settings.Settings{Spec: *spec}).EventID()
 	var placement *directory.Placement
@@ -69,7 +68,7 @@ func (m *Manager) firstAttempt(spec *settings.Spec, key txn.Key) (*settings.Sett
 	return &first, err
 }
 
-// zoneOfVenue returns the one time zone of a venue's events, or "" if it has none.
+// zoneOfVenue returns "" if the venue's events give no zone.
 func (m *Manager) zoneOfVenue(venue string) (string, error) {
 	zones, err := m.ZonesOf(venue)
 	if err != nil || len(zones) == 0 {
@@ -78,7 +77,6 @@ func (m *Manager) zoneOfVenue(venue string) (string, error) {
 	return zones[0], RequireOneZone(zones)
 }
 
-// RequireOneZone returns an *invalid.FieldError if the result of ZonesOf leaves the zone of a new event open.
 func RequireOneZone(zones []string) error {
 	if len(zones) > 1 {
 		return input.Invalid("timezone", "is required, because the venue has events in %s", strings.Join(zones, " and "))
@@ -86,12 +84,11 @@ func RequireOneZone(zones []string) error {
 	return nil
 }
 
-// zoneWitnesses is how many of a venue's events ZonesOf reads. It bounds the cost of a new event at a venue that has had thousands.
+// zoneWitnesses bounds the cost of a new event at a venue that has had thousands.
 const zoneWitnesses = 20
 
-// ZonesOf returns the distinct time zones of the events that a venue has created last, as this node's replicas have them. Cancelled
-// events count only if there are no others, since their zone cannot be corrected. Stocks and standalone waiting rooms take place nowhere, and
-// never count.
+// ZonesOf returns the time zones of a venue's newest events, from this node's replicas. Cancelled events count only if there are
+// no others, since their zone cannot be corrected. Stocks and standalone waiting rooms never count.
 func (m *Manager) ZonesOf(venue string) (zones []string, _ error) {
 	var newest []*directory.Listed
 	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
@@ -122,7 +119,7 @@ func (m *Manager) ZonesOf(venue string) (zones []string, _ error) {
 	return slices.Compact(zones), nil
 }
 
-// inRoomOfSeries returns the settings of spec with the waiting room of its series, or set if the series has none.
+// inRoomOfSeries returns set unchanged if the series has no waiting room.
 func (m *Manager) inRoomOfSeries(ctx context.Context, spec settings.Spec, set *settings.Settings) (*settings.Settings, error) {
 	sharing, err := m.inRoomWith(ctx, set, m.Venues(ctx))
 	if err != nil || len(sharing) == 0 {
@@ -139,15 +136,14 @@ func (m *Manager) inRoomOfSeries(ctx context.Context, spec settings.Spec, set *s
 	return set, err
 }
 
-// sibling is what a new event needs to know of another event.
 type sibling struct {
 	settings.Settings
 	offsale   int64 // unix ms; 0 for never
 	cancelled bool
 }
 
-// peek reads an event from this node's replicas without loading it. If its group does not have it yet, or has halted, the result is
-// the event as it was placed. It is nil for an event that has just been deleted.
+// peek reads an event from this node's replicas without loading it. It falls back on the placement if the group lacks the event
+// or has halted, and returns nil for a deleted event.
 func (m *Manager) peek(l *directory.Listed) (*sibling, error) {
 	var meta []byte
 	other := new(sibling)

@@ -15,12 +15,8 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file is the second half of an event's creation. The directory, Raft group 0, already has the event's "placement", which
-// reserves its id and names its group. Finish creates the event in that group. Any node may do so, and several may try at once.
-//
-// "Meta" is the event's encoded settings. A chart's "plan" is the form in which the state machine searches for the best seats.
-
-// Finish creates a placed event in its group, opens its waiting room, and marks it active in the directory.
+// Finish creates a placed event in its group, opens its waiting room, and activates it in the directory. Any node may do so, and
+// several may try at once.
 func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	var create shard.CreateEvent
 	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { create = d.CreationOf(p) }); err != nil {
@@ -35,8 +31,6 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return err
 	}
 
-	// Complete the command that creates the event. Limits.Offers holds the rules by which a waiting room holds seats for the "requests"
-	// that buyers make while they wait. A guest is a buyer without an account.
 	create.Limits = holdLimits(&set)
 	if set.WaitingRoom != nil || len(set.PerProduct()) > 0 { // other events need not decode their charts
 		x, err := m.Charts.Index(create.Chart)
@@ -46,15 +40,14 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		create.Limits = limitsOn(&set, x)
 	}
 	if set.WaitingRoom == nil {
-		// Without a waiting room, no guest can be waiting for the event, so this rule is not needed yet. Clearing it leaves the limits
-		// of most events empty, and empty limits are not stored.
+		// No guest can be waiting without a room. Clearing the rule leaves the limits of most events empty, and empty limits are
+		// not stored.
 		create.Limits.Guests.NoGuests = false
 	} else if len(create.Meta)+len(set.FirstChannels)+len(fields.Append(nil, &create.Limits)) > boxoffice.MaxCommand {
 		create.Limits.Offers = nil // the first request stores them with a command of their own
 	}
-	// A deleted event's id can be used again, so the id alone is ambiguous. The activation therefore includes the placement's nonce, a
-	// value that is unique to this placement. The event also gets a unique epoch, by which clients tell its seat versions from those of
-	// an earlier event with the same id.
+	// A deleted event's id can be used again. So the activation has the placement's nonce, and the event gets a unique epoch, by
+	// which clients tell its versions from an earlier event's.
 	activate := &directory.ActivateEvent{EventID: create.ID, Placement: p.Nonce()}
 	create.Epoch = directory.UniqueEpoch(&create)
 	create.Channels, err = set.InitialChannels()
@@ -62,8 +55,7 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
 	}
 
-	// Send the chart to the group, and create the event there. RetryIfDropped repeats both steps if the group drops the chart as unused
-	// in between.
+	// The group may drop the chart as unused before the event is created.
 	var res shard.Result
 	err = m.Charts.RetryIfDropped(ctx, group, func() (err error) {
 		if err = m.sendCharts(ctx, group, &create); err == nil {
@@ -83,7 +75,6 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		}
 	}
 
-	// Open the waiting room, and then activate the event.
 	if set.WaitingRoom != nil && !finishedElsewhere {
 		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil {
 			return err
@@ -104,7 +95,6 @@ func (m *Manager) exists(ctx context.Context, group int, create *shard.CreateEve
 	return err == nil && same
 }
 
-// sendCharts copies a new event's chart and plan to its group.
 func (m *Manager) sendCharts(ctx context.Context, group int, create *shard.CreateEvent) error {
 	if err := m.Charts.Copy(ctx, group, create.Chart); err != nil {
 		return err

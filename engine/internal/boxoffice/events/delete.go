@@ -14,21 +14,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file deletes events and charts. The directory, which is Raft group 0, lists all events and charts. An event's "placement" there
-// says which other group holds its seats and bookings.
-//
-// A placement's "nonce" tells it from earlier events that had the same id. replicas.Applied marks an error that occurs after the
-// deletion has taken effect.
-
-// Delete deletes an event in two steps. First its group, which has the bookings, accepts or rejects the deletion. Then the
-// directory (group 0) removes the event. If the second step fails, it is completed by a retry, by the creation of an event with
-// the same id, or by Reconcile.
+// Delete first asks the event's group, which has the bookings and may refuse, and then removes the event from the directory. If
+// the second step fails, a retry, the creation of an event with the same id, or Reconcile completes it.
 func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}
 
-	// Look the event up in the directory, which also recognizes a retry.
 	cmd := &boxoffice.DeleteEvent{ID: id, Key: key.OfSubject(id)}
 	var placement *directory.Placement
 	done := false
@@ -46,7 +38,6 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 		finishErr = m.Finish(replicas.WithoutCaller(ctx), placement)
 	}
 
-	// Delete the event in its group, and then in the directory.
 	cmd.Placement = placement.Nonce()
 	if _, err := m.Replicas.Commit(ctx, int(placement.Group), cmd); errors.Is(err, shard.ErrUnknownEvent) {
 		return cmp.Or(finishErr, err)
@@ -59,10 +50,8 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	return replicas.Applied(m.forget(ctx, id, int(placement.Group)))
 }
 
-// DeleteChart deletes a chart, or its old versions.
 func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions bool, key txn.Key) error {
-	// The directory must know which charts the events are on, even for events that changed charts before the cluster was upgraded.
-	// Reconcile reports that from each group.
+	// The directory must know which charts the events are on, even if they moved before the cluster was upgraded.
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}
@@ -93,9 +82,8 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	return replicas.Applied(m.forget(ctx, noEvent, directoryGroup))
 }
 
-// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The state machine checks ownership too,
-// but against all venues of the caller's organizer. The caller may be limited to fewer venues, by the web origin of the call or by an
-// API key for certain events.
+// checkDraftOwner rejects a caller who may not delete a chart's draft. The state machine checks against all venues of the
+// organizer, but a web origin or a key for certain events may limit the caller to fewer.
 func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
 	var draft *directory.Draft
 	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })
@@ -105,8 +93,7 @@ func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
 	return m.Catalog.CheckChartOwner(ctx, chartID)
 }
 
-// forget frees what this process has cached of an event that has changed in a group, and of deleted charts. Other nodes do that
-// at their next poll.
+// forget drops this process's cache of an event, and of deleted charts. Other nodes do so at their next poll.
 func (m *Manager) forget(ctx context.Context, id string, group int) error {
 	if err := cmp.Or(m.Replicas.AwaitWrites(ctx, group), m.Replicas.AwaitWrites(ctx, directoryGroup)); err != nil {
 		return err
@@ -118,7 +105,7 @@ func (m *Manager) forget(ctx context.Context, id string, group int) error {
 	return nil
 }
 
-// finishDeletion removes an event from the directory if its group has deleted it, and reports whether the id is free.
+// finishDeletion removes an event from the directory if its group has deleted it.
 func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err error) {
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return false, err

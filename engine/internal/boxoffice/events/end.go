@@ -14,19 +14,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the background job that a group's leader runs for events that are over or cancelled. It publishes a notification in the
-// feed when an event has ended. It also helps to cancel "bundles", which are bookings over several events. A bundle can be cancelled
-// only in its "home", the group of its first event. If a cancelled event has bundles whose home is another group, the job sends the
-// cancellations there.
-
-// PollInterval is how often leaders check for events that have ended.
 const PollInterval = 10 * time.Second
 
-// notifyWithin is how long after its end an event still gets a notification. It keeps an upgraded cluster from publishing
-// the end of every event that it ever had.
+// notifyWithin keeps an upgraded cluster from publishing the end of every event that it ever had.
 const notifyWithin = 7 * 24 * time.Hour
 
-// Watch starts the job for one group. It runs as long as term does.
+// Watch starts the job of a group's leader for events that are over or cancelled.
 func (m *Manager) Watch(term *jobs.Runner, group int) {
 	ctx := term.Context()
 	starts := make(map[uint32]cachedStart)
@@ -39,8 +32,8 @@ func (m *Manager) Watch(term *jobs.Runner, group int) {
 	})
 }
 
-// endEvents publishes which events of a group have ended. starts caches the start times of events whose sale is over but whose
-// notification is not due, so that their settings are not decoded at each poll.
+// endEvents publishes in the feed which events have ended. starts saves decoding the settings at each poll while a notification
+// is not due.
 func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]cachedStart) {
 	type event struct {
 		no      uint32
@@ -49,13 +42,13 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 		offsale int64
 	}
 
-	// Under the lock, copy the settings of the events that may need a notification.
+	// Copy the settings under the lock, and decode them without it.
 	now := m.Wall()
-	var over []event                                                    // the sales of these events are over
+	var over []event
 	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { // a replica that has halted ends nothing
 		for no := range uint32(o.Seats().Events()) {
 			if o.Seats().Archived(no) {
-				delete(starts, no) // it ended long ago, and stays out of memory
+				delete(starts, no)
 				continue
 			}
 			version := o.SettingsVersion(no)
@@ -72,7 +65,6 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 		}
 	})
 
-	// Decode the settings without the lock, and commit one command for the events that have ended.
 	cmd := &boxoffice.EndEvents{}
 	for _, ev := range over {
 		var s settings.Settings
@@ -93,14 +85,12 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 	}
 }
 
-// isTimeToNotify reports whether an event has ended within the last notifyWithin. An event counts as ended settings.EndsAfter after its
-// start.
 func isTimeToNotify(startsAt, now time.Time) bool {
 	since := now.Sub(startsAt)
 	return settings.EndsAfter <= since && since <= settings.EndsAfter+notifyWithin
 }
 
-// cancelElsewhere cancels bookings over several events whose first event is in another group.
+// cancelElsewhere cancels the bundles of cancelled events whose home is another group, since only the home can.
 func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
 	var found []records.Home
 	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
@@ -117,7 +107,6 @@ func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
 	}
 }
 
-// cancelBundle cancels a multi-event booking in the group that decides about it.
 func (m *Manager) cancelBundle(ctx context.Context, home records.Home) error {
 	if err := m.Replicas.CatchUp(ctx, home.Group, replicas.Linearizable); err != nil {
 		return err

@@ -9,15 +9,15 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// endOverdueSales ends the sales that have no end, once the day of their event is over. Earlier releases stored such events. known
-// caches their days by event number, so that settings are decoded once for each version.
+// endOverdueSales ends the sales without an end, which earlier releases stored, once their event's day is over. known saves
+// decoding a version of the settings twice.
 func (m *Manager) endOverdueSales(ctx context.Context, group int, known map[uint32]lastDay) {
 	type event struct {
 		no, version uint32
 		meta        []byte
 	}
 	var endless []event
-	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { // a replica that has halted ends nothing
+	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 		for no := range uint32(o.Seats().Events()) {
 			if o.Seats().Archived(no) || o.Seats().Event(no).OffsaleAt() != 0 || o.IsCancelled(no) {
 				continue
@@ -39,7 +39,6 @@ func (m *Manager) endOverdueSales(ctx context.Context, group int, known map[uint
 	}
 }
 
-// lastDay says when an event's day is over, by one version of its settings.
 type lastDay struct {
 	end     time.Time // zero for never
 	version uint32
@@ -54,7 +53,7 @@ func endOfDay(meta []byte) time.Time {
 	return s.EndOfDay()
 }
 
-// endSale gives an event the default end of sale, and changes nothing else. The log rejects that unless the settings have this version.
+// endSale gives an event the default end of sale, if its settings still have this version.
 func (m *Manager) endSale(ctx context.Context, group int, no, version uint32) error {
 	ref, err := m.Catalog.ByNumber(ctx, group, no)
 	if err != nil {

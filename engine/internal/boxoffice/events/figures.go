@@ -15,9 +15,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads the live metrics of a sale. Under the group's lock it only reads counters and does binary searches. Totals over
-// all bookings come from the cached sums of package report.
-
 const (
 	recentWindow = 5 * time.Minute
 	day          = inventory.Retention * time.Millisecond
@@ -27,8 +24,8 @@ const (
 	leaderWait = 500 * time.Millisecond
 )
 
-// ReadFigures returns the live metrics of an event's sale as this replica has them, without places and categories. latency asks the
-// leader of a Raft group for the 99th percentile of its claims' latency.
+// ReadFigures returns a sale's live metrics from this replica, without places and categories. Under the group's lock it only
+// reads counters and does binary searches. latency asks a group's leader for its p99.
 func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx context.Context, group int) (time.Duration, error)) (onsale.Figures, error) {
 	hasRecentClaim := false
 	figures, err := txn.Get(ctx, ref, func(v txn.View) (onsale.Figures, error) {
@@ -53,22 +50,21 @@ func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx conte
 	return figures, nil
 }
 
-// countCheckouts counts the payments that were booked, declined or failed since the first whole minute after from.
+// countCheckouts counts from the first whole minute after from.
 func countCheckouts(v txn.View, from time.Time) onsale.Checkouts {
 	since := from.Truncate(time.Minute).Add(time.Minute)
 	failures := v.Seats().FailuresSince(v.No, since.UnixMilli())
 	return onsale.Checkouts{Since: since, Booked: bookedSince(v.Inventory(), since), Declined: failures.Declined, Failed: failures.Failed}
 }
 
-// bookedSince counts the bookings made since a time. It uses a binary search, because bookings are numbered in the order of the log's
-// time, which is monotonic.
+// bookedSince relies on bookings being numbered in the order of the log's monotonic time.
 func bookedSince(ev *inventory.Event, since time.Time) int {
 	all := int(ev.Bookings())
 	return all - sort.Search(all, func(i int) bool { return ev.Booking(uint32(i+1)).BookedAt >= since.UnixMilli() })
 }
 
-// FiguresByCategory counts the places of a chart by status, in total and for each category that has any. packed holds the status of
-// each seat in two bits, and areas holds the counts of the standing areas, both in chart order.
+// FiguresByCategory counts places by status, in total and for each category that has any. packed has two bits for each seat. Both
+// packed and areas are in chart order.
 func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (all onsale.Places, list []onsale.Category) {
 	byName := map[string]int{}
 	category := func(name string) *onsale.Category {
@@ -81,7 +77,6 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 		return &list[i]
 	}
 
-	// List the categories in the chart's order, and count the seats.
 	for _, c := range x.Chart().Categories {
 		category(c.Name)
 	}
@@ -89,7 +84,6 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 		addPlaces(&category(x.Category(from)).Places, countSeats(packed, from, to))
 	}
 
-	// Add the standing areas, and sum up all categories.
 	for i, places := range areas {
 		c := category(x.Areas()[i].Category)
 		addPlaces(&c.Places, places)
@@ -101,11 +95,11 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 	return all, append([]onsale.Category{}, slices.DeleteFunc(list, func(c onsale.Category) bool { return c.Total == 0 })...)
 }
 
-// countSeats counts the seats from ≤ i < to by status, 32 at a time. packed has two bits for each seat.
+// countSeats counts the seats from ≤ i < to by status.
 func countSeats(packed []byte, from, to uint32) onsale.Places {
 	const seatsInWord = 32
-	const lowBits uint64 = 0x5555555555555555 // the low bit of each seat
-	var counts [4]int                         // by status
+	const lowBits uint64 = 0x5555555555555555
+	var counts [4]int
 	for first := from - from%seatsInWord; first < to; first += seatsInWord {
 		var bytes [8]byte // the map may end within the word
 		copy(bytes[:], packed[first/4:])

@@ -11,24 +11,19 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file turns a sale's bookings and the samples of its waiting room into a time series of at most about maxSteps points, for the
-// console's plots. A "movement" is a change of the tickets sold and the revenue at one second. The "step" is the time between two
-// points.
-
 const (
 	maxSteps = 180
 	hour     = 3600 // seconds, like all times in this file
 )
 
-// saleSeries is what a history is made from.
 type saleSeries struct {
 	movements iter.Seq[report.Movement]
 	currency  string
 	line      []queue.Sample // samples of the waiting room, oldest first
 }
 
-// span returns the first and the last second to show, and whether the sale has begun. If minutes is not 0, only that much of the
-// recent past is shown. Imported bookings do not mark the sale's start, because they may be years old.
+// span returns the first and the last second to show. Unless minutes is 0, it limits them to the recent past. Imported bookings
+// do not mark the sale's start, because they may be years old.
 func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool) {
 	first = math.MaxInt64
 	for m := range c.movements {
@@ -55,7 +50,6 @@ func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool)
 	return min(first, last), last, first != math.MaxInt64
 }
 
-// stepFor returns the shortest round interval that divides span into fewer than maxSteps steps.
 func stepFor(span int64) int64 {
 	for _, step := range []int64{5, 10, 30, 60, 120, 300, 600, 1800, hour, 3 * hour, 6 * hour} {
 		if span < step*maxSteps {
@@ -74,10 +68,9 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 	}
 	first -= first % step
 
-	// pointAfter returns the index of the first point after a second. Point 0 also collects everything before the period shown.
+	// Point 0 also collects everything before the period shown.
 	pointAfter := func(second int64) int { return int(max(min(second, last)-first+step, 0) / step) }
 
-	// Add each movement to the first point after it.
 	points := make([]onsale.Point, pointAfter(last)+1)
 	for m := range c.movements {
 		p := &points[pointAfter(m.At)]
@@ -88,7 +81,6 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 		}
 	}
 
-	// Turn the points into running totals.
 	var sum onsale.Point
 	for i, p := range points {
 		at := time.Unix(min(first+int64(i)*step, last+1), 0).UTC()
@@ -96,14 +88,14 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 		points[i] = sum
 	}
 
-	// A sample of the waiting room holds until the next sample. Each point shows the peak of the samples in its step.
+	// A sample holds until the next one. Each point shows the peak in its step.
 	for i, sample := range c.line {
 		until := last
 		if i+1 < len(c.line) {
 			until = max(sample.At, c.line[i+1].At-1)
 		}
 		if until < first-step {
-			continue // the sample ended before the step of point 0
+			continue
 		}
 		for n := pointAfter(sample.At); n <= pointAfter(until); n++ {
 			points[n].Line = peakOf(points[n].Line, &sample.Line)
@@ -112,7 +104,7 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 	return points, int(step)
 }
 
-// peakOf returns the higher of each figure of a waiting room. soFar is nil before the first sample.
+// peakOf accepts a nil soFar.
 func peakOf(soFar, sample *onsale.Line) *onsale.Line {
 	soFar = cmp.Or(soFar, sample)
 	return &onsale.Line{

@@ -12,23 +12,16 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file summarizes a running sale for the console: revenue, tickets sold, the demand in the waiting room, and when the event will
-// sell out.
-//
-// A "movement" is a change of the tickets sold and the revenue at one second. A "request" names the seats that a buyer wants while in
-// the waiting room.
-
-// SummarizedSale is what a summary is read from.
 type SummarizedSale struct {
 	Event   *catalog.Event
 	Reports *report.Service
 	Room    *queue.Room // nil if the event has no waiting room
 	// Left counts the free and held places of the event, and LeftInRoom those of all events that share its waiting room.
 	Left, LeftInRoom int
-	Requests         onsale.Requests // the seats that people in Room have asked for
+	Requests         onsale.Requests
 }
 
-// Summary adds up the sale. Its history covers the given number of recent minutes, or the whole sale if that is 0.
+// Summary adds up the sale. Its history covers the last minutes, or the whole sale for 0.
 func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Summary, error) {
 	totals, movements, err := sale.Reports.Movements(ctx, sale.Event.ID)
 	if err != nil {
@@ -61,7 +54,6 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 	return summary, nil
 }
 
-// revenueOf returns the net revenue in each currency of a report.
 func revenueOf(r *report.Report) []payment.Money {
 	all := []payment.Money{}
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
@@ -72,8 +64,7 @@ func revenueOf(r *report.Report) []payment.Money {
 	return all
 }
 
-// demandOf estimates how many tickets the people in the waiting room want. People who have not made a request are assumed to buy as
-// many as the average booking so far, or one ticket before the first booking.
+// demandOf assumes that people without a request buy as many tickets as the average booking, or one before the first booking.
 func demandOf(info *waitroom.RoomInfo, asked *onsale.Requests, s *onsale.Summary, left int) *onsale.Demand {
 	people := int(info.InLobby + info.Waiting + info.Admitted + info.InShop)
 	d := &onsale.Demand{People: people, Tickets: max(people-asked.Requests, 0), PlacesLeft: left, Wait: queue.LongestWait(info)}
@@ -87,7 +78,7 @@ func demandOf(info *waitroom.RoomInfo, asked *onsale.Requests, s *onsale.Summary
 const (
 	// minBookingsForForecast is per minute, so that one large order does not count as a trend.
 	minBookingsForForecast = 5
-	// maxForecastWithoutQueue is how far sales are extrapolated if no waiting room shows the demand, in seconds.
+	// maxForecastWithoutQueue is in seconds.
 	maxForecastWithoutQueue = 30 * 60
 )
 
@@ -96,7 +87,7 @@ func sellOut(s *onsale.Summary, left int) int {
 	if s.BookingsLastMinute < minBookingsForForecast {
 		return 0
 	}
-	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute // rounded up
+	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute
 	demand := s.Demand
 	isSoonWithoutQueue := demand == nil && seconds <= maxForecastWithoutQueue
 	queueWillBuyAll := demand != nil && demand.Wait != nil && demand.Tickets >= demand.PlacesLeft

@@ -11,11 +11,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file logs stored times after the year 9999, which older releases accepted, so that operators can correct them. Responses
-// show such a time as the nearest valid one.
-
-// LogInvalidValues logs a warning for each such time in a group that this node has begun to lead. The leader of group 1 also
-// checks the API keys in the directory. Archived events are skipped: they would have to be loaded.
+// LogInvalidValues warns operators of stored times after the year 9999, which older releases accepted. Responses show the nearest
+// valid time. Archived events are skipped: they would have to be loaded.
 func LogInvalidValues(term *jobs.Runner, log *slog.Logger, set *replicas.Set, group int) {
 	term.Go(func() {
 		for _, id := range endlessSales(set.Reader(group)) {
@@ -31,7 +28,7 @@ func LogInvalidValues(term *jobs.Runner, log *slog.Logger, set *replicas.Set, gr
 }
 
 func endlessSales(g *raftfsm.Group) (ids []string) {
-	_ = g.View(func(s *shard.State) { // a replica that has halted reports that instead
+	_ = g.View(func(s *shard.State) {
 		for no := range uint32(s.Events()) {
 			if !s.Archived(no) && s.Event(no).OffsaleAt() > localtime.LastMilli {
 				ids = append(ids, s.Event(no).ID())

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// ItemChart returns the chart of a stock that has these items, and gets the items in more unless it has them. Each item is an area without
-// places, in a category of its own. field is the map of the request whose keys are more.
+// ItemChart returns the chart of a stock with the items in has and more. Each is an area without places, in a category of its
+// own. field names the request's map whose keys are more.
 func ItemChart(field string, has []chart.Area, more []string) (*chart.Chart, error) {
 	c := new(chart.Chart)
 	spelled := make(map[string]string) // the items by their names in lower case

@@ -9,14 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// holdLimits returns the limits to store with an event, without the rules for offers and products, which depend on its chart.
 func holdLimits(set *settings.Settings) inventory.HoldLimits {
 	l := set.LimitsToStore()
 	l.Guests = set.GuestRules()
 	return l
 }
 
-// limitsOn returns all limits to store with an event that has the chart x.
 func limitsOn(set *settings.Settings, x *chart.Index) inventory.HoldLimits {
 	l := holdLimits(set)
 	l.Offers = offerRules(set, x)
@@ -24,8 +22,8 @@ func limitsOn(set *settings.Settings, x *chart.Index) inventory.HoldLimits {
 	return l
 }
 
-// awaitProducts returns an error if the settings limit products while some node is too old to enforce that. The commands' own gate is
-// not enough: a limit may have no areas yet, and any node may finish an event's creation.
+// awaitProducts fails while some node is too old to enforce limits on products. The commands' own gate is not enough: a limit may
+// have no areas yet, and any node may finish an event's creation.
 func (m *Manager) awaitProducts(ctx context.Context, set *settings.Settings) error {
 	if len(set.PerProduct()) == 0 {
 		return nil
@@ -33,7 +31,6 @@ func (m *Manager) awaitProducts(ctx context.Context, set *settings.Settings) err
 	return m.Replicas.AwaitVersion(ctx, shard.ProductsVersion)
 }
 
-// offerRules returns the rules by which an event's waiting room holds seats for requests, or nil if it has no room.
 func offerRules(set *settings.Settings, x *chart.Index) *inventory.OfferRules {
 	if set.WaitingRoom == nil {
 		return nil

@@ -25,14 +25,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A package is a set of events of one series, its "nights", that are sold together at one price, such as a season ticket. It is stored
-// in the settings of each night, and those do not fit into one command. So all nights are checked first, and then written one by one.
-// A night never goes back to an older revision of a package, which makes concurrent changes converge.
-//
-// A catalog.Season holds the series: its Listings are its events by date, and Packages its present packages. A package without events
-// stands for its deletion.
+// A package is stored in the settings of each night, and those do not fit into one command. So all nights are checked first, and
+// then written one by one. A night never goes back to an older revision, which makes concurrent changes converge. A package
+// without events stands for its deletion.
 
-// PutPackage creates or replaces a package of a series.
 func (m *Manager) PutPackage(ctx context.Context, season *catalog.Season, name string, spec eventspec.Package) (err error) {
 	spec.EventIDs, err = nightsByDate(season, spec.EventIDs, season.Packages[name].EventIDs)
 	if err != nil {
@@ -55,13 +51,12 @@ func (m *Manager) PutPackage(ctx context.Context, season *catalog.Season, name s
 	return m.writePackage(ctx, season, name, settings.Package{Package: spec, Revision: revision})
 }
 
-// DeletePackage removes a package from all its nights.
 func (m *Manager) DeletePackage(ctx context.Context, season *catalog.Season, name string) error {
 	return m.writePackage(ctx, season, name, settings.Package{Revision: season.Packages[name].Revision})
 }
 
-// nightsByDate checks the ids of a package's nights, and sorts them by date. before lists the package's previous nights. They are
-// accepted even if they have been deleted since, and then come last.
+// nightsByDate checks and sorts a package's nights. Its previous nights, before, are accepted even if they have been deleted
+// since, and then come last.
 func nightsByDate(season *catalog.Season, ids, before []string) ([]string, error) {
 	if len(season.Listings) == 0 {
 		return nil, input.Invalid("event_ids", "must be of one series, and this event has none")
@@ -81,7 +76,6 @@ func nightsByDate(season *catalog.Season, ids, before []string) ([]string, error
 	return slices.SortedStableFunc(slices.Values(ids), func(a, b string) int { return cmp.Compare(rank[a], rank[b]) }), nil
 }
 
-// checkPackage rejects a package whose prices do not fit its nights to come.
 func (m *Manager) checkPackage(ctx context.Context, season *catalog.Season, spec *eventspec.Package) error {
 	nights, err := season.ToCome(ctx, spec.EventIDs)
 	if len(nights) == 0 {
@@ -121,14 +115,12 @@ func (m *Manager) writePackage(ctx context.Context, season *catalog.Season, name
 		return err
 	}
 
-	// Plan every change before making any, so that an invalid package changes nothing.
 	for _, ref := range events {
 		if _, err := m.planPackage(ctx, ref, name, pkg); err != nil && err != errUnchanged {
 			return err
 		}
 	}
 
-	// Write the events one by one. An event that is up to date, cancelled or deleted is skipped.
 	for done, ref := range events {
 		_, err := txn.Commit(ctx, txn.Op[struct{}]{
 			Event: ref, Optimistic: true, Idempotent: true,
@@ -144,9 +136,8 @@ func (m *Manager) writePackage(ctx context.Context, season *catalog.Season, name
 	return replicas.Applied(m.Replicas.AwaitWrites(ctx, season.Group))
 }
 
-// eventsToWrite returns the events that are among ids or that have the package now, the latest first. It skips cancelled events. It
-// also skips events that have ended, because they may be evicted and would have to be loaded. A deletion, for which ids is empty, does
-// include the events that have ended.
+// eventsToWrite returns the events that are among ids or have the package now, the latest first. Ended events may be evicted, so
+// only a deletion (no ids) includes them.
 func (m *Manager) eventsToWrite(ctx context.Context, season *catalog.Season, name string, ids []string) (events []*catalog.Event, _ error) {
 	for _, l := range slices.Backward(season.Listings) {
 		summary, err := m.Catalog.Summary(l)
@@ -177,9 +168,7 @@ func (m *Manager) eventsToWrite(ctx context.Context, season *catalog.Season, nam
 
 var errUnchanged = errors.New("usher: the event already has this package, or a newer one")
 
-// planPackage returns the command that gives an event its copy of a package, or removes that if the event is not one of the nights.
 func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name string, pkg settings.Package) (_ *boxoffice.ChangeEvent, err error) {
-	// Copy the settings, and replace the package in the copy.
 	next := ref.Settings
 	next.FirstChannels = nil
 	next.Packages = make(map[string]settings.Package)
@@ -200,7 +189,6 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 		}
 	}
 
-	// Build a command only if the event lacks this revision, and has no newer one.
 	storedRevision := ref.Settings.Packages[name].Revision
 	hasNewer := storedRevision > pkg.Revision
 	isUpToDate := next.Packages[name].Revision == storedRevision && next.SamePrices(&ref.Settings)

@@ -16,23 +16,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file previews the cancellation of an event: how many bookings and tickets would end, and what would be refunded. A booking over
-// several events is a "bundle", with a "part" in each. Cancelling one of its events either ends only that "night", or cancels the
-// whole booking, whose money is recorded in its "home" Raft group.
-
 // previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
 const previewedAtOnce = 128
 
-// cancellation sums up a preview.
 type cancellation struct {
 	preview.Cancellation
 	bundles map[records.Home]int // the bundles that would be cancelled whole, with their number of tickets for the event
-	series  []uint32             // the numbers of the events in the same series
+	series  []uint32
 }
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
-// does. Sales continue meanwhile, so the result is not a consistent snapshot. Its refunds leave out the shares of events beyond
-// the caller's scope. ctx and ref must be from txn.ForPreview.
+// does. Sales continue, so the result is not a consistent snapshot. Its refunds leave out events beyond the caller's scope. ctx
+// and ref must be from txn.ForPreview.
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	series, err := SeriesOf(ctx, ref)
 	c := cancellation{Refunds: []preview.Refunds{}, bundles: make(map[records.Home]int), series: series}
@@ -49,7 +44,6 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 	return c.Cancellation, nil
 }
 
-// addRecords adds all booking records of the event. It reads them in batches, and releases the group's lock in between.
 func (c *cancellation) addRecords(ctx context.Context, ref *catalog.Event) error {
 	for next, last := uint32(1), uint32(1); next <= last; {
 		err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -68,7 +62,6 @@ func (c *cancellation) addRecords(ctx context.Context, ref *catalog.Event) error
 	return nil
 }
 
-// addRecord adds booking record n to the preview, or notes its bundle for addBundles.
 func (c *cancellation) addRecord(v txn.View, n uint32) error {
 	record := v.Inventory().Booking(n)
 	if record.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
@@ -80,7 +73,7 @@ func (c *cancellation) addRecord(v txn.View, n uint32) error {
 		return nil
 	}
 
-	// The booking loses only this night, which may be its only one. Skip a night that has already ended.
+	// The booking loses only this night, which may be its only one.
 	b, err := billing.LoadMoney(v, n)
 	if err != nil {
 		return err
@@ -96,7 +89,7 @@ func (c *cancellation) addRecord(v txn.View, n uint32) error {
 	return nil
 }
 
-// addBundles adds the multi-event bookings. Their money is recorded with their first parts.
+// addBundles reads each bundle's money from its first part.
 func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error {
 	for home, tickets := range c.bundles {
 		if err := ref.Replicas.AwaitFreshness(ctx, home.Group); err != nil {
@@ -148,7 +141,6 @@ func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.Bundl
 	return inScope, nil
 }
 
-// add counts one booking with its tickets, and adds its refunds to the sums of their currency.
 func (c *cancellation) add(tickets int, left account.Refunds) {
 	c.Bookings++
 	c.Tickets += tickets

@@ -19,19 +19,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file keeps each event's footprint up to date in the directory: the seats, charts and bytes of settings that count
-// against its venue's quota. A change reserves quota first, and the group's leader reports the actual use afterwards.
-//
-// The directory is Raft group 0, and a directory.Listed is its entry for an event. "Meta" is an event's encoded settings. An event
-// keeps its "past settings" for the sales that were made at earlier prices. A chart and its seating plan are identified by their
-// SHA-256 "sums". An "archived" event has been evicted from memory.
+// An event's "footprint" in the directory is the seats, charts and bytes of settings that count against its venue's quota. A
+// change reserves quota first, and the group's leader reports the actual use afterwards.
 
-// reserve reserves the quota that an event needs after a change: the footprint want, plus its new encoded settings, meta. If the
-// change alters prices (priced), the present settings count too, because existing holds keep them.
+// reserve reserves want plus the new settings, meta. If priced, the present settings count too, because existing holds keep them.
 func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, priced bool, want directory.Footprint) error {
 	by := m.Venues(ctx)
 
-	// Add up the bytes of settings.
 	want.Version = ref.Version
 	want.Settings += uint32(len(meta))
 	if err := m.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
@@ -43,7 +37,6 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 		return err
 	}
 
-	// Commit a reservation only if the change uses a chart, or outgrows the present footprint of an event with a quota.
 	needed := len(want.Charts) > 0 // a chart must not be deleted under the event, whatever the quotas are
 	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		l := d.Listed(ref.ID)
@@ -61,10 +54,9 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	return err
 }
 
-// voucherBytes is what an entry of an event's voucher list counts as: about its size in the settings.
+// voucherBytes is about a voucher's size in the settings.
 const voucherBytes = 64
 
-// ReserveVouchers takes room for n more vouchers of an event from its venue's quota.
 func (m *Manager) ReserveVouchers(ctx context.Context, ref *catalog.Event, n int) error {
 	meta, err := txn.Get(ctx, ref, func(v txn.View) ([]byte, error) { return v.Inventory().Meta(), nil })
 	if err != nil {
@@ -74,7 +66,7 @@ func (m *Manager) ReserveVouchers(ctx context.Context, ref *catalog.Event, n int
 	return m.reserve(ctx, ref, meta, changesPrices, directory.Footprint{Settings: uint32(n) * voucherBytes})
 }
 
-// extraBytes returns what counts as an event's settings besides the present ones: the past ones, and the voucher list.
+// extraBytes is the size of an event's past settings and voucher list.
 func extraBytes(o *boxoffice.Office, event uint32) uint32 {
 	n := uint32(o.VoucherEntries(event)) * voucherBytes
 	for _, p := range o.PastSettings(event) {
@@ -83,7 +75,7 @@ func extraBytes(o *boxoffice.Office, event uint32) uint32 {
 	return n
 }
 
-// LeaveChart frees an event's previous chart after a move. was is the event before the move. KeepReconciled retries what fails.
+// LeaveChart frees the chart that an event had before a move. KeepReconciled retries what fails.
 func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
 	ctx = replicas.WithoutCaller(context.WithoutCancel(ctx)) // each step has a timeout of its own
 	_, err := m.Replicas.Commit(ctx, was.Group, &boxoffice.DropCharts{Sums: shard.Sums{was.ChartSum, was.PlanSum}})
@@ -93,8 +85,7 @@ func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
 	m.Catalog.Prune()
 }
 
-// KeepReconciled starts the job of a group's leader that calls Reconcile, and drops the charts that failed requests have left
-// behind. The leader of group 1 does the latter for the directory too.
+// KeepReconciled starts the leader's job that calls Reconcile, and drops the charts that failed requests have left behind.
 func (m *Manager) KeepReconciled(term *jobs.Runner, group int) {
 	ctx := term.Context()
 	var inGroup, inDirectory leftovers
@@ -115,7 +106,6 @@ func (m *Manager) KeepReconciled(term *jobs.Runner, group int) {
 	})
 }
 
-// dropFromDirectory deletes the directory's charts that have been unused for two polls.
 func (m *Manager) dropFromDirectory(ctx context.Context, left *leftovers) (err error) {
 	var drop directory.DropCharts
 	err = m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { drop.Sums = left.idle(d.UnusedCharts(), d.Document) })
@@ -125,11 +115,10 @@ func (m *Manager) dropFromDirectory(ctx context.Context, left *leftovers) (err e
 	return err
 }
 
-// leftovers maps each chart that was unused at the last poll to the number of its bytes that had arrived by then.
+// leftovers maps each chart that was unused at the last poll to the bytes that had arrived.
 type leftovers map[[32]byte]int
 
-// idle returns the charts among unused that were unused at the last poll too, and have not grown since. The other charts may still be
-// arriving. It remembers them for the next poll.
+// idle returns the charts that were unused at the last poll too, and have not grown since. The others may still be arriving.
 func (l *leftovers) idle(unused shard.Sums, get func([32]byte) *shard.Chart) (idle shard.Sums) {
 	now := make(leftovers)
 	for _, sum := range unused {
@@ -143,8 +132,7 @@ func (l *leftovers) idle(unused shard.Sums, get func([32]byte) *shard.Chart) (id
 	return idle
 }
 
-// Reconcile tells the directory what this replica of a group knows and the directory does not: which events are deleted, which are
-// archived, and what those that have changed take of their quotas.
+// Reconcile tells the directory which events of a group are deleted or archived, and their actual footprints.
 func (m *Manager) Reconcile(ctx context.Context, group int) error {
 	all, err := m.Catalog.All()
 	if err != nil {
@@ -169,10 +157,9 @@ func (m *Manager) Reconcile(ctx context.Context, group int) error {
 	return nil
 }
 
-// corrections returns the commands that bring the directory's entries of a group's events up to date.
 func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now int64) (cmds []command.Command) {
 	var batch *directory.Measure
-	charts := 0 // how many charts batch has, which limits its size
+	charts := 0
 	for _, listed := range events {
 		if int(listed.Group) != group {
 			continue
@@ -196,8 +183,7 @@ func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now
 	return cmds
 }
 
-// measure returns an event's actual footprint. differs is true if the directory needs a correction: its footprint is out of date, and
-// it would accept the new footprint now.
+// measure returns an event's actual footprint. differs is true if the directory's is out of date, and it would accept a correction now.
 func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprint directory.Footprint, differs bool) {
 	no, found := o.Seats().Find(listed.ID)
 	if !found || !listed.Active || !listed.Accepts(now, o.SettingsVersion(no)) {
@@ -206,12 +192,10 @@ func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprin
 	footprint = listed.Footprint
 	footprint.Version = o.SettingsVersion(no)
 	footprint.Archived = o.Seats().Archived(no)
-	// The directory has the right sizes, so the only thing that can have changed is whether the event is archived.
 	if isMeasured(o, no, listed) {
 		return footprint, footprint.Archived != listed.Archived
 	}
 
-	// Measure the seats and the settings, and list the charts that the present and the past settings use.
 	ev := o.Seats().Event(no)
 	placed, err := listed.Placement()
 	if err != nil {
@@ -229,7 +213,6 @@ func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprin
 	return footprint, true
 }
 
-// isMeasured reports whether the directory already has the present seats, settings and charts of event no.
 func isMeasured(o *boxoffice.Office, no uint32, listed *directory.Listed) bool {
 	hasOpenReservation := listed.ReservedAt != 0
 	if hasOpenReservation || o.SettingsVersion(no) != listed.Version {

@@ -14,19 +14,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file counts how many refunds of a cancelled event are done, have failed or are still owed. A refund is "owed" if staff or the
-// shop must pay it out by hand. A booking over several events is a "bundle", whose money is recorded in its "home" group. In a "split"
-// bundle, each event, or night, is refunded separately.
-//
-// The payment for a move is a booking record of its own. A record's Money says where its payment stands: reserved but not captured,
-// returning to the buyer, uncollected, or taken elsewhere, as for an imported booking.
-
-// Refunds counts the refunds of a cancelled event. Total is the refunds that providers or a shop's backend make. Done includes
-// WithShop, the refunds handed to the shop. Failed is the refunds that providers keep rejecting. Owed is counted separately from
-// Total.
+// Refunds counts the refunds of a cancelled event. Total is those that providers or a shop's backend make. Done includes
+// WithShop, those handed to the shop. Failed is those that providers keep rejecting. Owed, which must be paid out by hand, is not
+// in Total.
 type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
 
-// CountRefunds counts the refunds of an event that was cancelled at this time, in unix ms.
+// CountRefunds takes the time of the event's cancellation, in unix ms.
 func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
 	c := &Refunds{}
 	for next, last := uint32(1), uint32(1); next <= last; {
@@ -56,13 +49,11 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 	return c, nil
 }
 
-// leaderTimeout is how long to wait for the node that refunds.
 const leaderTimeout = time.Second
 
 // refundStatus describes the refund of a booking for which no provider has anything left to do.
 type refundStatus struct {
-	// ofEvent is true if the refund is caused by the event's cancellation. It is false for an imported booking, and for a booking that
-	// was cancelled before the event was.
+	// ofEvent is false for an imported booking, and for one that was cancelled before the event was.
 	ofEvent bool
 	owedBy  billing.Refunder // who must still pay the refund out; ByProvider means that nothing is owed
 }
@@ -73,11 +64,10 @@ type bundleRefund struct {
 	home records.Home
 }
 
-// add counts booking n together with the payments for its moves. If only the booking's first part tells its state, it appends the
-// booking to bundles instead.
+// add counts booking n with the payments for its moves, or appends it to bundles if only its first part tells its state.
 func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleRefund) []bundleRefund {
 	if v.Seats().PaidFor(v.No, n) != 0 {
-		return bundles // the payment for a move, which is counted with its booking
+		return bundles
 	}
 	if billing.HasNightBalances(v, n) {
 		c.addNight(v, n, cancelledAt)
@@ -99,7 +89,7 @@ func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleR
 	return bundles
 }
 
-// statusOfPayments combines the states of the payments of booking n. settled is true if none is still reserved or being refunded.
+// statusOfPayments reports settled if no payment of booking n is still reserved or being refunded.
 func statusOfPayments(v txn.View, n uint32, cancelledAt int64) (status refundStatus, settled bool) {
 	booking := v.Inventory().Booking(n)
 	cancelled := booking.State == inventory.BookingCancelled
@@ -108,7 +98,7 @@ func statusOfPayments(v txn.View, n uint32, cancelledAt int64) (status refundSta
 	for _, record := range append(v.Seats().ExtraPayments(v.No, n), n) {
 		paid := v.Inventory().Booking(record)
 		if paid.Amount <= 0 || paid.Money == inventory.MoneyUncollected {
-			continue // it never had money
+			continue
 		}
 		if endsWithEvent && paid.Money != inventory.MoneyElsewhere {
 			status.ofEvent = true
@@ -138,9 +128,8 @@ func (c *Refunds) addNight(v txn.View, n uint32, cancelledAt int64) {
 	night := booking.NightOf(v.No)
 	imported := booking.Imported()
 	share := booking.LedgerOf(night)
-	// Decide whether this night counts as one of the event's refunds. A night that is not cancelled yet counts as pending if it has
-	// money to refund. A night that has ended counts if its refund was recorded at or after the event's cancellation. That refund is
-	// pending until the provider has made it.
+	// An open night is pending if it has money to refund. An ended night counts if its refund is no older than the event's
+	// cancellation, and is pending until the provider has made it.
 	open := !booking.Sale().Cancelled && booking.Nights[night].End == 0
 	status := refundStatus{ofEvent: open && share.Net > share.Kept && !imported}
 	pending := open
@@ -163,7 +152,6 @@ func (c *Refunds) addNight(v txn.View, n uint32, cancelledAt int64) {
 	}
 }
 
-// count counts a refund for which no provider has anything left to do: as handed to the shop, as owed, or as done.
 func (c *Refunds) count(r refundStatus) {
 	switch {
 	case r.ofEvent && r.owedBy == billing.ByShop:
@@ -178,7 +166,7 @@ func (c *Refunds) count(r refundStatus) {
 	}
 }
 
-// addBundle counts a multi-event booking. Its refund counts as owed unless its home group shows that it was paid out.
+// addBundle counts a refund as owed unless the home group shows that it was paid out.
 func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundleRefund) error {
 	b, err := at.home.Read(ref.Replicas)
 	if err != nil || b.State != shard.BundleCancelled {

@@ -17,17 +17,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file opens the waiting room of an event. A room belongs to one event, or is shared by the events of a series, which must then
-// agree on its settings. It lives in the same Raft group as its events.
-//
-// ref is this node's copy of an event, and caches its room. The directory, Raft group 0, lists the events of each series. A series'
-// number tells apart the series of different organizers that have the same name.
-
-// ErrNoWaitingRoom means that an event has no waiting room.
 var ErrNoWaitingRoom = errors.New("usher: the event has no waiting room")
 
-// Room returns the waiting room of an event. It opens the room of an event that was created by a release without waiting
-// rooms.
+// Room returns an event's waiting room. It opens the room if a release without waiting rooms created the event.
 func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, error) {
 	if room := ref.Room.Load(); room != nil {
 		return room, nil
@@ -52,8 +44,8 @@ func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, 
 	return found, nil
 }
 
-// openRoom creates the event's waiting room, or adds the event to its series' room. It is safe to retry: the
-// random values of later calls have no effect.
+// openRoom creates the event's waiting room, or adds the event to its series' room. It is safe to retry: later random values have
+// no effect.
 func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id string, seriesNo uint32, s *settings.Settings) error {
 	room := newRoom(event, id, seriesNo, s)
 	if _, err := m.Replicas.Commit(ctx, group, room); err != nil {
@@ -62,7 +54,6 @@ func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id stri
 	return nil
 }
 
-// newRoom returns the command that opens the waiting room of an event with the settings s.
 func newRoom(event uint32, id string, seriesNo uint32, s *settings.Settings) *waitroom.OpenRoom {
 	room := &waitroom.OpenRoom{ID: "event/" + id, Event: event, Config: s.RoomConfig()}
 	if s.WaitingRoom.Scope == eventspec.ScopeSeries {
@@ -81,8 +72,8 @@ func seriesRoomID(series string, no uint32) string {
 	return fmt.Sprint("series/", series, "/", no)
 }
 
-// checkRoom rejects a new event whose waiting room differs from that of its series, because the events of a
-// series share one room. If two events are created at the same moment, the settings of the first one count.
+// checkRoom rejects a new event whose waiting room differs from the one that its series shares. Of two events created at the same
+// moment, the first one's settings count.
 func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	if set.WaitingRoom == nil || set.WaitingRoom.Scope != eventspec.ScopeSeries {
 		return nil
@@ -97,11 +88,10 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	return m.checkSharing(ctx, set, sharing)
 }
 
-// recentCreations is how far back in a series inRoomWith looks for an interrupted creation. Each later creation completes it, so only
+// recentCreations is how far back inRoomWith looks for an interrupted creation. Each later creation completes it, so only
 // concurrent ones can have come since. The bound keeps a new night's cost from growing with its series.
 const recentCreations = 256
 
-// inRoomWith returns the events that share the waiting room of the series that a new event would join.
 func (m *Manager) inRoomWith(ctx context.Context, set *settings.Settings, by directory.Scope) ([]*catalog.Event, error) {
 	if err := m.Replicas.AwaitWrites(ctx, directoryGroup); err != nil {
 		return nil, err
@@ -144,8 +134,8 @@ func (m *Manager) finishIfInRoom(ctx context.Context, l *directory.Listed) error
 	return nil
 }
 
-// checkNoneLeftOut rejects a new event that would open the waiting room of its series while other nights are on sale without a room.
-// Only a change can give them the room, in the same log entry that opens it.
+// checkNoneLeftOut rejects a new event that would open its series' room while other nights are on sale without one. Only a change
+// can give them the room in the entry that opens it.
 func (m *Manager) checkNoneLeftOut(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	var series []*directory.Listed
 	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
@@ -168,7 +158,7 @@ func (m *Manager) checkNoneLeftOut(ctx context.Context, set *settings.Settings, 
 	return nil
 }
 
-// nameFor returns an event's id for an error message, unless the event is outside the caller's scope.
+// nameFor hides the id of an event outside the caller's scope.
 func (m *Manager) nameFor(ctx context.Context, eventID string) string {
 	if !m.Catalog.Identity(ctx).Reaches(eventID) {
 		return "another event"
@@ -176,7 +166,6 @@ func (m *Manager) nameFor(ctx context.Context, eventID string) string {
 	return eventID
 }
 
-// checkSharing returns an error if an event with the settings set cannot join the waiting room of the events in sharing.
 func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, sharing []*catalog.Event) error {
 	switch {
 	case len(sharing) > 0 && !settings.SameRoom(sharing[0].Settings.WaitingRoom, set.WaitingRoom):

@@ -21,20 +21,17 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file plans adding a waiting room to an existing event, or changing its room. The events of a series ("nights") can share one
-// room, and each stores the room's settings. One command therefore edits the encoded settings, or "meta", of all of them at once.
-
-// plannedRoom is what a change of an event does to its waiting room, and to the room's other events.
+// plannedRoom is what a change does to a waiting room. Each event of a shared room stores the room's settings, so one command
+// edits the meta of all.
 type plannedRoom struct {
 	cmd    *boxoffice.RoomChange // nil if the room stays as it is
 	others []*catalog.Event      // the other events that have the room, or get it now
-	metas  [][]byte              // the new encoded settings of each event in others
-	// joining lists the events among others that join an existing room, in which buyers may already wait.
+	metas  [][]byte              // the new meta of each event in others
+	// joining lists those of others that join an existing room.
 	joining []*catalog.Event
 }
 
-// planRoom plans the waiting room of an event that is to have the settings next. selected lists the events that a new room of the
-// series is for. If it is empty, that is all events whose sale has not ended.
+// planRoom plans an event's waiting room. selected is Change.Nights.
 func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settings.Settings, selected []string) (p plannedRoom, err error) {
 	room := next.WaitingRoom
 	if settings.SameRoom(ref.Settings.WaitingRoom, room) {
@@ -43,7 +40,6 @@ func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settin
 	open := newRoom(ref.No, ref.ID, ref.SeriesNo, next)
 	p.cmd = &boxoffice.RoomChange{Open: open.Pack(), Text: settings.RoomText(room)}
 
-	// Find the events that have the room already, and those that get it now.
 	p.others, err = m.eventsOfRoom(ctx, ref.Group, open.ID, ref.ID)
 	if err != nil {
 		return p, err
@@ -70,7 +66,6 @@ func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settin
 	return p, nil
 }
 
-// addEvent plans the new settings of one of the room's other events.
 func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *eventspec.WaitingRoom) error {
 	// If the settings have changed since ref was read, the log rejects the command, and it is planned again.
 	present, err := txn.Get(ctx, ref, func(v txn.View) ([]byte, error) { return v.Inventory().Meta(), nil })
@@ -82,7 +77,7 @@ func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *ev
 		return fmt.Errorf("%w (at %s)", err, ref.ID)
 	}
 
-	// The command does not carry the whole settings. It replaces the bytes from edit.From to edit.To with the room's new text.
+	// The command replaces only the bytes of the room's text in the meta.
 	edit := boxoffice.RoomEvent{Event: ref.No, IfVersion: ref.Version, PerHolder: next.Rules().PerHolder}
 	edit.From, edit.To, err = settings.FindRoomText(present)
 	if err != nil {
@@ -97,7 +92,6 @@ func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *ev
 	return nil
 }
 
-// reserveRoom takes the new settings of a room's other events from their venues' quotas.
 func (m *Manager) reserveRoom(ctx context.Context, p *plannedRoom) error {
 	const changesPrices = false
 	for i, other := range p.others {
@@ -108,10 +102,9 @@ func (m *Manager) reserveRoom(ctx context.Context, p *plannedRoom) error {
 	return nil
 }
 
-// storeRoomRules stores two sets of rules with the events that are about to join a room: the rules for guests, and those for
-// "requests", in which waiting buyers name the seats that they want. The rules must be in place first, because people who already wait
-// in the room may be admitted to these events at once. They do not fit into the room's command, so each event gets a separate command.
-// If the room's command then fails, no harm is done: without a room the rules have no effect.
+// storeRoomRules stores the rules for guests and requests with the joining events. They must be in place first, because people
+// who already wait may be admitted to these events at once. They do not fit into the room's command. If that command fails, the
+// rules have no effect.
 func (m *Manager) storeRoomRules(ctx context.Context, p *plannedRoom) error {
 	for _, ref := range p.joining {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: holdLimits(&ref.Settings)}
@@ -126,7 +119,7 @@ func (m *Manager) storeRoomRules(ctx context.Context, p *plannedRoom) error {
 	return nil
 }
 
-// nightsToAdd returns the other events that get a waiting room together with ref. sharing are those that have the room already.
+// nightsToAdd returns the other events that get a waiting room together with ref. sharing have it already.
 func (m *Manager) nightsToAdd(ctx context.Context, ref *catalog.Event, next *settings.Settings, sharing []*catalog.Event, selected []string) (added []*catalog.Event, _ error) {
 	onSale, err := m.nightsOnSale(ctx, ref)
 	if err != nil {
@@ -142,7 +135,7 @@ func (m *Manager) nightsToAdd(ctx context.Context, ref *catalog.Event, next *set
 		}
 		other, err := m.Catalog.Event(ctx, id)
 		if errors.Is(err, shard.ErrUnknownEvent) {
-			continue // it has just been deleted
+			continue
 		}
 		if err != nil {
 			return nil, err
@@ -158,7 +151,6 @@ func (m *Manager) nightsToAdd(ctx context.Context, ref *catalog.Event, next *set
 	return added, checkWholePackages(slices.Concat([]*catalog.Event{ref}, added, sharing), onSale)
 }
 
-// nightsOnSale returns the ids of the events in the series of ref whose sale has not ended. It may not have begun.
 func (m *Manager) nightsOnSale(ctx context.Context, ref *catalog.Event) (ids []string, _ error) {
 	ctx = replicas.WithLevel(ctx, replicas.Linearizable) // a night may just have been created
 	listings, err := ref.SeriesListingsIn(ctx, catalog.Period{WithoutPast: true})
@@ -172,8 +164,8 @@ func (m *Manager) nightsOnSale(ctx context.Context, ref *catalog.Event) (ids []s
 	return ids, err
 }
 
-// checkWholePackages rejects a waiting room for only some nights of a package. A package is held in one claim, and a claim carries the
-// admission of one waiting room. If the nights did not all share that room, nobody could buy the package.
+// checkWholePackages rejects a waiting room for only some nights of a package. A claim carries one admission, so nobody could buy
+// the package.
 func checkWholePackages(inRoom []*catalog.Event, onSale []string) error {
 	outside := make(map[string]bool)
 	for _, id := range onSale {
@@ -192,8 +184,6 @@ func checkWholePackages(inRoom []*catalog.Event, onSale []string) error {
 	return nil
 }
 
-// eventsOfRoom returns the events that share a waiting room on this replica. It omits deleted events, and the event with the id
-// except.
 func (m *Manager) eventsOfRoom(ctx context.Context, group int, roomID, except string) (events []*catalog.Event, _ error) {
 	var numbers []uint32
 	viewErr := m.Replicas.Reader(group).ViewRooms(func(rs *waitroom.Rooms) { numbers = rs.EventsOf(roomID) })

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// GuestNights checks that a guest may queue for an event and for the wanted nights, which are events that share its waiting room.
-// It returns the nights to wait for, as in engine.JoinRequest.Nights, where an empty list means any night.
+// GuestNights checks that a guest may queue for an event and the wanted nights. The result is as in engine.JoinRequest.Nights:
+// empty means any night.
 func (m *Manager) GuestNights(ctx context.Context, ref *catalog.Event, holder string, wanted []string) (nights []string, _ error) {
 	err := txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
 		sharing, err := m.SharingRoom(ctx, ref)
@@ -26,20 +26,18 @@ func (m *Manager) GuestNights(ctx context.Context, ref *catalog.Event, holder st
 	return nights, err
 }
 
-// ChooseGuestNights returns the nights for which a guest waits, given the events that share the waiting room. It fails if the guest
-// wants a night that does not sell to them.
-//
-// If the guest wants any night but cannot buy all of them, the result lists the nights that their token can buy. Otherwise one person
-// could get extra chances at a night with ConfirmEmail, by queueing again as an anonymous guest or through another venue's night.
+// ChooseGuestNights fails if a wanted night does not sell to the guest. If the guest wants any night but cannot buy all, it lists
+// those that their token can buy. Otherwise one person could get extra chances at a night with ConfirmEmail, by queueing again
+// anonymously or through another venue's night.
 func ChooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
 	if err := ref.CheckSellsToGuests(confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err
 	}
 	possible := []string{ref.ID}
-	all := true // the guest can buy every night
+	all := true
 	for _, other := range sharing {
 		switch err := other.CheckSellsToGuests(confirmed); {
-		case other.ID == ref.ID: // The event itself is in the list already.
+		case other.ID == ref.ID:
 		case err != nil && slices.Contains(wanted, other.ID):
 			return nil, err
 		case err != nil || other.Settings.VenueID != ref.Settings.VenueID:
@@ -54,7 +52,7 @@ func ChooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed b
 	return possible, nil
 }
 
-// SharingRoom returns the published events in the waiting room of an event's series; none if it has no such room.
+// SharingRoom returns the published events in the waiting room of an event's series, if it has one.
 func (m *Manager) SharingRoom(ctx context.Context, ref *catalog.Event) (sharing []*catalog.Event, _ error) {
 	if w := ref.Settings.WaitingRoom; w == nil || w.Scope != eventspec.ScopeSeries {
 		return nil, nil

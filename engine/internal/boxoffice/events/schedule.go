@@ -16,17 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file checks an event's date and sale times: it warns about changes, and rejects two events in one space of a venue at one time. Unique
-// ids do not ensure that, because a postponed event keeps the id with its original date.
-//
-// "Offsale" is the end of an event's sale, in unix ms, or 0 if it has none. A "slot" is a venue, date and time, in the form in which
-// it begins an event's id. ref is this node's copy of the event before a change, and next is its settings afterwards.
-
-// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms, or 0 for never. If the settings name no
-// end, it is the end of the event's day.
+// saleEndAfter returns the end of the sale under next, in unix ms, or 0 for never.
 func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if end, chosen := next.ChosenOffsale(); chosen {
-		return max(end.UnixMilli(), 1), nil // at least 1, because 0 would mean never
+		return max(end.UnixMilli(), 1), nil
 	}
 	was := &ref.Settings
 	_, wasChosen := was.ChosenOffsale()
@@ -37,8 +30,8 @@ func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	return next.DefaultOffsale()
 }
 
-// scansToUndo returns the time before which scans at the door were for an event's former date, in unix ms. It returns 0 if the date
-// stays or nobody has come in. Scans on the new date itself count, because the date may only have been corrected.
+// scansToUndo returns the unix ms before which door scans were for the event's former date, or 0 if there are none to undo. Scans
+// on the new date count, because the date may only have been corrected.
 func scansToUndo(ctx context.Context, ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if next.EventDate == ref.Settings.EventDate {
 		return 0, nil
@@ -51,8 +44,6 @@ func scansToUndo(ctx context.Context, ref *catalog.Event, next *settings.Setting
 	})
 }
 
-// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds
-// and its blocks.
 func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings, offsale int64) ([]chart.Problem, error) {
 	was := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}
 	now := m.Replicas.Reader(ref.Group).Now()
@@ -75,7 +66,6 @@ func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next
 	return all, nil
 }
 
-// countHolds counts the event's active holds whose end, in unix ms, matches.
 func countHolds(ctx context.Context, ref *catalog.Event, matches func(expires int64) bool) (int, error) {
 	return txn.Get(ctx, ref, func(v txn.View) (count int, _ error) {
 		ev := v.Inventory()
@@ -88,7 +78,6 @@ func countHolds(ctx context.Context, ref *catalog.Event, matches func(expires in
 	})
 }
 
-// sameTime reports whether two optional times are the same instant, or are both absent.
 func sameTime(a, b *time.Time) bool {
 	if a == nil || b == nil {
 		return a == b
@@ -99,8 +88,9 @@ func sameTime(a, b *time.Time) bool {
 // spaceVersion is the cluster version from which all nodes can read an id with a space, and keep the space when they change settings.
 const spaceVersion = 19
 
-// checkTimeIsFree returns ErrEventExists if an event other than ownID takes place at the venue, space, date and time of these settings.
-// Cancelled events do not count. It reads this node's replicas, so it can miss a concurrent change.
+// checkTimeIsFree returns ErrEventExists if another event that is not cancelled has the same venue, space, date and time. Unique
+// ids do not ensure that, because a postponed event keeps its id. It reads this node's replicas, so it can miss a concurrent
+// change.
 func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, ownID string) error {
 	if s.Space != "" {
 		if err := c.Replicas.Require(ctx, directoryGroup, spaceVersion); err != nil {
@@ -117,7 +107,7 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 		}
 		other, err := c.Event(ctx, id)
 		if errors.Is(err, shard.ErrUnknownEvent) {
-			continue // it has just been deleted
+			continue
 		}
 		if err != nil {
 			return err
@@ -136,12 +126,11 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 	return nil
 }
 
-// scannedAtMost is how many events of a venue eventsPossiblyAt scans. For a larger venue it uses the catalog's index, which a node
-// otherwise builds only to list events.
+// scannedAtMost is the most events of a venue that are scanned. A larger venue uses the catalog's index, which a node otherwise
+// builds only to list events.
 const scannedAtMost = 512
 
-// eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings. Those are the
-// events that were created for that time, as their ids show, and the venue's events whose settings were changed.
+// eventsPossiblyAt returns the venue's events whose ids show the date and time of s, or whose settings were changed.
 func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
 	idPrefix := s.Slot()
 	byGroup := make([][]*directory.Listed, c.Replicas.Groups())
@@ -165,7 +154,6 @@ func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, e
 		return eventsListedAt(c, s)
 	}
 
-	// Ask each group which of the other events have changed their settings.
 	for group, placed := range byGroup {
 		if len(placed) == 0 || c.Replicas.Halted(group) {
 			continue
@@ -183,7 +171,6 @@ func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, e
 	return ids, nil
 }
 
-// eventsListedAt uses the catalog's index to find the events that may take place at the venue, date and time of these settings.
 func eventsListedAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ error) {
 	sameDay, err := c.List(catalog.Filter{VenueID: s.VenueID, From: s.EventDate, To: s.EventDate})
 	if err != nil {
@@ -199,7 +186,6 @@ func eventsListedAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ e
 	return ids, nil
 }
 
-// existsError returns the error for a new event whose id is taken.
 func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
 	if settings.IsStockID(id) {
 		return fmt.Errorf("%w: the stock %s. To correct its settings, change it", shard.ErrEventExists, id)

@@ -17,22 +17,20 @@ type Sales struct {
 	Opened  <-chan struct{} // closed once all nodes are open
 
 	mu     sync.Mutex
-	at     time.Time                // when groups was cached
-	groups map[int]bool             // the cached result of Groups
-	starts map[[16]byte]cachedStart // the start times of events whose sale has no end, by the unique nonce of each event
+	at     time.Time
+	groups map[int]bool
+	starts map[[16]byte]cachedStart // of events whose sale has no end, by nonce
 }
 
-// cachedStart is an event's start time, with the version of the settings that it was read from.
 type cachedStart struct {
 	at      time.Time
 	version uint32
 }
 
-// salesCachedFor is how long the cache is valid.
 const salesCachedFor = time.Second
 
-// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt, or with a presale. It ends at OffsaleAt or, if
-// that is not set, when the event begins. It also ends once no seat or standing place is free or held.
+// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt or with a presale. It ends at OffsaleAt,
+// by default at the event's start, or once no place is free or held.
 func (s *Sales) IsSelling(group int) bool {
 	select {
 	case <-s.Opened:
@@ -44,7 +42,7 @@ func (s *Sales) IsSelling(group int) bool {
 	if now := time.Now(); s.groups == nil || now.Sub(s.at) > salesCachedFor {
 		groups, err := s.Groups(now.UTC())
 		if err != nil {
-			return true // unknown: the group may be selling
+			return true
 		}
 		s.groups = groups
 		s.at = now
@@ -52,7 +50,6 @@ func (s *Sales) IsSelling(group int) bool {
 	return s.groups[group]
 }
 
-// Groups returns which groups have an event on sale at a time.
 func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 	all, err := s.Catalog.All()
 	if err != nil {
@@ -70,7 +67,7 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 	return groups, nil
 }
 
-// sells reports whether an event is on sale. It reads the times of the sale from the event's group, because they can change.
+// sells reads the sale's times from the event's group, because they can change.
 func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, err error) {
 	var meta []byte
 	var version uint32 // of the settings, if the sale has no end
@@ -93,7 +90,7 @@ func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, er
 		return selling, nil
 	}
 
-	// A sale without an end lasts until the event starts. Decode the settings only when they have changed.
+	// A sale without an end lasts until the event starts.
 	if s.starts[listed.Nonce].version != version {
 		set, err := settings.Read(listed.ID, meta)
 		if err != nil {
@@ -107,12 +104,11 @@ func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, er
 	return now.Before(s.starts[listed.Nonce].at), nil
 }
 
-// hasOpenSale reports whether an event's general sale or one of its presales has something to sell at a time, in unix ms.
 func hasOpenSale(ev *inventory.Event, now int64) bool {
 	if ev.OnsaleAt() <= now && !ev.SaleOver(now) && hasSeatsLeft(ev) {
 		return true
 	}
-	// A presale sells the seats that are reserved for its channel, and can begin before the general sale.
+	// A presale can begin before the general sale.
 	for _, presale := range ev.Presales() {
 		if ev.SaleOf(presale.Channel, now).Left {
 			return true
@@ -121,7 +117,6 @@ func hasOpenSale(ev *inventory.Event, now int64) bool {
 	return false
 }
 
-// hasSeatsLeft reports whether an event has seats or places that are neither booked nor blocked.
 func hasSeatsLeft(ev *inventory.Event) bool {
 	c := ev.Counts()
 	left := c.Available+c.Held > 0

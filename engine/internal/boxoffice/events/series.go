@@ -10,11 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// The events of a series are its "nights", and are all in one Raft group. When one night is cancelled, a booking over several nights
-// of the series, such as a season ticket, keeps its other nights.
-
-// SeriesOf returns the numbers of the events in ref's series, for the command that cancels ref. They tell the state machine which
-// bookings lose only one night.
+// SeriesOf returns the numbers of the events in ref's series, for the command that cancels ref. A booking over several of them
+// loses only that night.
 func SeriesOf(ctx context.Context, ref *catalog.Event) (events []uint32, _ error) {
 	if ref.Settings.Series == "" {
 		return nil, nil

@@ -9,23 +9,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file formats the warnings about blocked seats and channels that a change of an event affects. A "block" keeps seats off sale
-// for a reason, possibly until some time. A "channel" keeps seats for buyers who know its key. Both are identified by an
-// inventory.Label.
-
 const (
 	maxNamedSeats  = 20 // in one warning
 	maxNamedBlocks = 50 // in one response; each seat can have its own reason
 )
 
-// block holds the seats and standing places of one block or channel that a change affects.
+// block holds the places of one block or channel that a change affects.
 type block struct {
-	inventory.Label // its channel, reason and end
-	seats           []uint32
-	places          int
+	inventory.Label
+	seats  []uint32
+	places int
 }
 
-// blocks groups seats and standing places by why they are off general sale, in the order in which they are added.
+// blocks groups places by why they are off general sale, in the order added.
 type blocks struct {
 	list    []*block
 	byLabel map[inventory.Label]*block
@@ -44,7 +40,6 @@ func (bs *blocks) of(label inventory.Label) *block {
 	return b
 }
 
-// addSeat adds a seat of the event's chart, if it is blocked or in a channel.
 func (bs *blocks) addSeat(v txn.View, seat uint32) {
 	ev := v.Inventory()
 	label := inventory.Label{Channel: ev.KeptFor(seat), Reason: ev.Reason(seat), Until: ev.Until(seat)}
@@ -58,7 +53,7 @@ func (bs *blocks) addSeat(v txn.View, seat uint32) {
 // inForce is false for a block whose end has passed, although the log has not ended it yet.
 func inForce(label inventory.Label, now int64) bool { return label.Until == 0 || label.Until > now }
 
-// warnings returns a sentence for each block. The sentence begins with the block's name, and what returns the rest.
+// warnings returns a sentence for each block: its name, followed by the result of what.
 func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
 	for i, b := range bs.list {
 		if i == maxNamedBlocks {

@@ -18,20 +18,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file warns about what an event loses when it moves to another chart, or when its channels change: blocked seats, seats of
-// channels, special prices, and the categories that people on the waiting list want. A "channel" keeps seats for buyers who know its
-// key.
-//
-// A "block" keeps seats off sale. The type blocks groups seats by their block or channel, and writes a warning for each group. ref is
-// this node's copy of the event, with its old chart. A chart's Place returns chart.NoSeat for a seat that it lacks.
-
-// moveWarnings lists what an event loses on another chart, and the categories without a price. renamed maps old category names to new
-// ones.
 func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) ([]chart.Problem, error) {
-	// Find the seats that the new chart lacks.
 	var removed, priced []uint32
 	for position := range uint32(ref.Chart.Shown().Len()) {
-		// A seat keeps its number across charts. Its position is its index in the displayed chart.
 		if seat := ref.Chart.Number(position); move.index.Place(seat) == chart.NoSeat {
 			removed = append(removed, seat)
 			if _, has := ref.Settings.SeatPrices[ref.Chart.ID(seat)]; has {
@@ -40,7 +29,6 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 		}
 	}
 
-	// Find out which blocks and channels lose seats or standing places.
 	var seats blocks
 	var places []blocks
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
@@ -55,7 +43,6 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 		return nil, err
 	}
 
-	// Write the warnings.
 	all := seats.warnings(func(b *block) string {
 		return "loses " + b.size() + " that the new chart lacks" + seatList(ref.Chart, b.seats)
 	})
@@ -71,7 +58,6 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 	return slices.Concat(move.priceWarnings(), all, ofCategories), err
 }
 
-// priceWarnings lists the prices that the move still needs, or else the doubtful ones that it has.
 func (move *chartMove) priceWarnings() (all []chart.Problem) {
 	if len(move.unpriced) == 0 {
 		return move.next.PriceWarnings(move.index.Shown().Chart())
@@ -82,8 +68,8 @@ func (move *chartMove) priceWarnings() (all []chart.Problem) {
 	return all
 }
 
-// lostPlaces returns, by area, the blocked and channel places that no longer fit on the next chart. A lot is one block's or
-// channel's places in one area. As in inventory.Lots.Shrink, the newest lots lose theirs first.
+// lostPlaces returns, by area, the lots' places that no longer fit on the next chart. As in inventory.Lots.Shrink, the newest
+// lots lose theirs first.
 func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	ev := v.Inventory()
 	lost := make([]blocks, ev.Areas())
@@ -107,13 +93,10 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	return lost
 }
 
-// categoryLosses lists the prices of ticket types and channels that seats lose with their category, and the parties who would wait
-// for a category that is gone.
 func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) (all []chart.Problem, _ error) {
 	usedBefore, usedAfter := categoriesInUse(ref.Chart), categoriesInUse(next)
 	split := splitCategories(ref.Chart, next, usedBefore, renamed)
 
-	// Warn about each old category.
 	waiting, err := countWaiting(ctx, ref)
 	for i, c := range ref.Chart.Chart().Categories {
 		warn := func(format string, args ...any) {
@@ -123,7 +106,7 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 		prices := specialPrices(&ref.Settings, c.Name)
 		to := split[c.Name]
 		switch {
-		case prices == "": // the category has no special prices to lose
+		case prices == "":
 		case gone:
 			warn("the new chart has nothing in the category %q, so its prices for %s no longer apply", c.Name, prices)
 		case to != "" && specialPrices(&ref.Settings, to) == "":
@@ -136,8 +119,7 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 	return all, err
 }
 
-// splitCategories finds the seats and areas that move into a new category. The result maps the name of their old category to the name
-// of the new category. A category is new if the old chart did not use it, and it is not just another name for an old one.
+// splitCategories maps an old category to the new one that some of its seats or areas move into. A renamed category is not new.
 func splitCategories(old, next *chart.Index, usedBefore map[string]bool, renamed map[string]string) map[string]string {
 	newNames := make(map[string]bool)
 	for _, name := range renamed {
@@ -173,7 +155,6 @@ func categoriesInUse(x *chart.Index) map[string]bool {
 	return names
 }
 
-// specialPrices names the ticket types and channels that have a price for a category.
 func specialPrices(s *settings.Settings, category string) string {
 	hasPrice := func(prices map[string]payment.Money) bool { _, ok := prices[category]; return ok }
 	var names []string
@@ -190,10 +171,8 @@ func specialPrices(s *settings.Settings, category string) string {
 	return strings.Join(names, " and ")
 }
 
-// partiesAtOnce is how many parties of a waiting list are read under one lock of their group.
 const partiesAtOnce = 1024
 
-// countWaiting counts the parties on the waiting list by the category that they want. Categories are numbered from 1.
 func countWaiting(ctx context.Context, ref *catalog.Event) (map[uint32]int, error) {
 	counts := make(map[uint32]int)
 	for after := uint32(0); ; {
@@ -210,8 +189,8 @@ func countWaiting(ctx context.Context, ref *catalog.Event) (map[uint32]int, erro
 	}
 }
 
-// channelWarnings warns when a change gives a channel seats that are blocked, or that belong to another channel. There is no warning if
-// the same request ends that other channel or sets its seats, because the caller then intends the loss.
+// channelWarnings warns when a channel gets seats that are blocked or another channel's. If the same request ends that other
+// channel or sets its seats, the caller intends the loss.
 func channelWarnings(ctx context.Context, ref *catalog.Event, changes inventory.ChannelChanges) (all []chart.Problem, _ error) {
 	replaced := make(map[string]bool)
 	for _, c := range changes {

@@ -11,13 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// This file warns about what does not move with an event that gets another date or time. A "block" keeps seats off sale, and a
-// "channel" keeps them for buyers who know its key. Either can have an end, in unix ms. A "lot" is the places of one block or channel
-// in a standing area.
-
-// postponementWarnings lists what stays as it is when an event gets another start time: the expiry times of blocks, channels and
-// vouchers. They do not move, because only staff know whether one depends on the show, as for house seats, or
-// on the calendar, as for a presale.
+// postponementWarnings lists the expiry times of blocks, channels and vouchers, which do not move with an event. Only staff know
+// whether one depends on the show, as for house seats, or on the calendar, as for a presale.
 func postponementWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
 	var timed blocks
 	var vouchers int
@@ -45,7 +40,6 @@ func postponementWarnings(ctx context.Context, ref *catalog.Event, next *setting
 	return all, nil
 }
 
-// timedBlocks returns the blocks and channels whose ends are still to come.
 func timedBlocks(v txn.View) (timed blocks) {
 	ev := v.Inventory()
 	for seat := range ev.Seats() {
@@ -61,8 +55,8 @@ func timedBlocks(v txn.View) (timed blocks) {
 	return timed
 }
 
-// timedVouchers counts the vouchers that have yet to expire. It leaves out a voucher whose expiry differs in the new settings, next,
-// because staff have already seen to it. first is the earliest expiry, in unix ms.
+// timedVouchers counts the vouchers that have yet to expire, except those whose expiry staff have changed in next. first is the
+// earliest expiry, in unix ms.
 func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64) {
 	note := func(code string, end int64) {
 		if end <= v.Now {
@@ -80,7 +74,7 @@ func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64)
 		}
 	}
 
-	// Vouchers are in the settings or in the event's separate list, which overrides the settings.
+	// The event's separate voucher list overrides the settings.
 	for code, own := range v.Settings.Vouchers {
 		if _, overridden := v.Office.Voucher(v.No, code); !overridden {
 			note(code, settings.VoucherLimits(&own).Until)

@@ -17,17 +17,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// ErrIsolated is why an isolated copy contacts nobody.
 var ErrIsolated = errors.New("this is an isolated copy, which sends no mail or webhooks and calls no payment provider")
 
 // Barrier stands between an engine and the outside. It is open unless the cluster is an isolated copy.
 type Barrier struct {
 	Replicas *replicas.Set        // must be set before a function of the barrier runs
-	known    atomic.Pointer[bool] // caches whether the cluster is isolated, which only a restore changes; nil until known
+	known    atomic.Pointer[bool] // whether the cluster is isolated, which only a restore changes; nil until known
 }
 
-// Read reports whether the cluster is an isolated copy, and whether this node knows that yet. It does not wait. A copy's log begins
-// with the snapshot that isolates it, so the answer is known once the directory has applied any entry.
+// Read does not wait. A copy's log begins with the snapshot that isolates it, so the result is known once the directory has
+// applied any entry.
 func (b *Barrier) Read() (isolated, known bool, err error) {
 	if cached := b.known.Load(); cached != nil {
 		return *cached, true, nil
@@ -43,8 +42,7 @@ func (b *Barrier) Read() (isolated, known bool, err error) {
 	return isolated, known, err
 }
 
-// Check returns nil if the cluster may contact others, and otherwise ErrIsolated or a read error. A new node may lead a group before
-// it has the directory, so it catches up first.
+// Check returns ErrIsolated in an isolated copy. A new node may lead a group before it has the directory, so it catches up first.
 func (b *Barrier) Check(ctx context.Context) error {
 	if _, known, _ := b.Read(); !known && !b.Replicas.Alone() {
 		const directoryGroup = 0
@@ -70,8 +68,8 @@ func (b *Barrier) Announce(ctx context.Context, log *slog.Logger, waitReady func
 	}
 }
 
-// GateFor returns a function to call before each call of a provider, which fails in an isolated copy. It returns nil for the
-// built-in providers that contact nobody, with which a rehearsal can sell.
+// GateFor returns the check before each call of p. It is nil for the built-in providers that contact nobody, with which a
+// rehearsal can sell.
 func (b *Barrier) GateFor(p payment.Provider) func(context.Context) error {
 	switch p.(type) {
 	case *payment.Sandbox, *payment.External:
@@ -88,8 +86,7 @@ func (b *Barrier) GateFor(p payment.Provider) func(context.Context) error {
 	}
 }
 
-// Silence wraps the two functions from which the outbox gets all webhook messages and all queued mail, so that in an isolated copy
-// they find no message for any change.
+// Silence makes the outbox of an isolated copy find no webhook or mail for any change.
 func (b *Barrier) Silence(outbox *webhooks.Config) {
 	message := outbox.Message
 	outbox.Message = func(ctx context.Context, e *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
@@ -108,7 +105,6 @@ func (b *Barrier) Silence(outbox *webhooks.Config) {
 	}
 }
 
-// ignoreIsolated returns nil for ErrIsolated, and any other error unchanged.
 func ignoreIsolated(err error) error {
 	if errors.Is(err, ErrIsolated) {
 		return nil
