@@ -9,20 +9,16 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// This file attaches the caller's API key to the commands that are proposed for it, and logs revocations. Every group's log checks
-// the key itself, so a revoked key is rejected even if the node that authenticated it has not heard of that yet.
-
-// CallerKey is the context key of the caller. Its value is a [Caller], unless the engine acts by itself.
+// CallerKey is the context key of the [Caller]. It is absent when the engine acts by itself.
 type CallerKey struct{}
 
-// Caller is the client on whose behalf commands are proposed.
 type Caller interface {
-	// APIKey returns the key by which the caller was authenticated, or 0 if there is none.
+	// APIKey returns 0 if no key authenticated the caller.
 	APIKey() apikey.ID
 }
 
-// APIKey returns the key that commands must carry if they are proposed with ctx, so that the log can reject them if it is revoked.
-// It returns 0 for a caller without a key.
+// APIKey returns the key that commands proposed with ctx must carry, or 0. Every group's log checks the key itself, so a revoked
+// key is rejected even if the node that authenticated it has not heard of the revocation.
 func (s *Set) APIKey(ctx context.Context) apikey.ID {
 	caller, ok := ctx.Value(CallerKey{}).(Caller)
 	if !ok {
@@ -31,7 +27,7 @@ func (s *Set) APIKey(ctx context.Context) apikey.ID {
 	return caller.APIKey()
 }
 
-// WithAPIKey returns a context whose commands carry this key. It replaces any caller in ctx.
+// WithAPIKey replaces any caller in ctx.
 func WithAPIKey(ctx context.Context, key apikey.ID) context.Context {
 	return context.WithValue(ctx, CallerKey{}, onlyKey(key))
 }
@@ -40,12 +36,10 @@ func WithAPIKey(ctx context.Context, key apikey.ID) context.Context {
 // caller's key is revoked meanwhile.
 func WithoutCaller(ctx context.Context) context.Context { return WithAPIKey(ctx, 0) }
 
-// onlyKey is a Caller of which nothing but the API key is known.
 type onlyKey apikey.ID
 
 func (k onlyKey) APIKey() apikey.ID { return apikey.ID(k) }
 
-// RevokeInGroups logs a key's revocation in every group of events.
 func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
 	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})
 }
@@ -55,7 +49,7 @@ func (s *Set) CommitInGroups(ctx context.Context, revocation command.Command) er
 	ctx = WithoutCaller(ctx) // a key may revoke itself
 	errs := make([]error, s.Groups())
 	var all sync.WaitGroup
-	for group := 1; group < s.Groups(); group++ { // group 0 is the cluster's directory
+	for group := 1; group < s.Groups(); group++ {
 		if !s.Reader(group).HasRevocation(revocation) {
 			all.Go(func() { _, errs[group] = s.Commit(ctx, group, revocation) })
 		}

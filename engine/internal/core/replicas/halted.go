@@ -9,15 +9,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file deals with halted groups. A replica halts when it cannot continue, for example after a command has panicked. The other
-// groups keep running, so calls that cover all groups go on without the halted one. Groups of events are numbered from 1, since group 0 is
-// the cluster's directory.
-
-// Halted reports whether this process cannot read a group because its replica has halted. Calls that cover all groups skip such a
-// group, and mark their result as incomplete.
+// Halted reports whether the local replica of a group cannot continue, for example after a command has panicked. Calls that cover
+// all groups skip it, and mark their result as incomplete.
 func (s *Set) Halted(group int) bool { return s.Reader(group).Halted() }
 
-// HaltedGroups returns the groups that have halted, with bit n−1 for group n.
+// HaltedGroups sets bit n−1 if group n has halted.
 func (s *Set) HaltedGroups() (mask uint64) {
 	for group := 1; group < s.Groups(); group++ {
 		if s.Halted(group) {
@@ -27,7 +23,6 @@ func (s *Set) HaltedGroups() (mask uint64) {
 	return mask
 }
 
-// SkipHalted returns nil if err says that a replica has halted, and then sets incomplete. It returns any other error as it is.
 func SkipHalted(err error, incomplete *bool) error {
 	if errors.Is(err, outcome.ErrHalted) {
 		*incomplete = true
@@ -36,8 +31,7 @@ func SkipHalted(err error, incomplete *bool) error {
 	return err
 }
 
-// EachRunningGroup calls fn for each group of events, once this replica has the consistency level of ctx there. It goes on
-// without the groups that have halted; incomplete says that there was one.
+// EachRunningGroup calls fn for each group of events, at the consistency level of ctx. incomplete says that a halted group was skipped.
 func (s *Set) EachRunningGroup(ctx context.Context, fn func(group int) error) (incomplete bool, err error) {
 	for group := 1; group < s.Groups() && err == nil; group++ {
 		if err = s.AwaitFreshness(ctx, group); err == nil {
@@ -48,7 +42,7 @@ func (s *Set) EachRunningGroup(ctx context.Context, fn func(group int) error) (i
 	return incomplete, err
 }
 
-// Skip resumes a halted group by skipping the command that panicked: see raftfsm.Node.Skip. It retries during an election.
+// Skip resumes a halted group by skipping the command that panicked: see raftfsm.Node.Skip.
 func (s *Set) Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error) {
 	for end := time.Now().Add(ElectionWait); ; {
 		done, err := s.leaderNode(r.Group).Skip(ctx, r)

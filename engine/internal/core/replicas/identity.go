@@ -20,26 +20,20 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file reads and writes the identity of a data directory. The file engine.json holds the
-// names of the directory's nodes and the settings that were fixed when it was first used. Without
-// that file, no node could continue the directory's logs.
-//
-// loadIdentity reads the identity and compares it with the configuration, or creates it; loadMember does so
-// for a node of a cluster. The caller must have locked the directory.
-
 const (
 	defaultGroups = 8
 	identityFile  = inspect.IdentityFile
 )
 
-// Identity holds what was fixed when the data directory was first used.
+// Identity holds what was fixed when the data directory was first used. It is stored in engine.json, without which no node can
+// continue the directory's logs.
 type Identity struct {
-	NodeIDs  []string   `json:"node_ids"` // one for each replica
-	Groups   int        `json:"groups"`   // how many groups of events there are, each with its own Raft log
+	NodeIDs  []string   `json:"node_ids"`
+	Groups   int        `json:"groups"` // without the directory
 	LogStore store.Kind `json:"log_store"`
-	// RenameTo is the new name of the directory's only node while it is being renamed; see rename.
+	// RenameTo is set while a rename is in progress.
 	RenameTo string `json:"rename_to,omitempty"`
-	// Member is set for a node of a cluster, and nil for a single node.
+	// Member is nil for a single node.
 	Member *Membership `json:"member,omitempty"`
 
 	lacksChecksum bool // an earlier release wrote the file
@@ -60,8 +54,8 @@ type DirSettings struct {
 	Voters int
 }
 
-// loadIdentity reads the directory's identity and compares it with the configuration, or creates one. It
-// returns an *invalid.FieldError, disk.ErrDamaged or an error of the file system.
+// loadIdentity checks the directory's identity against want, or creates one. The caller must have locked the directory. The error
+// is an *invalid.FieldError, disk.ErrDamaged or one of the file system.
 func loadIdentity(want *DirSettings) (*Identity, error) {
 	id, err := readIdentity(want.Dir)
 	if err != nil {
@@ -82,7 +76,6 @@ func loadIdentity(want *DirSettings) (*Identity, error) {
 	return id, nil
 }
 
-// makeIdentity creates and saves the identity of a new data directory.
 func makeIdentity(want *DirSettings) (*Identity, error) {
 	if err := want.Check(); err != nil {
 		return nil, err
@@ -102,7 +95,7 @@ func makeIdentity(want *DirSettings) (*Identity, error) {
 	return id, id.Save(want.Dir)
 }
 
-// readIdentity returns the directory's identity, or nil if the directory is new.
+// readIdentity returns nil if the directory is new.
 func readIdentity(dir string) (*Identity, error) {
 	id, err := readIdentityFile(dir)
 	if id == nil && err == nil && hasData(dir) {
@@ -111,7 +104,7 @@ func readIdentity(dir string) (*Identity, error) {
 	return id, err
 }
 
-// readIdentityFile returns the identity that is stored in a directory, or nil if there is none.
+// readIdentityFile returns nil if there is no file. It completes an interrupted rename.
 func readIdentityFile(dir string) (*Identity, error) {
 	path := filepath.Join(dir, identityFile)
 	raw, err := os.ReadFile(path)
@@ -130,15 +123,15 @@ func readIdentityFile(dir string) (*Identity, error) {
 		return nil, fmt.Errorf("%w: %s cannot be used: %w", disk.ErrDamaged, path, err)
 	}
 
-	if id.RenameTo != "" { // a rename was interrupted
+	if id.RenameTo != "" {
 		return &id, id.rename(dir, id.RenameTo)
 	}
 	id.lacksChecksum = !hasChecksum
 	return &id, nil
 }
 
-// addChecksum rewrites the identity file if it has no checksum. The number of groups in such a file could be corrupt, so addChecksum
-// first checks that the directory has no log of a further group.
+// addChecksum rewrites an identity file that has no checksum. Its number of groups could be corrupt, so that is first checked
+// against the logs.
 func (id *Identity) addChecksum(dir string) error {
 	if !id.lacksChecksum {
 		return nil
@@ -180,7 +173,7 @@ func hasData(dir string) bool {
 	return false
 }
 
-// replicaID returns the default name of the i-th of several replicas in one process, which also names its subdirectory.
+// replicaID is a replica's default name, which also names its subdirectory.
 func replicaID(i int) string { return fmt.Sprintf("replica-%d", i) }
 
 func (id *Identity) isValid() bool {
@@ -194,17 +187,14 @@ func (id *Identity) isValid() bool {
 	return len(id.NodeIDs) > 0 && groupsInRange && knownStore
 }
 
-// IsNodeID reports whether n is allowed as a node's name.
 func IsNodeID(n string) bool { return chart.IsID(n) && strings.Trim(n, ".") != "" }
 
-// FreshNodeID returns a new random name for a node.
 func FreshNodeID() string {
 	var b [6]byte
 	rand.Read(b[:])
 	return "node-" + hex.EncodeToString(b[:])
 }
 
-// Check returns an *invalid.FieldError for a value that no data directory can have.
 func (want *DirSettings) Check() error {
 	switch {
 	case want.Groups < 0 || want.Groups > MaxGroups:
@@ -217,7 +207,6 @@ func (want *DirSettings) Check() error {
 	return nil
 }
 
-// Save writes the identity atomically.
 func (id *Identity) Save(dir string) error {
 	if err := disk.MakeDir(dir); err != nil {
 		return fmt.Errorf("usher: data directory: %w", err)

@@ -16,14 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file keeps the cluster's share of a data directory's identity, the file that names its node and its fixed settings. It
-// decides at startup whether the node is new, already belongs to a cluster, or is a single node that now starts one.
-
-// Membership holds the fields of the identity that concern the cluster.
 type Membership struct {
-	Cluster     directory.ID128    `json:"cluster"`            // zero until the node has joined or bootstrapped a cluster
-	Incarnation directory.ID128    `json:"incarnation"`        // random; tells this data directory from others with the node's name
-	Voters      int                `json:"voters"`             // how many replicas of each group vote
+	Cluster     directory.ID128    `json:"cluster"`     // zero until the node has joined or bootstrapped a cluster
+	Incarnation directory.ID128    `json:"incarnation"` // random; tells this data directory from others with the node's name
+	Voters      int                `json:"voters"`
 	Founders    []directory.Member `json:"founders,omitempty"` // the nodes that bootstrapped the cluster
 	// Used means that the groups have been opened. A group that is missing later was lost.
 	Used bool `json:"used"`
@@ -31,22 +27,19 @@ type Membership struct {
 	Barrier uint32 `json:"barrier,omitempty"`
 }
 
-// Joined returns what the identity says about the cluster.
 func (id *Identity) Joined() bootstrap.Joined {
 	m := id.Member
 	return bootstrap.Joined{Cluster: m.Cluster, Founders: m.Founders, Groups: id.Groups, Voters: m.Voters}
 }
 
-// loadMember reads or creates the identity of a node of a cluster. The directory of a single node becomes that of a new cluster's
-// first node, under the name in want. If the directory has data, settings that apply only to new directories are ignored, so that
-// every node can always be started with the same configuration.
+// loadMember is loadIdentity for a node of a cluster. A single node's directory becomes that of a new cluster's first node. A
+// directory with data ignores the settings for new directories, so that every node can always start with the same configuration.
 func loadMember(want *DirSettings) (*Identity, error) {
 	id, err := readIdentity(want.Dir)
 	if err != nil {
 		return nil, err
 	}
 
-	// A directory that is in use keeps its settings. Any other is checked or created like that of a single node.
 	if id != nil && id.isInUse(want.Dir) {
 		want.logIgnored(id)
 	} else {
@@ -61,7 +54,6 @@ func loadMember(want *DirSettings) (*Identity, error) {
 		return nil, input.Invalid("Cluster", "%s cannot join a cluster: it has %d replicas for one process", want.Dir, len(id.NodeIDs))
 	}
 
-	// Decide what the node is from now on.
 	const defaultVoters = 3
 	voters := cmp.Or(want.Voters, defaultVoters)
 	wantsOtherName := want.NodeID != "" && want.NodeID != id.NodeIDs[0]
@@ -70,7 +62,6 @@ func loadMember(want *DirSettings) (*Identity, error) {
 		// The directory has the logs of a single node.
 		return id, id.bootstrapCluster(want, voters)
 	case id.Member == nil:
-		// The directory is new.
 		return id, id.becomeNewMember(want, voters)
 	}
 
@@ -80,30 +71,25 @@ func loadMember(want *DirSettings) (*Identity, error) {
 		return id, id.becomeNewMember(want, voters)
 	}
 
-	// A member keeps its name. That name may differ from the configured one only if the node has replaced a lost node: the replacement
-	// of n1 is called n1.2, for example.
+	// The name may differ from the configured one only if the node has replaced a lost node, as n1.2 replaces n1.
 	if wantsOtherName && peertls.ReplacementNumber(id.NodeIDs[0], want.NodeID) == 0 {
 		return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", want.Dir, id.NodeIDs[0], want.NodeID)
 	}
 	return id, nil
 }
 
-// isInUse reports whether the node has logs in its directory, or belongs to a cluster.
 func (id *Identity) isInUse(dir string) bool { return hasData(dir) || id.hasCluster() }
 
-// hasCluster reports whether the node has joined or bootstrapped a cluster.
 func (id *Identity) hasCluster() bool { return id.Member != nil && !id.Member.Cluster.IsZero() }
 
 // passedBarrier reports whether the node's cluster is known to have no members that are too old for this release.
 func (id *Identity) passedBarrier() bool { return id.Member.Barrier >= opcode.Oldest }
 
-// recordBarrier makes passedBarrier true, also after a restart.
 func (id *Identity) recordBarrier(dir string) error {
 	id.Member.Barrier = opcode.Oldest
 	return id.Save(dir)
 }
 
-// peerAddresses returns join and the addresses at which the other nodes that bootstrapped the cluster were then.
 func (id *Identity) peerAddresses(join []string) []string {
 	addrs := slices.Clone(join)
 	for _, m := range id.Member.Founders {
@@ -114,7 +100,6 @@ func (id *Identity) peerAddresses(join []string) []string {
 	return addrs
 }
 
-// logIgnored logs the settings that are ignored because the directory has other values.
 func (want *DirSettings) logIgnored(id *Identity) {
 	var differ []any
 	if want.Groups != 0 && want.Groups != id.Groups {
@@ -131,7 +116,6 @@ func (want *DirSettings) logIgnored(id *Identity) {
 	}
 }
 
-// becomeNewMember makes this the identity of a node that does not belong to a cluster yet.
 func (id *Identity) becomeNewMember(want *DirSettings, voters int) error {
 	if want.NodeID != "" {
 		id.NodeIDs = []string{want.NodeID}
@@ -141,7 +125,6 @@ func (id *Identity) becomeNewMember(want *DirSettings, voters int) error {
 	return id.Save(want.Dir)
 }
 
-// bootstrapCluster makes a single node the first node of a new cluster.
 func (id *Identity) bootstrapCluster(want *DirSettings, voters int) error {
 	if want.NodeID != "" && want.NodeID != id.NodeIDs[0] {
 		want.Logger.Info("usher: a single node starts a cluster and gets a new name", "was", id.NodeIDs[0], "node", want.NodeID)
@@ -157,14 +140,13 @@ func (id *Identity) bootstrapCluster(want *DirSettings, voters int) error {
 	return id.Save(want.Dir)
 }
 
-// markUsed creates the groups' directories before the groups are opened for the first time, and records that it has done so. A
-// later start can then tell two cases apart: an empty directory means that a crash came before the group was created, whereas a
-// missing directory means that the group was lost, and must not be created again.
+// markUsed creates the groups' directories before they are first opened. A later start can then tell an empty directory (a crash
+// came before the group was created) from a missing one (the group was lost, and must not be created again).
 func (id *Identity) markUsed(dir string) error {
 	if id.Member.Used {
 		return nil
 	}
-	for g := range id.Groups + 1 { // the groups of events, and group 0
+	for g := range id.Groups + 1 {
 		if err := disk.MakeDir(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g))); err != nil {
 			return fmt.Errorf("usher: data directory: %w", err)
 		}

@@ -11,11 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file converts a data directory with several replicas for one process into the directories of separate nodes. An identity is the
-// file that names a directory's nodes and its fixed settings.
-
-// Split makes each replica of a data directory a node of one cluster, by giving its subdirectory an identity of its own. The logs
-// stay as they are, since their Raft configurations already name these nodes. It returns the ids of the nodes.
+// Split turns the replicas of a data directory into the nodes of one cluster, by giving each subdirectory its own identity. The
+// logs stay as they are, since their Raft configurations already name these nodes.
 func Split(dir string, nodes int) (ids []string, err error) {
 	lock, err := disk.LockDir(dir)
 	if err != nil {
@@ -28,11 +25,10 @@ func Split(dir string, nodes int) (ids []string, err error) {
 		return nil, err
 	}
 
-	// A crash may have interrupted an earlier call. A node whose own identity already has a membership was converted by that call, and
-	// the remaining nodes must get the same membership instead of a new one.
+	// If a crash interrupted an earlier call, the remaining nodes must get the membership that it gave to the others.
 	cluster := newMembership(whole.NodeIDs)
-	var remaining []int // the indexes of the nodes that are not members yet
-	used := false       // whether any replica has logs
+	var remaining []int
+	used := false
 	for i, id := range whole.NodeIDs {
 		nodeDir := filepath.Join(dir, id)
 		used = used || hasData(nodeDir)
@@ -47,7 +43,6 @@ func Split(dir string, nodes int) (ids []string, err error) {
 		}
 	}
 
-	// Give each remaining node its identity.
 	for _, i := range remaining {
 		member := cluster
 		member.Incarnation = cluster.Founders[i].Incarnation
@@ -60,8 +55,6 @@ func Split(dir string, nodes int) (ids []string, err error) {
 	return whole.NodeIDs, nil
 }
 
-// newMembership returns what all nodes that bootstrap a new cluster have in common. That is a random cluster id, and the list `Founders`
-// of these nodes. Each node gets an incarnation, a random id of its data directory.
 func newMembership(nodeIDs []string) Membership {
 	m := Membership{Voters: len(nodeIDs)}
 	rand.Read(m.Cluster[:])

@@ -9,18 +9,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
-// This file proposes many commands to one group (a set of events with one Raft log) at once, so that they share log entries. Proposing
-// and waiting are separate steps, which lets a caller have batches in several groups in flight.
-
-// Many is a batch of commands that were proposed together in one group. Each has its own result.
+// Many is a batch of commands in one group that share log entries. Proposing and waiting are separate steps, so that a caller can
+// have batches in flight in several groups.
 type Many struct {
 	set   *Set
 	group int
 	batch *propose.Batch
 }
 
-// ProposeMany proposes commands in a group, and does not wait for their results: the caller must call Wait with the
-// same context. If another node leads, they travel there together.
+// ProposeMany proposes commands with the API key in ctx. The caller must call Wait with the same context.
 func (s *Set) ProposeMany(ctx context.Context, group int, requests []*propose.Request) *Many {
 	key := s.APIKey(ctx)
 	for _, r := range requests {
@@ -29,15 +26,13 @@ func (s *Set) ProposeMany(ctx context.Context, group int, requests []*propose.Re
 	return s.ProposeWithKeys(ctx, group, requests)
 }
 
-// ProposeWithKeys proposes commands that already carry the API keys of their callers, whereas ProposeMany gives all commands the API key
-// of the one caller in ctx. The caller must call Wait with the same context.
+// ProposeWithKeys is ProposeMany for commands that already carry their callers' API keys.
 func (s *Set) ProposeWithKeys(ctx context.Context, group int, requests []*propose.Request) *Many {
 	m := &Many{set: s, group: group}
 	m.propose(ctx, requests)
 	return m
 }
 
-// propose hands the requests to the group's leader: directly if it is in this process, and otherwise through the node.
 func (m *Many) propose(ctx context.Context, requests []*propose.Request) {
 	m.batch = propose.NewBatch(requests)
 	if err := ctx.Err(); err != nil {
@@ -45,29 +40,26 @@ func (m *Many) propose(ctx context.Context, requests []*propose.Request) {
 	} else if g := m.set.Leader(m.group); g != nil {
 		g.ProposeMany(m.batch)
 	} else {
-		// The first node of a process forwards commands to other processes.
 		m.set.nodes[0].ProposeMany(ctx, m.group, m.batch)
 	}
 }
 
-// ProposeHolds proposes a batch of holds in a group, and does not wait for their results: the caller must call h.Await with the
-// same context. It returns false, and has done nothing, if the batch cannot be proposed as a whole, for example because another
-// node leads. The caller then gives the holds to ProposeMany as separate requests.
+// ProposeHolds proposes a batch of holds. The caller must call h.Await with the same context. It returns false, and has done
+// nothing, if the batch cannot be proposed as a whole, for example because another node leads. The caller then uses ProposeMany.
 func (s *Set) ProposeHolds(ctx context.Context, group int, h *propose.Holds) bool {
 	g := s.Leader(group)
 	return g != nil && ctx.Err() == nil && g.ProposeHolds(h)
 }
 
-// FailedHolds turns a batch of ProposeHolds, whose log entry has failed with err, into a Many. requests has one request for each hold of
-// the batch. Each is marked as failed, so that Many.Wait retries those that are safe to retry.
+// FailedHolds turns a batch of ProposeHolds whose entry has failed into a Many, so that Many.Wait retries what is safe to retry.
+// requests has one request for each hold.
 func (s *Set) FailedHolds(group int, requests []*propose.Request, err error) *Many {
 	m := &Many{set: s, group: group, batch: propose.NewBatch(requests)}
 	s.nodes[0].Group(group).FailHolds(m.batch, err)
 	return m
 }
 
-// Wait waits until each command has its result or its error, see Err. Like Propose it waits out elections, and retries
-// commands without a result. A command whose outcome is unknown is retried only if retryable says that this is safe.
+// Wait waits until each command has a result or an error, with the retries of Propose.
 func (m *Many) Wait(ctx context.Context, retryable func(*propose.Request) bool) {
 	m.batch.Await(ctx, nil)
 	var deadline time.Time
@@ -82,7 +74,6 @@ func (m *Many) Wait(ctx context.Context, retryable func(*propose.Request) bool) 
 			return
 		}
 
-		// Back off, unless the time for an election is up, and propose the failed commands again.
 		if deadline.IsZero() {
 			deadline = time.Now().Add(ElectionWait)
 		}
@@ -104,13 +95,11 @@ func (m *Many) Err(r *propose.Request) error {
 		return nil
 	}
 
-	// If the command has reached no leader and the engine has ended, the end of the engine is the error to report.
-	const retryable = false // so that mayRetry accepts only a command that was certainly not applied
+	const retryable = false // mayRetry then accepts only a command that was certainly not applied
 	if ended := m.set.owner.Err(); ended != nil && mayRetry(err, retryable) {
 		return NotApplied(ended)
 	}
 
-	// Callers need not know about routing, so the error that a node is not the leader is reported as a missing quorum.
 	return asNoQuorum(err)
 }
 

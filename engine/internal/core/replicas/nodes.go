@@ -15,22 +15,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file opens the replicas of a process: one in memory, one or several in a data directory, or one that is a member
-// of a cluster.
-//
-// A Raft group is a set of events with one log, and a node has one replica of every group. Each data directory contains an identity file.
-// That file records the names of the directory's nodes, and the settings that cannot change later.
-
 // NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
 type NodeConfig struct {
-	// Node holds the settings that all replicas share. Groups and LogStore are zero if the caller has not chosen them.
+	// Node is shared by all replicas. Its Groups and LogStore are zero if the caller has not chosen them.
 	Node       raftfsm.Config
-	Replicas   int          // how many nodes this process runs; 0 accepts what the directory has
+	Replicas   int          // 0 accepts what the directory has
 	Cluster    *Cluster     // nil unless the process is a member of a cluster
 	Assembling func(string) // is told why a new member has no cluster yet; may be nil
 }
 
-// opener is the state of one call of OpenNodes.
 type opener struct {
 	NodeConfig
 	set  *Set
@@ -40,14 +33,12 @@ type opener struct {
 // OpenNodes opens the replicas and adds them to set. A new member of a cluster first waits until it has joined, or ctx ends.
 // Also after an error, the caller must close the nodes in set, and then the lock unless that is nil.
 func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, error) {
-	cfg.Node.Causes = new(command.VectorClock) // the last known entry of each group, shared by all replicas of this process
+	cfg.Node.Causes = new(command.VectorClock) // shared by all replicas of this process
 	o := opener{NodeConfig: cfg, set: set}
 	err := o.open(ctx)
-	// The Explain functions add an explanation to a permission error or a full disk, and return other errors unchanged.
 	return o.lock, disk.ExplainDeniedFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))
 }
 
-// open decides which kind of process this is, and opens its replicas.
 func (o *opener) open(ctx context.Context) (err error) {
 	if cfg := o.Node; cfg.InMemory {
 		cfg.NodeID = "memory"
@@ -57,14 +48,13 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return o.add(cfg)
 	}
 
-	// The lock comes first: without it, two engines could create an identity at the same moment, and one
-	// would then use a log that belongs to the other.
+	// Without the lock, two engines could create an identity at once, and one would then use the other's log.
 	o.lock, err = disk.LockDir(o.Node.Dir)
 	if err != nil {
 		return err
 	}
 
-	// Warn if this process runs as root in another user's directory, since that user could not use the files that root writes.
+	// If root runs in another user's directory, that user cannot use the files that root writes.
 	if why := disk.Misplaced(o.Node.Dir); why != "" {
 		o.Node.Logger.Warn("usher: " + why)
 	}
@@ -86,16 +76,15 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return o.openSeveral(id)
 	}
 
-	// A single node is the only voter of its groups, and takes over the lock.
+	// A single node takes over the lock.
 	cfg := o.nodeConfig(id, 0)
 	cfg.Voters = id.NodeIDs
-	cfg.Resolve = func(string) (string, error) { return "", nil } // there are no peers whose addresses it could need
+	cfg.Resolve = func(string) (string, error) { return "", nil } // there are no peers
 	cfg.Lock = o.lock
 	o.lock = nil
 	return o.add(cfg)
 }
 
-// wanted returns the settings that the data directory must agree with.
 func (o *opener) wanted() *DirSettings {
 	w := &DirSettings{Dir: o.Node.Dir, Replicas: o.Replicas, Groups: o.Node.Groups, LogStore: o.Node.LogStore, Logger: o.Node.Logger}
 	if o.Cluster != nil {
@@ -104,7 +93,6 @@ func (o *opener) wanted() *DirSettings {
 	return w
 }
 
-// nodeConfig returns the settings of replica i of a data directory.
 func (o *opener) nodeConfig(id *Identity, i int) raftfsm.Config {
 	cfg := o.Node
 	cfg.NodeID = id.NodeIDs[i]
@@ -113,7 +101,6 @@ func (o *opener) nodeConfig(id *Identity, i int) raftfsm.Config {
 	return cfg
 }
 
-// add opens the only replica.
 func (o *opener) add(cfg raftfsm.Config) error {
 	n, err := raftfsm.OpenNode(cfg)
 	if n != nil {
@@ -129,7 +116,6 @@ func (o *opener) openSeveral(id *Identity) error {
 		return err
 	}
 
-	// Open all nodes concurrently.
 	nodes := make([]*raftfsm.Node, len(id.NodeIDs))
 	errs := make([]error, len(nodes))
 	var wg sync.WaitGroup
@@ -161,7 +147,6 @@ func (o *opener) openSeveral(id *Identity) error {
 	return err
 }
 
-// listen opens a loopback port for each replica.
 func listen(ids []string) ([]net.Listener, map[string]string, error) {
 	addrs := make(map[string]string)
 	var all []net.Listener

@@ -15,32 +15,26 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// This file starts a node of a cluster. It reads the identity of the data directory (the file that names the node and its cluster), opens
-// the port for other nodes, waits until the node has joined or bootstrapped a cluster, and only then opens the logs.
-
-// Cluster holds the fields of engine.Cluster, and the engine's callbacks.
+// Cluster holds the fields of engine.Cluster, which documents them, and the engine's callbacks.
 type Cluster struct {
-	// The node's name, the address on which it listens for other nodes, the address under which they reach it, the address of its
-	// API, and its availability zone. A Listener that is not nil is used instead of Listen.
+	// A Listener that is not nil is used instead of Listen.
 	NodeID, Listen, Advertise, API, Zone string
 	Listener                             net.Listener
 
-	Join            []string // the addresses of other nodes
-	BootstrapExpect int      // how many nodes bootstrap a new cluster together
-	Voters          int      // how many replicas vote in each group, a set of events with one Raft log
-	ReadReplica     bool     // the node never votes
-	Insecure        bool     // nodes talk in plaintext, which is allowed only on loopback
-	ReplaceLost     bool     // a node that has lost its data may join again under a new name
+	Join            []string
+	BootstrapExpect int
+	Voters          int
+	ReadReplica     bool
+	Insecure        bool
+	ReplaceLost     bool
 	TLS             peertls.Files
-	ReplaceAfter    time.Duration // how long a voter may be unreachable before another node takes over its vote
+	ReplaceAfter    time.Duration
 
 	Selling    func(group int) bool // as in raftfsm.ClusterConfig
 	BeforeLogs func()               // called once the port is open, before the logs are; may be nil
 	Version    uint32               // the cluster version that the node reports; 0 means this release's
 }
 
-// openMember opens the one replica of a node of a cluster. A new node first waits until it has joined a
-// cluster, or ctx ends.
 func (o *opener) openMember(ctx context.Context) error {
 	c := o.Cluster
 	id, err := loadMember(o.wanted())
@@ -59,7 +53,7 @@ func (o *opener) openMember(ctx context.Context) error {
 		return errors.Join(err, port.Close())
 	}
 
-	// Open the logs. The node takes over the port and the directory's lock.
+	// The node takes over the port and the directory's lock.
 	cfg := o.nodeConfig(id, 0)
 	cfg.Lock = o.lock
 	cfg.MustExist = true
@@ -74,8 +68,8 @@ func (o *opener) openMember(ctx context.Context) error {
 	return o.add(cfg)
 }
 
-// enterCluster joins or bootstraps a cluster, or checks that this release can run beside the nodes of the one that the node is in.
-// Only then does it prepare the data directory.
+// enterCluster joins or bootstraps a cluster, or checks that this release can run beside the node's peers. Only then does it
+// prepare the data directory.
 func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Identity) (err error) {
 	switch {
 	case !id.hasCluster():
@@ -92,7 +86,7 @@ func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Ide
 	return id.markUsed(o.Node.Dir)
 }
 
-// openPort opens the port on which other nodes connect. After an error the listener is closed.
+// openPort closes the listener after an error.
 func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	ln := c.Listener
 	var err error
@@ -108,7 +102,6 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 		return nil, errors.Join(err, ln.Close())
 	}
 
-	// Find the address under which other nodes reach this one.
 	advertise := c.Advertise
 	if advertise == "" {
 		advertise = ln.Addr().String()
@@ -125,8 +118,7 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	}), nil
 }
 
-// loadSecurity loads the certificates for the port ln, and checks that the node's own certificate names this node. For a cluster that
-// talks in plaintext it returns nil, after a check that ln is on loopback.
+// loadSecurity returns nil for a cluster that talks in plaintext.
 func (o *opener) loadSecurity(ln net.Listener, nodeID string) (*peertls.Security, error) {
 	if o.Cluster.Insecure {
 		if a, ok := ln.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {
@@ -150,14 +142,14 @@ func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identit
 	}
 	expect := c.BootstrapExpect
 	if expect == 0 && len(c.Join) == 0 && !c.ReadReplica {
-		expect = 1 // no other nodes to wait for: bootstrap a cluster of one node
+		expect = 1 // no other nodes to wait for
 	}
 	joined, err := port.Assemble(ctx, bootstrap.Config{Join: c.Join, Expect: expect, ReplaceLost: c.ReplaceLost, Report: report})
 	if err != nil {
 		return err
 	}
 
-	// Adopt what the cluster has decided, and save it before other nodes are told.
+	// Save what the cluster has decided before other nodes are told.
 	if o.Node.Groups != 0 && o.Node.Groups != joined.Groups {
 		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number applies", "groups", joined.Groups, "groups_asked", o.Node.Groups)
 	}

@@ -9,14 +9,12 @@ import (
 // A server may limit how many calls run at once. A call gives up its turn while it waits for replication, and takes it again
 // afterwards. The functions here report that to the serving.Pauser in the context, and do nothing without one.
 
-// Pause gives up the turn of a call that is about to wait.
 func Pause(ctx context.Context) {
 	if p := serving.PauserFrom(ctx); p != nil {
 		p.Pause()
 	}
 }
 
-// Resume waits until a call has its turn again.
 func Resume(ctx context.Context) error {
 	if p := serving.PauserFrom(ctx); p != nil {
 		return p.Resume(ctx)
@@ -24,8 +22,8 @@ func Resume(ctx context.Context) error {
 	return nil
 }
 
-// Acquire takes a lock, which is a channel with a buffer of one element. If the call must wait for the lock, it gives up its turn
-// meanwhile, since the lock's holder may be waiting for a turn. After an error the lock is not held.
+// Acquire takes a lock, a channel of capacity one. It gives up the call's turn while it waits, since the lock's holder may be
+// waiting for a turn. After an error the lock is not held.
 func Acquire(ctx context.Context, lock chan struct{}) error {
 	select {
 	case lock <- struct{}{}:

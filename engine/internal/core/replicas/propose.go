@@ -21,14 +21,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file sends one command to the leader of a group (a set of events with one Raft log), and retries it through elections. Every error
-// carries an outcome, which says whether the command was applied, was not, or may have been. A rejection by the state machine, such as a
-// taken seat, is a result and not an error.
-
-// Propose runs a command in a group and returns the state machine's result. The caller must not use
-// the request afterwards. Propose waits out elections. It retries a command whose outcome is
-// unknown only if retryable says that this is safe: the command has an idempotency key, or is
-// idempotent by nature.
+// Propose runs a command in a group, and waits out elections. The caller must not use the request afterwards. A command whose
+// outcome is unknown is retried only if retryable is set, which is safe if it has an idempotency key or is idempotent by nature.
+//
+// Every error carries an outcome. A rejection by the state machine, such as a taken seat, is a result and not an error.
 func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, retryable bool) (shard.Result, error) {
 	res, err := s.ProposeFull(ctx, group, r, retryable)
 	return res.Result, err
@@ -43,8 +39,7 @@ func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard
 	return res, cmp.Or(err, res.Err)
 }
 
-// ProposeFull runs a command in a group, with the retries of Propose, and returns the whole result. For some commands, such as the
-// joins of a waiting room, that is more than a shard.Result.
+// ProposeFull is Propose for commands whose result is more than a shard.Result.
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
 	// A node halts at a command that it does not know, so a new command waits until all nodes support it.
 	if minVersion := r.Since(); minVersion > opcode.Oldest {
@@ -53,7 +48,7 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 		}
 	}
 
-	Pause(ctx) // other calls may run while this one waits for the log
+	Pause(ctx)
 	r, err := s.Decide(ctx, group, r, retryable)
 	if err != nil {
 		return command.Result{}, err
@@ -61,7 +56,6 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 	return takeResult(r), nil
 }
 
-// takeResult copies the result out of a request, and frees the request.
 func takeResult(r *propose.Request) command.Result {
 	res := r.Result
 	res.Conflicts = append([]inventory.Conflict(nil), res.Conflicts...)
@@ -69,8 +63,8 @@ func takeResult(r *propose.Request) command.Result {
 	return res
 }
 
-// Decide runs a command as Propose does, but does not copy the result. The result is in the request that Decide returns, which the
-// caller must free. That may be another request than r. The command carries the API key and the audit entry in ctx.
+// Decide is Propose without copying the result. The result is in the returned request, which may differ from r, and which the
+// caller must free.
 func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
 	entry := s.addCaller(ctx, group, r)
 	ctx, wait := s.BeginWait(ctx, timing.Log, group)
@@ -85,7 +79,7 @@ func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryab
 	return r, err
 }
 
-// addCaller makes a command carry the API key and the audit entry in ctx. It returns that entry, which may be nil.
+// addCaller attaches the API key and the audit entry in ctx. The entry may be nil.
 func (s *Set) addCaller(ctx context.Context, group int, r *propose.Request) (entry *auditlog.Entry) {
 	r.APIKey = s.APIKey(ctx)
 	if s.Has(group) { // the directory has no outbox
@@ -95,18 +89,14 @@ func (s *Set) addCaller(ctx context.Context, group int, r *propose.Request) (ent
 	return entry
 }
 
-// retry continues Decide after the first attempt has failed with err.
 func (s *Set) retry(ctx context.Context, group int, r *propose.Request, retryable bool, err error) (*propose.Request, error) {
 	return s.retryWith(ctx, r, retryable, err, func(r *propose.Request) error { return s.proposeOnce(ctx, group, r) })
 }
 
-// retryWith repeats attempt, with a backoff, until it succeeds, fails in a way that must not be retried, or ElectionWait is over.
-// err is the error of the first attempt.
 func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool, err error, attempt func(*propose.Request) error) (*propose.Request, error) {
 	deadline := time.Now().Add(ElectionWait)
-	maybeApplied := false // whether an earlier attempt may have been applied
+	maybeApplied := false
 	for err != nil {
-		// Wait before the next attempt, or give up. backOff sleeps, and returns false if ctx or the engine has ended.
 		worthRetrying := mayRetry(err, retryable) && !time.Now().After(deadline)
 		if !worthRetrying || !s.backOff(ctx) {
 			if maybeApplied {
@@ -121,8 +111,8 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 		err = attempt(r)
 	}
 
-	// A hold can be extended only up to a limit. An earlier attempt, whose response was lost, may already have extended it that far. The
-	// log then rejects the retry, although the caller got what it asked for. Repeated turns that rejection into a success.
+	// An earlier attempt, whose response was lost, may have extended the hold to its limit. The log then rejects the retry,
+	// although the caller got what it asked for.
 	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}
@@ -133,8 +123,6 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 // retried; if the retries time out, the caller sees an overload.
 var errOffering = NotApplied(fmt.Errorf("%w: %w", outcome.ErrOverload, boxoffice.ErrOffering))
 
-// proposeOnce sends the command to this process's replica if it leads the group, and otherwise to
-// the node that does.
 func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (err error) {
 	if err := s.Reader(group).CheckBarrier(); err != nil && !isAudit(r.Cmd) {
 		return NotApplied(err)
@@ -144,9 +132,8 @@ func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (e
 	} else {
 		err = s.nodes[0].Propose(ctx, group, r)
 
-		// If the command has reached no node and the engine has ended, report the engine's end. That is checked only after the attempt,
-		// because a checkout may still get a result while the engine is being closed.
-		const retryable = false // so that mayRetry accepts only a command that was certainly not applied
+		// The engine's end is checked only after the attempt, because a checkout may still get a result while the engine is closing.
+		const retryable = false // mayRetry then accepts only a command that was certainly not applied
 		reachedNoNode := err != nil && mayRetry(err, retryable)
 		if reachedNoNode && s.owner.Err() != nil {
 			return NotApplied(s.owner.Err())
@@ -179,9 +166,8 @@ func isAudit(c command.Command) bool {
 	return false
 }
 
-// mayRetry reports whether a command that failed with err may be proposed again. A missing leader or quorum is temporary, so the command
-// is retried if it was certainly not applied, or if retryable says that applying it twice is safe. A command that the log has deferred
-// with errOffering, or that has not passed the barrier, had no effect, and is always retried.
+// mayRetry reports whether a command that failed with err may be proposed again. One that was deferred by errOffering or stopped
+// at the barrier had no effect, and is always retried.
 func mayRetry(err error, retryable bool) bool {
 	if errors.Is(err, outcome.ErrNotLeader) || errors.Is(err, outcome.ErrNoQuorum) {
 		return retryable || outcome.Of(err) == outcome.NotApplied

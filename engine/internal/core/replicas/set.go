@@ -12,10 +12,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
-// This file holds the replicas of this process, and chooses among them. A group is a set of events with one Raft log; group 0, the
-// directory, lists the events of all others. A node has one replica of every group, and a process usually has one node.
-
-// MaxGroups is the highest number of groups, without the directory.
+// MaxGroups does not count the directory.
 const MaxGroups = 64
 
 const (
@@ -25,51 +22,43 @@ const (
 	backoff      = 20 * time.Millisecond // the mean interval between retries
 )
 
-// Owner is the engine that owns the replicas. Set uses it only after an error, or while waiting.
+// Owner is the engine. Set uses it only after an error, or while waiting.
 type Owner interface {
-	Done() <-chan struct{} // closed when the engine has ended
-	Err() error            // why it ended; nil while it runs
+	Done() <-chan struct{}
+	Err() error // nil while the engine runs
 }
 
-// Set holds the replicas of this process. Its methods may be called from any goroutine once all
-// nodes are added.
+// Set holds the replicas of this process. Add all nodes before calling any other method. After that it is safe for concurrent use.
 type Set struct {
-	// Changes wakes callers that wait for a group to change. It can be used before nodes are added.
+	// Changes can be used before nodes are added.
 	Changes Signal
 	// Tracer is nil if tracing is off. Set it before nodes are added.
 	Tracer *telemetry.Tracer
 
 	owner Owner
-	alone bool            // all replicas of the cluster are in this process
+	alone bool            // all of the cluster's replicas are in this process
 	nodes []*raftfsm.Node // the first one also talks to other processes
 
-	// Even a read that accepts stale data waits briefly until the local replica has applied this process's own writes. That wait can time
-	// out. gaveUpAt then stores the index of the awaited log entry, for each group, so that later reads do not wait for it again.
+	// gaveUpAt is, for each group, the index for which a Stale read has waited in vain.
 	gaveUpAt [MaxGroups + 1]atomic.Uint64
 
 	version atomic.Uint32 // caches a cluster version that all nodes support; it never falls
 }
 
-// New returns a set without nodes. alone says that all replicas will be in this process, so none of
-// them can be behind another node.
+// New returns a set without nodes. alone says that all replicas will be in this process, so none can be behind another node.
 func New(owner Owner, alone bool) *Set { return &Set{owner: owner, alone: alone} }
 
-// Add adds an open node. Add all nodes before you call any other method.
 func (s *Set) Add(n *raftfsm.Node) { s.nodes = append(s.nodes, n) }
 
-// Nodes returns all nodes of this process, ordered by number.
 func (s *Set) Nodes() []*raftfsm.Node { return s.nodes }
 
-// Node returns the node that talks to other nodes for this process.
 func (s *Set) Node() *raftfsm.Node { return s.nodes[0] }
 
-// Groups returns the number of groups, including the directory (group 0).
 func (s *Set) Groups() int { return s.nodes[0].Groups() }
 
-// Has reports whether group is a group of events, and so not the directory.
+// Has reports whether group is a group of events.
 func (s *Set) Has(group int) bool { return group >= 1 && group < s.Groups() }
 
-// Alone reports whether all replicas are in this process.
 func (s *Set) Alone() bool { return s.alone }
 
 // Reader returns the most up-to-date of this process's replicas of a group. Successive calls never see an older state, and see every
@@ -100,8 +89,7 @@ func (s *Set) Leader(group int) *raftfsm.Group {
 	return best
 }
 
-// leaderNode returns this process's node that leads a group, or else the node that asks other
-// nodes.
+// leaderNode falls back to the node that forwards to other processes.
 func (s *Set) leaderNode(group int) *raftfsm.Node {
 	if g := s.Leader(group); g != nil {
 		for _, n := range s.nodes {
@@ -113,8 +101,7 @@ func (s *Set) leaderNode(group int) *raftfsm.Node {
 	return s.nodes[0]
 }
 
-// Preload loads an event that was evicted from memory and is about to be needed, both on this process's replicas and at the group's
-// leader.
+// Preload loads an evicted event, both on this process's replicas and at the group's leader.
 func (s *Set) Preload(ctx context.Context, group int, event uint32) {
 	for _, n := range s.nodes {
 		n.Group(group).Preload(event)
@@ -140,7 +127,7 @@ func (s *Set) StaleFor(group int) time.Duration {
 	return time.Since(last)
 }
 
-// WhileLeading calls start whenever a replica of this process begins to lead a group of events: see jobs.Runner.WhileLeading.
+// WhileLeading calls start whenever a replica of this process begins to lead a group of events.
 func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raftfsm.Group)) {
 	for _, n := range s.nodes {
 		for group := 1; group < n.Groups(); group++ {
@@ -150,8 +137,7 @@ func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raft
 	}
 }
 
-// backOff waits a moment before the next try, with jitter so that callers do not all return at once.
-// It returns false if ctx or the engine has ended.
+// backOff sleeps with jitter. It returns false if ctx or the engine has ended.
 func (s *Set) backOff(ctx context.Context) bool {
 	t := time.NewTimer(backoff/2 + rand.N(backoff))
 	defer t.Stop()
@@ -164,9 +150,8 @@ func (s *Set) backOff(ctx context.Context) bool {
 	return false
 }
 
-// Placement returns the directory's record of where an event is. That record may have been evicted to the directory's archive on
-// disk, and is then read without a lock. A corrupt archive halts the replica, as in any other read, so that callers retry elsewhere
-// and a restart rebuilds the archive.
+// Placement returns the directory's record of where an event is. An evicted record is read from the archive without a lock. A
+// corrupt archive halts the replica, so that callers retry elsewhere and a restart rebuilds the archive.
 func (s *Set) Placement(l *directory.Listed) (*directory.Placement, error) {
 	p, corrupt := l.Placement()
 	if corrupt != nil {

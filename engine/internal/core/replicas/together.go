@@ -18,7 +18,6 @@ type Together struct {
 	groups map[int]*sharedAttempt // not proposed yet
 }
 
-// sharedAttempt is the part of a Together in one group.
 type sharedAttempt struct {
 	set      *Set
 	requests []*propose.Request
@@ -79,8 +78,8 @@ func (a *sharedAttempt) run(ctx context.Context, group int) {
 	_ = a.set.AwaitWrites(ctx, group)
 }
 
-// Decided returns a channel that is closed when the first attempt is over. Commands that were proposed together have the same. It
-// is nil if Result makes that attempt.
+// Decided returns a channel that is closed when the first attempt is over, or nil if Result makes that attempt. Commands proposed
+// together share the channel.
 func (p *Proposal) Decided() <-chan struct{} {
 	if p.first == nil {
 		return nil

@@ -15,8 +15,8 @@ import (
 // During a rolling upgrade, a feature of a version above opcode.Oldest is used only once all nodes support it, because an older node
 // could not apply its commands. Nothing needs such a gate for opcode.Oldest or below: see raftfsm.Group.CheckBarrier.
 
-// Supports reports whether this process knows that all nodes support the version want. It asks no other node, so it suits
-// the claim path, and requests that follow the old rules until an upgrade is complete.
+// Supports reports whether this process knows that all nodes support the version want. It asks no other node, so it suits the
+// claim path.
 func (s *Set) Supports(want uint32) bool {
 	if s.alone || s.version.Load() >= want {
 		return true
@@ -40,22 +40,22 @@ func (s *Set) supportsNow(ctx context.Context, want uint32) (bool, error) {
 	return s.Supports(want), nil
 }
 
-// AwaitVersion waits up to ElectionWait until all nodes support the version want, since a cluster whose last node was just upgraded
-// needs a moment. After that it returns an ErrOldNodes.
+// AwaitVersion waits up to ElectionWait until all nodes support the version want, since a cluster whose last node was just
+// upgraded needs a moment. Then it returns an ErrOldNodes.
 func (s *Set) AwaitVersion(ctx context.Context, want uint32) error {
 	for end := time.Now().Add(ElectionWait); ; {
 		if ok, err := s.supportsNow(ctx, want); ok || err != nil {
 			return err
 		}
-		Pause(ctx) // other calls may run while this one waits
+		Pause(ctx)
 		if time.Now().After(end) || !s.backOff(ctx) {
 			return versionError(want)
 		}
 	}
 }
 
-// Require returns once a group applies the rules of the version want. It is for a feature that needs the version although its
-// commands are old ones. The error is an ErrOldNodes while some nodes lack the version.
+// Require waits until a group applies the rules of the version want, or returns an ErrOldNodes. It is for a feature that needs
+// the version although its commands are old ones.
 func (s *Set) Require(ctx context.Context, group int, want uint32) error {
 	if err := s.AwaitVersion(ctx, want); err != nil {
 		return err
@@ -63,10 +63,9 @@ func (s *Set) Require(ctx context.Context, group int, want uint32) error {
 	return s.Upgrade(ctx, group)
 }
 
-// ErrOldNodes matches the error of a request that needs a newer version than the cluster has.
 var ErrOldNodes = errors.New("usher: some nodes are not upgraded")
 
-// versionError is the version that a request needs. It wraps ErrStarting, so that callers retry, but has a text of its own.
+// versionError is the version that a request needs. It wraps ErrStarting, so that callers retry.
 type versionError uint32
 
 func (e versionError) Error() string {
@@ -88,17 +87,15 @@ func (s *Set) Upgrade(ctx context.Context, group int) error {
 	return err
 }
 
-// upgradeInterval is how often a group's leader checks whether the cluster's upgrade is complete.
 const upgradeInterval = time.Second
 
-// KeepUpgraded starts the job that calls Upgrade for a group that this process leads.
 func (s *Set) KeepUpgraded(term *jobs.Runner, g *raftfsm.Group) {
 	upgrade := func() time.Duration {
 		if s.Supports(raftfsm.ClusterVersion) {
 			_ = s.Upgrade(term.Context(), g.No()) // the next poll retries
 		}
-		return jobs.Never // no call is needed before the next interval
+		return jobs.Never
 	}
-	term.Go(func() { upgrade() }) // try at once, and then at every interval
+	term.Go(func() { upgrade() })
 	term.Poll(upgradeInterval, upgrade)
 }

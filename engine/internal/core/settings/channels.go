@@ -16,15 +16,14 @@ import (
 // buyers who know its key. Channels are not stored in an event's settings: the log keeps them with the seats, where blocking
 // seats changes them too. A change of settings therefore carries only the difference.
 
-// ChannelChanges returns the changes that give an event the wanted channels and no others. existing are the names of its current
-// channels, in order.
+// ChannelChanges returns the changes that give an event the wanted channels and no others. existing names its current channels,
+// in order. The log keeps channels with the seats, where blocking changes them too, so new settings carry only the difference.
 func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
 	editor := channelEditor{eventID: eventID, chart: x, existing: existing, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
 	if len(want) > inventory.MaxChannels {
 		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
 	}
 
-	// End the channels that are no longer wanted, and then add or change the others.
 	for _, name := range editor.existing {
 		if _, stays := want[name]; !stays {
 			changes = append(changes, inventory.ChannelChange{Name: name, End: true})
@@ -38,7 +37,7 @@ func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[
 		if err != nil {
 			return nil, input.WithPath("channels."+name+".", err)
 		}
-		setsKey := change.Hash != [16]byte{} // Hash is that of the new key, and zero if the key stays
+		setsKey := change.Hash != [16]byte{} // zero if the key stays
 		if change.SetSeats || setsKey {
 			changes = append(changes, change)
 		}
@@ -46,23 +45,21 @@ func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[
 	return changes, nil
 }
 
-// channelEditor holds the state of one call of ChannelChanges. It finds the keys and seats that two channels list.
 type channelEditor struct {
 	eventID  string
 	chart    *chart.Index // indexed by the log's seat numbers
-	existing []string     // the names of the event's channels, in order
+	existing []string
 
-	// These map each key, section and seat to the channel that has listed it so far.
+	// The channel that has listed each key, section and seat, to find duplicates.
 	keys, sections map[string]string
 	seats          map[uint32]string
 }
 
-// change returns the change for one wanted channel. A key or seats that want leaves out stay as they are.
+// change leaves a key or seats as they are if want omits them.
 func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
 	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
 
-	// A new channel needs a key and seats. The exception is a channel whose presale has AllSeats: its buyers choose among the seats of
-	// the general sale, so it needs none of its own.
+	// A presale with AllSeats sells the seats of the general sale, so its channel needs none of its own.
 	if !slices.Contains(d.existing, name) {
 		switch {
 		case want.Key == "":
@@ -85,7 +82,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 		d.keys[want.Key] = name
 	}
 
-	// Seats that are listed by id are mandatory. A listed section is not: the channel takes its available seats, and skips the others.
+	// Seats listed by id are mandatory. Of a listed section, the channel takes only the available seats.
 	c.Seats, err = d.namedSeats(name, want.SeatIDs)
 	if err != nil {
 		return c, err
@@ -94,7 +91,6 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 	return c, err
 }
 
-// namedSeats resolves the seats that a channel lists by id. No other channel may list them.
 func (d *channelEditor) namedSeats(name string, ids []string) (inventory.SeatRuns, error) {
 	if len(ids) == 0 {
 		return nil, nil
@@ -112,7 +108,6 @@ func (d *channelEditor) namedSeats(name string, ids []string) (inventory.SeatRun
 	return inventory.RunsOf(seats), nil
 }
 
-// seatsOfSections returns all seats of the sections that a channel lists. No other channel may list them.
 func (d *channelEditor) seatsOfSections(name string, sections []string) (inventory.SeatRuns, error) {
 	var seats []uint32
 	for i, section := range sections {
@@ -135,7 +130,6 @@ func (d *channelEditor) seatsOfSections(name string, sections []string) (invento
 
 const minChannelKey = 8
 
-// CheckChannelKey rejects a key that is too short or not printable.
 func CheckChannelKey(field, key string) error {
 	if len(key) < minChannelKey {
 		return input.Invalid(field, "has %d characters, at least %d are needed", len(key), minChannelKey)
@@ -146,20 +140,18 @@ func CheckChannelKey(field, key string) error {
 // ErrChannelsTooLarge rejects channels that do not fit into one command.
 var ErrChannelsTooLarge = input.Invalid("channels", "list too many scattered seats for one request: add some of them later, with the action allot")
 
-// SetInitialChannels stores in the settings of a new event the channels that it is to be created with.
 func (s *Settings) SetInitialChannels(want map[string]eventspec.Channel, x *chart.Index) error {
 	changes, err := ChannelChanges(s.EventID(), x, nil, want)
 	if len(changes) == 0 {
 		return err
 	}
 	s.FirstChannels = fields.Append(nil, &changes)
-	if len(s.FirstChannels) > inventory.MaxMetaLen/2 { // the channels may take half of the space for an event's settings
+	if len(s.FirstChannels) > inventory.MaxMetaLen/2 {
 		return ErrChannelsTooLarge
 	}
 	return nil
 }
 
-// InitialChannels returns what SetInitialChannels has stored.
 func (s *Settings) InitialChannels() (changes inventory.ChannelChanges, err error) {
 	err = fields.Read(s.FirstChannels, &changes)
 	return changes, err

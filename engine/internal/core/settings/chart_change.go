@@ -9,17 +9,13 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file carries an event's prices over to another chart. Prices are stored by the name of a category or the id of a seat, and
-// the new chart may rename or lack some of these.
-
-// OnChart returns the settings for an event that moves to the chart x. It leaves out the prices of categories and seats that x
-// lacks. renamedSeats and renamedCategories map old ids and names to new ones. newPrices overrides the prices of some categories.
+// OnChart returns the settings for an event that moves to the chart x, without the prices of categories and seats that x lacks.
+// The renamings map old names to new ones, and newPrices overrides the prices of categories.
 func (s *Settings) OnChart(chartID string, x *chart.Index, renamedSeats, renamedCategories map[string]string, newPrices map[string]payment.Money) *Settings {
 	next := *s
 	next.ChartID = chartID
 	next.PriceSettings = clonePrices(&s.PriceSettings)
 
-	// fit converts a map of prices by category to the new chart, and fitTypes does that for each ticket type.
 	inChart := categoryNames(x.Shown().Chart())
 	fit := func(old map[string]payment.Money) map[string]payment.Money {
 		return renameCategoryPrices(old, renamedCategories, inChart)
@@ -32,7 +28,6 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamedSeats, renamed
 		return types
 	}
 
-	// Convert every setting that names categories or seats.
 	next.TicketTypes = fitTypes(s.TicketTypes)
 	for channel, c := range next.ChannelPrices {
 		next.ChannelPrices[channel] = pricing.ChannelPrices{Prices: fit(c.Prices), TicketTypes: fitTypes(c.TicketTypes)}
@@ -52,14 +47,11 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamedSeats, renamed
 	return &next
 }
 
-// renameCategoryPrices returns a copy of old, a map of prices by category, with the categories' new names. It drops the prices of the
-// categories that are neither renamed nor in the new chart.
 func renameCategoryPrices(old map[string]payment.Money, renamed map[string]string, inChart map[string]bool) map[string]payment.Money {
-	// Keep the prices of the categories that stay under their names.
 	prices := maps.Clone(old)
 	maps.DeleteFunc(prices, func(category string, _ payment.Money) bool { return !inChart[category] || renamed[category] != "" })
 
-	// Give each new name the price of the old name, or no price if that had none. This reads from old, because categories may swap names.
+	// This reads from old, because categories may swap names.
 	for oldName, newName := range renamed {
 		delete(prices, newName)
 		if price, ok := old[oldName]; ok {
@@ -69,8 +61,6 @@ func renameCategoryPrices(old map[string]payment.Money, renamed map[string]strin
 	return prices
 }
 
-// renameSeatPrices moves the prices of single seats to the ids that these seats have in the chart x, and drops those of removed
-// seats.
 func (s *Settings) renameSeatPrices(renamed map[string]string, x *chart.Index) {
 	old := s.SeatPrices
 	if old == nil {
@@ -90,8 +80,6 @@ func (s *Settings) renameSeatPrices(renamed map[string]string, x *chart.Index) {
 	}
 }
 
-// CheckRenamedCategories checks a map from old names of categories to new names. Each old name must be in the chart from, each new
-// name must be in the chart to, and no two categories may get the same name.
 func CheckRenamedCategories(renamed map[string]string, from, to *chart.Chart) error {
 	if len(renamed) == 0 {
 		return nil

@@ -10,19 +10,15 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file validates what buyers see at the checkout: the questions that they are asked, and the display names of ticket types and
-// fees.
-
-// maxDisplayName is the maximum length of the display name of a ticket type or a fee, in bytes.
+// maxDisplayName is in bytes.
 const maxDisplayName = 128
 
-// fillCheckout rejects invalid checkout settings, and drops empty ones.
 func (s *Settings) fillCheckout() error {
 	if s.Checkout == nil || *s.Checkout == (eventspec.Checkout{}) {
 		s.Checkout = nil
 		return nil
 	}
-	c := *s.Checkout // a copy, so that the caller's struct is not modified
+	c := *s.Checkout // the caller's struct must not change
 	s.Checkout = &c
 	c.TermsURL = strings.TrimSpace(c.TermsURL)
 	checkQuestion := func(field string, v eventspec.Ask) error {
@@ -35,11 +31,10 @@ func (s *Settings) fillCheckout() error {
 	return err
 }
 
-// checkDisplayNames rejects names that cannot be printed, and those of ticket types that the event lacks.
 func (s *Settings) checkDisplayNames() error {
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
 		field := "ticket_type_info." + name
-		if err := s.Pricing().CheckType(field, name); err != nil && name != "" { // the empty name is the standard ticket, which every event has
+		if err := s.Pricing().CheckType(field, name); err != nil && name != "" { // the empty name is the base type, which every event has
 			return err
 		}
 		if err := checkDisplayName(field, s.TicketTypeInfo[name].DisplayName); err != nil {
@@ -61,7 +56,6 @@ func checkDisplayName(parent, name string) error {
 	return input.CheckPrintable(parent+".display_name", name, maxDisplayName)
 }
 
-// withoutDisplayNames returns a copy of the fees with only what decides their amounts.
 func withoutDisplayNames(fees map[string]pricing.Fee) map[string]pricing.Fee {
 	fees = maps.Clone(fees)
 	for name, fee := range fees {

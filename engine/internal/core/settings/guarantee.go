@@ -8,13 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// This file validates two settings of a waiting room. Its guarantee keeps places free for each buyer whom it admits. Its limit per
-// holder counts over all the events that share the room, such as a tour.
-
-// Guarantees reports whether the event's waiting room promises places to those whom it admits.
 func (s *Settings) Guarantees() bool { return s.WaitingRoom != nil && s.WaitingRoom.Guarantee }
 
-// tourLimit returns the limit per holder over all events of the waiting room, or 0 if there is none.
+// tourLimit returns the limit per holder over all events that share the waiting room, or 0.
 func (s *Settings) tourLimit() int {
 	if s.WaitingRoom == nil {
 		return 0
@@ -22,7 +18,7 @@ func (s *Settings) tourLimit() int {
 	return s.WaitingRoom.PerHolder
 }
 
-// MostPerHolder returns the stricter of the event's and its waiting room's limits per holder, or 0 if there is neither.
+// MostPerHolder returns the stricter of the event's and its waiting room's limits, or 0 if there is neither.
 func (s *Settings) MostPerHolder() int {
 	tour := s.tourLimit()
 	switch {
@@ -34,8 +30,7 @@ func (s *Settings) MostPerHolder() int {
 	return min(tour, s.Limits.PerHolder)
 }
 
-// checkRoomLimits rejects a waiting room's limit per holder that allows no claim, and a guarantee that could not be kept. The
-// room's defaults must have been filled in.
+// checkRoomLimits needs the room's defaults filled in.
 func (s *Settings) checkRoomLimits() error {
 	if tour := s.tourLimit(); tour != 0 && s.Limits != nil && tour < s.Limits.MinPerClaim {
 		return input.Invalid("limits.min_per_claim", "%d is more than waiting_room.per_holder, %d: nothing could be sold", s.Limits.MinPerClaim, tour)
@@ -54,7 +49,6 @@ func (s *Settings) checkRoomLimits() error {
 	return nil
 }
 
-// CheckGuarantee rejects a chart on which a guarantee could not be kept.
 func (s *Settings) CheckGuarantee(x *chart.Index) error {
 	if s.Guarantees() && x.Chart().HasWhole() {
 		return input.Invalid("waiting_room.guarantee", "cannot be kept on a chart with tables or boxes that are sold whole, since their seats cannot be promised one by one")
@@ -62,7 +56,6 @@ func (s *Settings) CheckGuarantee(x *chart.Index) error {
 	return nil
 }
 
-// GuaranteeWarnings warns of seats that a guarantee counts although they do not suit every buyer.
 func (s *Settings) GuaranteeWarnings(x *chart.Index) []chart.Problem {
 	if !s.Guarantees() {
 		return nil

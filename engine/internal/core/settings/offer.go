@@ -11,12 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides which prices and ticket types a caller sees. A channel is a set of seats, perhaps with prices of their own, for the
-// buyers who know its key. Such a buyer belongs to the channel. A ticket type may be reserved for staff and for some channels, and is
-// hidden from all other buyers.
-
-// hides returns a predicate for the ticket types that are hidden from a buyer who belongs to these channels. A type is hidden if it
-// is reserved, and not for any of the channels.
 func (s *Settings) hides(channels []string) func(ticketType string) bool {
 	return func(ticketType string) bool {
 		r, reserved := s.ReservedTypes[ticketType]
@@ -24,9 +18,8 @@ func (s *Settings) hides(channels []string) func(ticketType string) bool {
 	}
 }
 
-// TypesFor returns the ticket types that a buyer who belongs to these channels may have, and their rules. A rule says which other
-// types a ticket needs in the same order. Hidden types are removed from the rules too, so the result is only for display, and must
-// not be used to check an order.
+// TypesFor returns the ticket types and rules that a buyer of these channels may see. Hidden types are removed from the rules
+// too, so the result is only for display, and must not be used to check an order.
 func (s *Settings) TypesFor(channels []string) *pricing.Settings {
 	hidden := s.hides(channels)
 	p := &pricing.Settings{TicketTypes: without(s.TicketTypes, hidden), TicketRules: without(s.TicketRules, hidden)}
@@ -40,16 +33,14 @@ func (s *Settings) TypesFor(channels []string) *pricing.Settings {
 // HasPrivatePrices reports whether buyers see less of the price settings than staff.
 func (s *Settings) HasPrivatePrices() bool { return len(s.ReservedTypes)+len(s.ChannelPrices) > 0 }
 
-// StaffPrices returns a copy of the price settings without the vouchers. The caller may change its maps, but not what is in them.
-// PriceSettings is embedded in Settings, and holds the fields TicketTypes, ReservedTypes, ChannelPrices and SeatPrices, among others.
+// StaffPrices returns the price settings without the vouchers. The caller may change its maps, but not what is in them.
 func (s *Settings) StaffPrices() eventspec.PriceSettings {
 	p := s.PriceSettings
 	p.Vouchers = nil
 	return clonePrices(&p)
 }
 
-// BuyerPrices returns a copy of the price settings for a buyer who belongs to these channels. It has no vouchers, and names no
-// other channel and no ticket type that is reserved for others.
+// BuyerPrices is StaffPrices for a buyer of these channels. It names no other channel, and no ticket type that is reserved for others.
 func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 	p := s.StaffPrices()
 	maps.DeleteFunc(p.ChannelPrices, func(name string, _ pricing.ChannelPrices) bool { return !slices.Contains(channels, name) })
@@ -58,7 +49,6 @@ func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 		return p
 	}
 
-	// Remove the hidden ticket types wherever they are named.
 	hidden := s.hides(channels)
 	types := s.TypesFor(channels)
 	p.TicketTypeInfo = without(p.TicketTypeInfo, hidden)
@@ -75,14 +65,13 @@ func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 	return p
 }
 
-// without returns a copy of a map without the hidden names.
 func without[V any](m map[string]V, hidden func(name string) bool) map[string]V {
 	m = maps.Clone(m)
 	maps.DeleteFunc(m, func(name string, _ V) bool { return hidden(name) })
 	return m
 }
 
-// checkReserved validates ReservedTypes. Each ticket type must exist, but its channels may be created later.
+// checkReserved allows channels that do not exist, since they may be created later.
 func (s *Settings) checkReserved() error {
 	for _, name := range input.SortedKeys(s.ReservedTypes) {
 		field := "reserved_types." + name

@@ -10,20 +10,14 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A buyer can request seats while waiting in a waiting room. When their turn comes, the log's state machine holds matching seats for
-// them. That hold is called an offer. The state machine cannot read an event's settings, so this file copies the limits, names and
-// highest prices that it needs into inventory.OfferRules.
-
-// OfferRules returns what the log needs to serve requests. x is the event's chart.
+// OfferRules returns what the log, which cannot read the settings, needs to hold seats for the requests of waiting buyers.
 func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
-	// An unpublished event is hidden from buyers. PairCompanions sells a companion seat only together with an accessible seat.
 	rules := &inventory.OfferRules{HoldSeconds: uint32(s.HoldSeconds), Hidden: s.Unpublished, Paired: s.PairCompanions}
 	if s.Limits != nil {
 		rules.Min, rules.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
 	}
 
-	// List the categories that have places, up to the limit. The log knows a category by the hash of its name, and by its position
-	// in the chart, counted from 1.
+	// The log knows a category by the hash of its name, and by its position in the chart, counted from 1.
 	prices := s.CategoryPrices(x)
 	categories := x.Chart().Categories
 	categories = categories[:min(len(categories), inventory.MaxOfferCategories)]
@@ -33,23 +27,20 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 		}
 	}
 
-	// List the ticket types that some buyer may have. A channel is a set of seats for the buyers who know its key, and a type can be
-	// reserved for certain channels. The base type, the standard ticket, has the empty name.
+	// List the ticket types that some buyer may have.
 	channels := s.channelsWithOwnOffers()
 	isHiddenFromAll := s.hides(channels)
 	rules.Types = input.SortedKeys(without(s.TicketTypes, isHiddenFromAll))
 	rules.Types = rules.Types[:min(len(rules.Types), inventory.MaxOfferTypes)]
-	types := append([]string{""}, rules.Types...) // with the base type first
+	types := append([]string{""}, rules.Types...)
 
-	// If the event has ticket rules, say for each type which other tickets it needs in the same order.
 	if len(s.TicketRules) > 0 {
 		for _, name := range rules.Types {
 			rules.Company = append(rules.Company, s.companyOf(name, types))
 		}
 	}
 
-	// Add a list for the general sale, whose channel is the empty string, and for each channel. A list has a bit for each ticket type
-	// that is hidden from its buyers. The number of prices is limited, so the last lists may get none.
+	// Add a list for the general sale and for each channel. The number of prices is limited, so the last lists may get none.
 	pricesLeft := inventory.MaxOfferPrices
 	for _, channel := range append([]string{""}, channels...) {
 		list := inventory.OfferList{Channel: inventory.NameHash(channel)}
@@ -68,8 +59,7 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	return rules
 }
 
-// companyOf converts the ticket rule of the type name. A rule demands other tickets in the same order, its "company": a child's ticket
-// may need an adult's. Bit i of the result's Needs is set if a ticket of types[i] satisfies the rule.
+// companyOf converts a type's ticket rule. Bit i of Needs is set if a ticket of types[i] satisfies the rule.
 func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany {
 	rule, ruled := s.TicketRules[name]
 	c := inventory.TypeCompany{Ruled: ruled, PerNeeded: uint32(min(rule.PerNeeded, waitroom.MaxQuantity))}
@@ -83,8 +73,7 @@ func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany 
 	return c
 }
 
-// highest returns the highest price of each category with each type, as in inventory.OfferList.Prices. A category without seats
-// gets a price that nobody can afford.
+// highest returns prices in the layout of inventory.OfferList.Prices.
 func (c *CategoryPrices) highest(categories []chart.Category, channel string, types []string) (prices []int64) {
 	const unaffordable = 4 * pricing.MaxAmount
 	for _, category := range categories {
@@ -99,9 +88,8 @@ func (c *CategoryPrices) highest(categories []chart.Category, channel string, ty
 	return prices
 }
 
-// channelsWithOwnOffers returns the channels that have prices or ticket types of their own. Channels with a presale, whose buyers may buy
-// before the general sale, come first and are always included. The list of the other channels is cut short, so that the result never
-// exceeds inventory.MaxChannels.
+// channelsWithOwnOffers returns at most inventory.MaxChannels channels with prices or ticket types of their own. Those with a
+// presale come first and are always included.
 func (s *Settings) channelsWithOwnOffers() []string {
 	var presales, others []string
 	all := input.SortedKeys(s.ChannelPrices)

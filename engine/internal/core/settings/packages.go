@@ -10,12 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file stores and validates packages. A package is a set of events of one series, its nights, that are sold together at one
-// price, such as a season ticket.
-
-// Limits of packages.
 const (
-	MaxPackages      = 16 // how many packages one event can be a night of
+	MaxPackages      = 16 // per event
 	MaxPackageNights = 60 // below shard.MaxItems, since fees per booking and exchanged nights also count among a booking's items
 )
 
@@ -24,12 +20,11 @@ const (
 type Package struct {
 	eventspec.Package
 	Night int `json:"night"` // this event's index in EventIDs
-	// Revision rises each time the package is redefined. A new definition is written to one night after another, so the nights may
-	// briefly differ. The package is sold only while they all have the same revision.
+	// Revision rises with each redefinition. Nights are written one after another, so they may briefly differ, and the package is
+	// sold only while they agree.
 	Revision uint64 `json:"revision,string"`
 }
 
-// Pricing returns the package's prices for this night.
 func (p Package) Pricing() pricing.Package {
 	return pricing.Package{EventIDs: p.EventIDs, Prices: p.Prices, TicketTypes: p.TicketTypes, Night: p.Night, Nights: len(p.EventIDs)}
 }
@@ -45,21 +40,17 @@ func (s *Settings) packagePrices() map[string]pricing.Package {
 	return all
 }
 
-// HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package. The deadline is the show time, or
-// the end of the day if the event has no show time. If OffsaleBeforeSeconds keeps the sale open longer, the end of the sale is the
-// deadline.
+// HasBegun reports whether it is too late at now, in Unix milliseconds, to sell the event in a package.
 func (s *Settings) HasBegun(now int64) bool { return now >= s.missedAt().UnixMilli() }
 
-// CheckPackage makes the checks of a package that do not depend on the settings of its nights. categories lists the categories of
-// the nights' charts.
+// CheckPackage makes the checks of a package that do not depend on the settings of its nights.
 func CheckPackage(p *eventspec.Package, categories []string) error {
 	prices := pricing.Settings{Prices: p.Prices, TicketTypes: p.TicketTypes}
 	if bad, ok := errors.AsType[*pricing.Problem](prices.Check(&pricing.Venue{Categories: categories})); ok {
 		return input.Invalid(bad.Field, "%s", bad.What)
 	}
 
-	// A price is divided into a share for each night, and cards are charged only in multiples of the currency's step, such as 10 minor
-	// units in a currency with three decimals. ForPlaces yields every price with the path of its field.
+	// A price is divided into a share for each night, and cards take only multiples of the currency's step.
 	for m, field := range prices.ForPlaces() {
 		if step := payment.Step(m.Currency); m.Amount%step != 0 {
 			return input.Invalid(field+".amount", "%d is not a multiple of %d, so its shares could not be refunded to a card", m.Amount, step)

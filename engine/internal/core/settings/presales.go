@@ -13,11 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates and reads presales. A channel is a set of seats for certain buyers, such as those who know its key. A presale lets
-// these buyers buy before the general sale begins. It opens the channel's own seats or, with AllSeats, those of the general sale too.
-
-// fillPresales checks the presales of channels, and stores them. A channel that gives no presale keeps the one that it has in old,
-// which is nil for a new event.
+// fillPresales keeps the old presale of a channel that gives none.
 func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Settings) error {
 	for _, name := range input.SortedKeys(channels) {
 		var p eventspec.Presale
@@ -43,8 +39,6 @@ func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Sett
 	return nil
 }
 
-// normalizePresale checks a presale's times, and converts them from what staff have typed to RFC 3339, the stored form. storedTime
-// converts that form to Unix milliseconds.
 func (s *Settings) normalizePresale(p *eventspec.Presale) error {
 	typed := *p
 	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", startOfPeriod), s.normalizeTime(&p.Until, "until", endOfPeriod))
@@ -54,7 +48,7 @@ func (s *Settings) normalizePresale(p *eventspec.Presale) error {
 	return err
 }
 
-// StoredPresales returns the presales in the log's form, the earliest first.
+// StoredPresales returns the earliest presale first.
 func (s *Settings) StoredPresales() (list []inventory.Presale) {
 	for name, p := range s.Presales {
 		list = append(list, inventory.Presale{Channel: name, From: storedTime(p.From), Until: storedTime(p.Until), AllSeats: p.AllSeats})
@@ -73,8 +67,8 @@ func (s *Settings) FirstPresale() int64 {
 	return 0
 }
 
-// NextPresale looks for presales of these channels that are running at now or still to come, and returns the channel of the earliest. It
-// returns "" if there is none, or if the general sale has begun. A presale that would not begin before the general sale is ignored.
+// NextPresale returns the one of these channels with the earliest presale that is running or still to come before the general
+// sale, or "".
 func (s *Settings) NextPresale(channels []string, now int64) string {
 	for _, p := range s.StoredPresales() {
 		beforeGeneralSale := max(now, p.From) < s.Onsale()
@@ -86,9 +80,8 @@ func (s *Settings) NextPresale(channels []string, now int64) string {
 	return ""
 }
 
-// PresalePriceWarnings warns of a channel that has prices of its own and a presale of all seats. The channel's prices apply only to
-// its own seats, so its buyers pay the general prices for the other seats, which the organizer may not expect. If old is not nil,
-// it holds the settings before a change, and warnings that applied before are left out.
+// PresalePriceWarnings warns of a channel with its own prices and a presale of all seats, since the organizer may not expect the
+// general prices for the other seats. It omits warnings that already applied to old, which may be nil.
 func (s *Settings) PresalePriceWarnings(old *Settings, now time.Time) (all []chart.Problem) {
 	for _, channel := range input.SortedKeys(s.Presales) {
 		if s.skipsChannelPrices(channel, now) && !s.warnedOfPresaleBefore(old, channel, now) {
@@ -102,7 +95,6 @@ func (s *Settings) PresalePriceWarnings(old *Settings, now time.Time) (all []cha
 	return all
 }
 
-// warnedOfPresaleBefore reports whether the old settings, which may be nil, already deserved the warning for the same prices of a channel.
 func (s *Settings) warnedOfPresaleBefore(old *Settings, channel string, now time.Time) bool {
 	if old == nil || !old.skipsChannelPrices(channel, now) {
 		return false
@@ -110,7 +102,6 @@ func (s *Settings) warnedOfPresaleBefore(old *Settings, channel string, now time
 	return reflect.DeepEqual(old.ChannelPrices[channel], s.ChannelPrices[channel])
 }
 
-// skipsChannelPrices reports whether a channel has prices, and a presale of all seats that has not ended.
 func (s *Settings) skipsChannelPrices(channel string, now time.Time) bool {
 	own := s.ChannelPrices[channel]
 	priced := len(own.Prices) > 0

@@ -14,10 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file validates and compares an event's price settings. Prices holds the price of each category, and the other settings vary
-// that price by ticket type, by channel (a set of reserved seats) or by seat. Package pricing computes what places cost.
-
-// Pricing returns the settings that decide what places cost.
 func (s *Settings) Pricing() *pricing.Settings {
 	return &pricing.Settings{
 		Prices: s.Prices, TicketTypes: s.TicketTypes, ChannelPrices: s.ChannelPrices, SeatPrices: s.SeatPrices, Fees: s.Fees,
@@ -26,14 +22,12 @@ func (s *Settings) Pricing() *pricing.Settings {
 	}
 }
 
-// SamePrices reports whether the same seats cost the same with both settings, without a voucher. Rounded must be equal too, since it says
-// whether fees and discounts are rounded to an amount that a card can be charged.
+// SamePrices reports whether the same seats cost the same with both settings, without a voucher.
 func (s *Settings) SamePrices(t *Settings) bool {
 	if s.onlyByCategory() && t.onlyByCategory() {
 		return maps.Equal(s.Prices, t.Prices) && s.Rounded == t.Rounded
 	}
 
-	// Compare all settings but the vouchers and the names of fees.
 	a := s.Pricing()
 	b := t.Pricing()
 	sameCurrency := a.Currency() == b.Currency()
@@ -43,8 +37,6 @@ func (s *Settings) SamePrices(t *Settings) bool {
 	return sameCurrency && sameJSON(a, b)
 }
 
-// onlyByCategory reports whether only Prices, the price of each category, decide what places cost. PriceSettings is embedded in Settings,
-// and holds most of the other settings that affect a price.
 func (s *Settings) onlyByCategory() bool {
 	p := &s.PriceSettings
 	otherPrices := len(p.TicketTypes) + len(p.ChannelPrices) + len(p.SeatPrices) + len(s.Packages)
@@ -52,7 +44,7 @@ func (s *Settings) onlyByCategory() bool {
 	return otherPrices+adjustments+len(p.TicketRules) == 0
 }
 
-// CheckPrices rejects prices that do not fit the chart, and prices in different currencies. It gives vouchers their stored form.
+// CheckPrices validates the prices against the chart, and gives vouchers their stored form.
 func (s *Settings) CheckPrices(c *chart.Index) error {
 	if err := s.normalizeVouchers(); err != nil {
 		return err
@@ -68,7 +60,6 @@ func (s *Settings) CheckPrices(c *chart.Index) error {
 	return err
 }
 
-// PriceWarnings warns of an unknown currency. For an event without any prices, it lists what is free.
 func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 	for _, category := range input.SortedKeys(s.Prices) {
 		if code := s.Prices[category].Currency; !payment.IsCurrency(code) {
@@ -95,7 +86,7 @@ func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 	return warnings
 }
 
-// RoundingWarning returns a warning if the amount of a fee or a voucher is rounded. The amount may be nil.
+// RoundingWarning accepts a nil amount.
 func RoundingWarning(field string, m *payment.Money) []chart.Problem {
 	if m == nil || m.Amount%payment.Step(m.Currency) == 0 {
 		return nil

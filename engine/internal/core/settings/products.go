@@ -10,13 +10,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ProductOf returns the product of an item or area: its ID up to the first dot.
 func ProductOf(areaID string) string {
 	product, _, _ := strings.Cut(areaID, ".")
 	return product
 }
 
-// PerProduct returns the limits per holder by product. Callers must not change them.
+// PerProduct returns a map that callers must not change.
 func (s *Settings) PerProduct() map[string]int {
 	if s.Limits == nil {
 		return nil
@@ -24,7 +23,7 @@ func (s *Settings) PerProduct() map[string]int {
 	return s.Limits.PerProduct
 }
 
-// ProductLimits returns the limits of products in the log's form, or nil if no area of the chart has one.
+// ProductLimits returns nil if no area of the chart has a limit.
 func (s *Settings) ProductLimits(x *chart.Index) *inventory.ProductLimits {
 	var limits inventory.ProductLimits
 	firstArea := make(map[string]uint32)
@@ -46,8 +45,8 @@ func (s *Settings) ProductLimits(x *chart.Index) *inventory.ProductLimits {
 	return &limits
 }
 
-// ProductWarnings warns of new limits for products that the chart lacks, which may be misspelled. was is nil for a new event. An empty
-// chart gets no warning, because a stock's limits are often set before its first delivery.
+// ProductWarnings warns of new limits for products that the chart lacks. was is nil for a new event. An empty chart gets no
+// warning, because a stock's limits are often set before its first delivery.
 func (s *Settings) ProductWarnings(was *Settings, x *chart.Index) (warnings []chart.Problem) {
 	if len(s.PerProduct()) == 0 || x.Len()+len(x.Areas()) == 0 {
 		return nil
@@ -68,7 +67,6 @@ func (s *Settings) ProductWarnings(was *Settings, x *chart.Index) (warnings []ch
 	return warnings
 }
 
-// checkProducts rejects limits that are out of range, or whose names cannot be those of products.
 func checkProducts(l *eventspec.Limits) error {
 	for _, product := range input.SortedKeys(l.PerProduct) {
 		if err := input.CheckID("limits.per_product", product); err != nil {

@@ -15,25 +15,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file validates the settings of an event's waiting room, fills in their defaults, and converts them for the log. A tier is a
-// class of buyers that is admitted in a fixed ratio to everybody else.
-
-// MaxRoomLimit is the highest value of a waiting room's limits.
 const MaxRoomLimit = 10_000_000
 
 const (
 	defaultSessionSeconds  = 600
 	defaultFirstUseSeconds = 120
 	maxFirstUseSeconds     = 7 * 24 * 3600
-	// The setting first_use_seconds is how long an admitted buyer has to begin shopping. With at most maxLiveFirstUse seconds, buyers
-	// must keep the queue's page open, or they miss their turn.
+	// With a first_use_seconds up to this, buyers must keep the queue's page open, or miss their turn.
 	maxLiveFirstUse = 300
 )
 
-// room gives eventspec.WaitingRoom the methods that validate it.
 type room eventspec.WaitingRoom
 
-// fillRoom replaces the waiting room with a copy that has the defaults filled in, and checks it.
 func (s *Settings) fillRoom() error {
 	if s.WaitingRoom == nil {
 		return nil
@@ -49,7 +42,7 @@ func (s *Settings) fillRoom() error {
 	}
 	w.Scope = cmp.Or(w.Scope, eventspec.ScopeEvent)
 
-	// Check the values. per_holder is optional, so 0 is checked as if it were 1.
+	// per_holder is optional, so 0 is checked as 1.
 	return input.WithPath("waiting_room.", cmp.Or(
 		input.InRange("max_active", w.MaxActive, 1, MaxRoomLimit),
 		input.InRange("new_per_minute", w.NewPerMinute, 1, MaxRoomLimit),
@@ -63,7 +56,6 @@ func (s *Settings) fillRoom() error {
 	))
 }
 
-// checkScope checks whether the room serves one event, or is shared by all events of a series.
 func (w *room) checkScope(series string) error {
 	if w.Scope == eventspec.ScopeSeries && series == "" {
 		return input.Invalid("scope", "is series, but the event has no series")
@@ -71,13 +63,12 @@ func (w *room) checkScope(series string) error {
 	return input.OneOf("scope", w.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries)
 }
 
-// IsBallot reports whether the waiting room works as a ballot: an admitted buyer has so long to begin shopping that buyers need not watch
-// the line, and can be told of their admission by mail.
+// IsBallot reports whether an admitted buyer has so long to begin shopping that buyers need not watch the line, and can be told
+// by mail.
 func (s *Settings) IsBallot() bool {
 	return s.WaitingRoom != nil && s.WaitingRoom.FirstUseSeconds > maxLiveFirstUse
 }
 
-// SameRoom reports whether two waiting rooms have equal settings. Either may be nil.
 func SameRoom(a, b *eventspec.WaitingRoom) bool { return sameJSON(a, b) }
 
 // sameJSON compares values as they are stored, where an empty map equals a nil one.
@@ -99,8 +90,7 @@ func (w *room) checkTiers() error {
 	return nil
 }
 
-// parseRatio parses a tier's ratio. "3:1" means three general admissions for each admission from the tier's lane, the separate queue in
-// which its buyers wait.
+// parseRatio parses a tier's ratio. "3:1" means three general admissions for each one from the tier's lane.
 func parseRatio(s string) (general, lane uint16, ok bool) {
 	generalText, laneText, hasColon := strings.Cut(s, ":")
 	general, generalOK := parseRatioTerm(generalText)
@@ -111,7 +101,6 @@ func parseRatio(s string) (general, lane uint16, ok bool) {
 	return general, lane, true
 }
 
-// parseRatioTerm parses one side of a ratio, which is a number from 1 to waitroom.MaxRatio.
 func parseRatioTerm(text string) (term uint16, ok bool) {
 	v, err := strconv.Atoi(text)
 	isPlainNumber := err == nil && text == strconv.Itoa(v) // without a sign or leading zeros
@@ -119,7 +108,6 @@ func parseRatioTerm(text string) (term uint16, ok bool) {
 	return uint16(v), isPlainNumber && isInRange
 }
 
-// RoomConfig converts the waiting room to its form in the log. Tiers are ordered by name.
 func (s *Settings) RoomConfig() waitroom.Config {
 	w := s.WaitingRoom
 	c := waitroom.Config{
@@ -137,7 +125,6 @@ func (s *Settings) RoomConfig() waitroom.Config {
 
 const maxReturnURLs = 16
 
-// checkReturnURLs checks the addresses to which admitted holders may be sent.
 func (w *room) checkReturnURLs() error {
 	if len(w.ReturnURLs) > maxReturnURLs {
 		return input.Invalid("return_urls", "%d URLs, at most %d are allowed", len(w.ReturnURLs), maxReturnURLs)
@@ -150,7 +137,6 @@ func (w *room) checkReturnURLs() error {
 	return nil
 }
 
-// checkReturnURL rejects an address that is malformed or has a query, even an empty one.
 func (w *room) checkReturnURL(raw string) error {
 	u, err := input.ParseReturnURL(raw, w.Standalone)
 	if err != nil {

@@ -8,9 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// This file supports changes of a waiting room's settings. A room may be shared by many events of a series, its nights, and each
-// stores the room in its own settings as JSON. FindRoomText and RoomText let a change replace just the room in that text.
-
 // checkRoomChange rejects a change of a waiting room that would be unfair to those who wait, or that the log cannot make. Either room
 // may be nil.
 func checkRoomChange(was, next *eventspec.WaitingRoom) error {
@@ -21,7 +18,7 @@ func checkRoomChange(was, next *eventspec.WaitingRoom) error {
 		return input.Invalid("waiting_room", "cannot be removed: raise its limits, and it admits everybody at once")
 	}
 
-	// Copy the fields that may change. Any difference that remains is forbidden.
+	// Copy the fields that may change.
 	allowed := *was
 	allowed.Pace = next.Pace
 	allowed.SessionSeconds = next.SessionSeconds
@@ -33,7 +30,7 @@ func checkRoomChange(was, next *eventspec.WaitingRoom) error {
 	return nil
 }
 
-// WithRoom returns a copy of the settings with the waiting room of another night. That room's defaults must be filled in.
+// WithRoom returns a copy with the waiting room of another night, whose defaults must be filled in.
 func (s *Settings) WithRoom(room *eventspec.WaitingRoom) (*Settings, error) {
 	next := *s
 	next.WaitingRoom = room
@@ -42,22 +39,21 @@ func (s *Settings) WithRoom(room *eventspec.WaitingRoom) (*Settings, error) {
 
 const roomMember = "waiting_room"
 
-// RoomText returns a waiting room as a member of encoded settings, with the comma before it.
+// RoomText returns a waiting room as a JSON member, with the comma before it. With FindRoomText, it lets a change of a shared
+// room replace just the room in each night's meta.
 func RoomText(room *eventspec.WaitingRoom) []byte {
 	value, _ := json.Marshal(room) // it cannot fail for this type
 	return append([]byte(`,"`+roomMember+`":`), value...)
 }
 
-// FindRoomText returns the range meta[from:to] of encoded settings that the result of RoomText must replace. If the settings have
-// no waiting room, that is the empty range after their last member. The room is never the first member, so the range begins with a
-// comma.
+// FindRoomText returns the range meta[from:to] that RoomText must replace. Without a room, that is the empty range after the last
+// member. The room is never the first member, so its range begins with a comma.
 func FindRoomText(meta []byte) (from, to uint32, _ error) {
 	d := json.NewDecoder(bytes.NewReader(meta))
 	if _, err := d.Token(); err != nil {
 		return 0, 0, err
 	}
 
-	// Go through the object's members. from and to are the offsets at which the previous and the current member end.
 	for d.More() {
 		from = to
 		name, err := d.Token()

@@ -12,15 +12,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file validates the rules of an event's sale, and converts them to the forms in which the log enforces them.
-
-// modes lists the ways in which a claim can get its seats. An event's mode is its setting Strategy.
 var modes = [...]eventspec.Mode{eventspec.ModeDirect, eventspec.ModeSkipLocked, eventspec.ModeOptimistic, eventspec.ModeLease, eventspec.ModeQueue, eventspec.ModeAuto}
 
-// ModeNumber returns the mode's index in modes, or -1 if it is unknown.
+// ModeNumber returns -1 for an unknown mode.
 func ModeNumber(m eventspec.Mode) int { return slices.Index(modes[:], m) }
 
-// ModeNames returns the names of the modes, by number.
 func ModeNames() []string {
 	names := make([]string, len(modes))
 	for i, m := range modes {
@@ -29,36 +25,29 @@ func ModeNames() []string {
 	return names
 }
 
-// CheckMode rejects an unknown mode.
 func CheckMode(field string, m eventspec.Mode) error { return input.OneOf(field, m, modes[:]...) }
 
-// OrphanPolicies maps each policy on orphans, which are single free seats between taken ones, to its form in the log.
+// OrphanPolicies maps each policy to its form in the log.
 var OrphanPolicies = map[eventspec.Orphans]seating.Orphans{
 	"": seating.OrphansAllow, eventspec.OrphansAllow: seating.OrphansAllow, eventspec.OrphansAvoid: seating.OrphansAvoid, eventspec.OrphansForbid: seating.OrphansForbid,
 }
 
-// CheckOrphans rejects an unknown policy.
 func CheckOrphans(o eventspec.Orphans) error {
 	return input.OneOf("orphans", o, eventspec.OrphansAllow, eventspec.OrphansAvoid, eventspec.OrphansForbid)
 }
 
-// maxPerHolder is the highest Limits.PerHolder.
 const maxPerHolder = 1000
 
-// Rules returns the event's rules in the log's form. Gated means that a claim needs an admission from the waiting room. PerHolder limits
-// the places of one holder, the owner of holds and bookings.
 func (s *Settings) Rules() inventory.Rules {
 	r := inventory.Rules{Orphans: OrphanPolicies[s.Orphans], Gated: s.WaitingRoom != nil || s.Strategy == eventspec.ModeQueue}
 	if s.Limits != nil && s.Limits.PerHolder > 0 {
 		r.PerHolder = uint32(s.Limits.PerHolder)
 	} else if s.roomCountsHolders() {
-		r.PerHolder = inventory.CountHolders // the log counts each holder's places, but sets no limit
+		r.PerHolder = inventory.CountHolders // count, but set no limit
 	}
 	return r
 }
 
-// roomCountsHolders reports whether the event's waiting room needs the number of each holder's places, for its invitations or for its own
-// limit per holder.
 func (s *Settings) roomCountsHolders() bool {
 	if s.WaitingRoom == nil {
 		return false
@@ -66,7 +55,6 @@ func (s *Settings) roomCountsHolders() bool {
 	return s.WaitingRoom.InvitedOnly || s.WaitingRoom.PerHolder != 0
 }
 
-// HoldLife returns how long the event's holds can last.
 func (s *Settings) HoldLife() inventory.Life {
 	if s.Limits == nil {
 		return inventory.LifeOf(0)
@@ -74,8 +62,8 @@ func (s *Settings) HoldLife() inventory.Life {
 	return inventory.LifeOf(uint32(s.Limits.MaxHoldSeconds))
 }
 
-// HoldLimits returns the event's limits on holds in the log's form. BuyerSeats is the highest of the event's limits per claim and its
-// waiting room's limit per holder (tourLimit), if that can exceed the default of some buyer.
+// HoldLimits sets BuyerSeats to the highest of the limits per claim and the waiting room's limit per holder, if that can exceed
+// some buyer's default.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	if n := s.tourLimit(); n > inventory.LeastGuestSeats {
 		l.BuyerSeats = uint32(n)
@@ -90,9 +78,8 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	return l
 }
 
-// LimitsToStore returns the limits that are written to the log when the settings change. They are HoldLimits together with the limits of
-// ticket types and the presales, which are too costly to compute for each claim. The result leaves out the OfferRules, by which the log
-// holds seats for waiting buyers, and the ProductLimits, because those depend on the chart.
+// LimitsToStore returns HoldLimits with the limits of ticket types and the presales, which are too costly to compute for each
+// claim. It leaves out OfferRules and ProductLimits, which depend on the chart.
 func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	l := s.HoldLimits()
 	if types := s.TypeLimits(); len(types) > 0 {
@@ -104,9 +91,7 @@ func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	return l
 }
 
-// GuestRules returns the rules for guests, who are buyers without an account, in the log's form. One rule limits the percentage of the
-// event that the guests of one IP network may take. The others say whether guests may buy at all, and whether they must confirm an email
-// address. The log needs these so that it holds no seats for a waiting guest who could not buy them.
+// GuestRules returns what the log needs to limit a network's share, and to hold no seats for a waiting guest who could not buy them.
 func (s *Settings) GuestRules() network.Rules {
 	rules := network.Rules{NoAnonymous: s.ConfirmEmail, NoGuests: !s.GuestCheckout}
 	if s.Limits != nil {
@@ -115,12 +100,9 @@ func (s *Settings) GuestRules() network.Rules {
 	return rules
 }
 
-// IsUnprotected reports whether a script can become any number of buyers at no cost. That is the case if guests may buy without
-// confirming an email address.
+// IsUnprotected reports whether a script can become any number of buyers at no cost.
 func (s *Settings) IsUnprotected() bool { return s.GuestCheckout && !s.ConfirmEmail }
 
-// GuestWarnings warns of a sale for which IsUnprotected is true. A standalone event is only a waiting room without seats, and gets no
-// warning.
 func (s *Settings) GuestWarnings() []chart.Problem {
 	if !s.IsUnprotected() || s.IsStandalone() {
 		return nil
@@ -131,7 +113,6 @@ func (s *Settings) GuestWarnings() []chart.Problem {
 	}}
 }
 
-// AllowsClaim reports whether the limits allow a claim for this many seats and places. l may be nil.
 func AllowsClaim(l *eventspec.Limits, people int) bool {
 	if l == nil {
 		return true
@@ -140,7 +121,6 @@ func AllowsClaim(l *eventspec.Limits, people int) bool {
 	return people >= l.MinPerClaim && withinMax
 }
 
-// checkLimits rejects limits that are out of range, or that no claim could satisfy. l may be nil.
 func checkLimits(l *eventspec.Limits) error {
 	if l == nil {
 		return nil
@@ -157,7 +137,6 @@ func checkLimits(l *eventspec.Limits) error {
 		return err
 	}
 
-	// Each limit on the number of seats is optional. If it is set, it must allow the smallest claim.
 	seatLimits := []struct {
 		name     string
 		v, limit int

@@ -9,9 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/invalid"
 )
 
-// This file works out when an event's sale ends, if its settings say so: at a fixed time, or some seconds before the event starts.
-
-// ChosenOffsale returns the end of the sale that OffsaleAt or OffsaleBeforeSeconds sets. ok is false if the event has neither.
+// ChosenOffsale returns false if the event sets no end of sale.
 func (s *Settings) ChosenOffsale() (end time.Time, ok bool) {
 	switch {
 	case s.OffsaleAt != nil:
@@ -22,9 +20,8 @@ func (s *Settings) ChosenOffsale() (end time.Time, ok bool) {
 	return time.Time{}, false
 }
 
-// relativeOffsale returns the end of the sale that OffsaleBeforeSeconds sets. An event without a show time, such as a hotel's night,
-// starts at midnight. The seconds are then subtracted from the local clock time, so that the sale ends at the usual hour even on a day
-// when clocks change.
+// relativeOffsale applies OffsaleBeforeSeconds. Without a show time, the seconds are subtracted from midnight by the local clock,
+// so that the sale ends at the usual hour even on a day when clocks change.
 func (s *Settings) relativeOffsale() time.Time {
 	before := time.Duration(*s.OffsaleBeforeSeconds) * time.Second
 	if s.ShowTime != "" {
@@ -34,7 +31,6 @@ func (s *Settings) relativeOffsale() time.Time {
 	return localtime.At(day.Add(-before), localtime.Zone(s.Timezone))
 }
 
-// checkRelativeOffsale checks offsale_before_seconds.
 func (s *Settings) checkRelativeOffsale() error {
 	const field = "offsale_before_seconds"
 	switch {

@@ -11,19 +11,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file works out an event's times from its date, show time and time zone: when it starts, when its sale ends, and when it is
-// over. Daylight saving may skip a local time or repeat it, so each conversion handles both cases.
-
-// Local returns a time in the venue's time zone.
 func (s *Settings) Local(t time.Time) time.Time { return t.In(localtime.Zone(s.Timezone)) }
 
-// Format writes a time for people at the venue.
 func (s *Settings) Format(t time.Time) string { return localtime.Format(s.Local(t)) }
 
-// When returns the event's date, with its show time if it has one.
 func (s *Settings) When() string { return strings.TrimSpace(s.EventDate + " " + s.ShowTime) }
 
-// MovedFrom reports whether the date, the show time or, after a change of time zone, the start differs from the old settings.
 func (s *Settings) MovedFrom(old *Settings) bool {
 	return s.When() != old.When() || !s.StartsAt.Equal(old.StartsAt)
 }
@@ -36,8 +29,8 @@ func (s *Settings) Title() string {
 	return strings.TrimPrefix(s.Name+", "+s.When(), ", ")
 }
 
-// starts returns the moments at which the event may start, in the venue's zone. Usually there is one. There are two if daylight saving
-// repeats the show time, and an error if it skips the show time. An event without a show time starts at the first moment of its day.
+// starts returns the moments at which the event may start, in the venue's zone. There are two if daylight saving repeats the show
+// time, and an error if it skips the show time.
 func (s *Settings) starts() ([]time.Time, error) {
 	day, err := input.ParseDate("event_date", s.EventDate)
 	if err != nil {
@@ -61,7 +54,6 @@ func (s *Settings) starts() ([]time.Time, error) {
 	return found, nil
 }
 
-// setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event.
 func (s *Settings) setStart(old *Settings) error {
 	// An unchanged time zone is not checked again, because earlier releases accepted more zones.
 	sameZone := old != nil && old.Timezone == s.Timezone
@@ -85,8 +77,8 @@ func (s *Settings) setStart(old *Settings) error {
 	return err
 }
 
-// correctStart moves the start of an event without a show time to its own day. Such an event starts at midnight. On a day whose midnight
-// is skipped by daylight saving, earlier releases stored 23:00 of the day before instead.
+// correctStart repairs the start of an event without a show time. Where daylight saving skips midnight, earlier releases stored
+// 23:00 of the day before.
 func (s *Settings) correctStart() {
 	if s.ShowTime != "" || s.Local(s.StartsAt).Hour() != 23 {
 		return
@@ -96,7 +88,6 @@ func (s *Settings) correctStart() {
 	}
 }
 
-// checkSale checks when the sale begins and ends, and rounds these times to milliseconds.
 func (s *Settings) checkSale() error {
 	var err error
 	s.OnsaleAt, err = s.saleTime("onsale_at", s.OnsaleAt, s.OnsaleLocal)
@@ -113,8 +104,8 @@ func (s *Settings) checkSale() error {
 	return s.checkRelativeOffsale()
 }
 
-// saleTime converts an optional time, or else the text local, to whole milliseconds in UTC, and checks its year. It returns a new
-// pointer, because the caller's spec shares the old one.
+// saleTime converts at, or else local, to whole milliseconds in UTC. It returns a new pointer, because the caller's spec shares
+// the old one.
 func (s *Settings) saleTime(field string, at *time.Time, local string) (*time.Time, error) {
 	if at == nil && local != "" {
 		parsed, err := localtime.Parse(local, s.Timezone)
@@ -133,20 +124,18 @@ func (s *Settings) saleTime(field string, at *time.Time, local string) (*time.Ti
 	return &t, nil
 }
 
-// StartOfDay returns the first moment of the event's day in its time zone.
 func (s *Settings) StartOfDay() time.Time {
 	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
 	return localtime.NextDay(day.AddDate(0, 0, -1), localtime.Zone(s.Timezone))
 }
 
-// EndOfDay returns the end of the event's day in its time zone.
 func (s *Settings) EndOfDay() time.Time {
 	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
 	return localtime.NextDay(day, localtime.Zone(s.Timezone))
 }
 
-// DefaultOffsale returns the end of the sale for an event that sets none, in unix ms: the end of the event's day, even if that has
-// passed. It rejects a sale that would begin only after it.
+// DefaultOffsale returns the end of the event's day in Unix milliseconds, even if that has passed, for an event that sets no end
+// of sale.
 func (s *Settings) DefaultOffsale() (int64, error) {
 	if !s.TakesPlace() {
 		return 0, nil
@@ -161,8 +150,8 @@ func (s *Settings) DefaultOffsale() (int64, error) {
 	return max(end.UnixMilli(), 1), nil // 0 would mean never
 }
 
-// missedAt returns the time from which a seat is of no use any more: the show time, or else the end of the event's day. If
-// OffsaleBeforeSeconds ends the sale even later, that end counts instead, because it says that late arrivals are expected.
+// missedAt returns when a seat becomes useless: at the show time, or else at the end of the day. If OffsaleBeforeSeconds ends the
+// sale later, that end counts, because it says that late arrivals are expected.
 func (s *Settings) missedAt() time.Time {
 	missed := s.StartsAt
 	if s.ShowTime == "" {
@@ -177,19 +166,16 @@ func (s *Settings) missedAt() time.Time {
 	return missed
 }
 
-// Outlasts returns a function that reports whether a hold expires too late for its seats to be sold again. Times are in unix ms. The
-// function is true only for long holds, such as one that staff make for an invoice. A short hold may well run into the show, because its
-// buyer is still paying.
+// Outlasts returns a test of whether a hold expires too late for its seats to be sold again. Times are in Unix milliseconds. Only
+// long holds count: a short one may well run into the show, because its buyer is still paying.
 func (s *Settings) Outlasts(now int64) func(expires int64) bool {
 	missed := s.missedAt().UnixMilli()
 	return func(expires int64) bool { return !s.IsStock() && expires > missed && inventory.IsLong(expires-now) }
 }
 
-// EndsAfter is how long after its start an event has ended.
 const EndsAfter = 24 * time.Hour
 
-// HasEnded reports whether an event has ended that begins at start and whose sale ends at offsale, in unix ms. An event whose
-// sale has no end does not end.
+// HasEnded takes offsale in Unix milliseconds. An event whose sale has no end does not end.
 func HasEnded(start time.Time, offsale int64, now time.Time) bool {
 	return offsale != 0 && offsale <= now.UnixMilli() && !now.Before(start.Add(EndsAfter))
 }

@@ -8,19 +8,12 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 )
 
-// This file warns an organizer about dates that are valid but probably not meant, such as an event in the past, or a sale that ends
-// weeks before it. Each function for one field returns the text of its warning, or "" if there is none.
-//
-// Onsale and offsale are the beginning and the end of the sale. missedAt is the time from which a seat is of no use any more, which
-// is usually the show time.
-
 // An end of sale is probably mistyped outside of these bounds.
 const (
 	earliestOffsale = 7 * 24 * time.Hour // before the event starts
 	latestOffsale   = 6 * time.Hour      // after its day, for parties and hotels
 )
 
-// Schedule is an event's settings with the end of sale that follows from them.
 type Schedule struct {
 	*Settings
 	Offsale int64 // unix ms; 0: the sale has no end
@@ -28,8 +21,7 @@ type Schedule struct {
 
 func (s Schedule) saleOver(now time.Time) bool { return s.Offsale != 0 && s.Offsale <= now.UnixMilli() }
 
-// Warnings lists the likely errors in an event's dates. old is the schedule before a change, or the zero value for a new event.
-// Only what the change affects is listed.
+// Warnings lists dates that are valid but probably not meant, as far as a change affects them. old is the zero value for a new event.
 func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	if !s.TakesPlace() {
 		return nil
@@ -63,7 +55,6 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	return all
 }
 
-// dateWarning warns of an event that has passed.
 func (s Schedule) dateWarning(now time.Time) string {
 	switch {
 	case now.Before(s.missedAt()), s.Offsale == 0: // the leader is about to end a past event that has no end
@@ -74,7 +65,6 @@ func (s Schedule) dateWarning(now time.Time) string {
 	return s.When() + " has passed, and seats can still be sold until " + s.Format(time.UnixMilli(s.Offsale))
 }
 
-// showTimeWarning warns of a show time that daylight saving repeats.
 func (s Schedule) showTimeWarning() string {
 	found, _ := s.starts()
 	if len(found) < 2 {
@@ -83,14 +73,12 @@ func (s Schedule) showTimeWarning() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
-// onsaleWarning warns of a sale that begins too late, or whose beginning has not moved with the event.
 func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 	if s.OnsaleAt == nil {
 		return ""
 	}
 
-	// The sale begins in time. If its beginning is unchanged, then Warnings has called this function because the event has moved. The
-	// organizer may have forgotten to move a beginning that is still to come.
+	// If the beginning is unchanged, the event has moved, and the organizer may have forgotten to move the beginning too.
 	if s.OnsaleAt.Before(s.missedAt()) {
 		unchanged := old.Settings != nil && s.Onsale() == old.Onsale()
 		if unchanged && s.Onsale() > now.UnixMilli() {
@@ -99,18 +87,15 @@ func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 		return ""
 	}
 
-	// The sale begins only when seats are of no use any more.
 	return fmt.Sprintf("the sale begins %s, which is too late for the event on %s", s.Format(*s.OnsaleAt), s.When())
 }
 
-// offsaleWarning warns of a sale that opens again, has ended early, or ends far from the event.
 func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	isFixed := s.OffsaleAt != nil // otherwise the end of the sale follows from the event's date
 	if !isFixed && s.reopensByMoving(old, now) {
 		return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
 	}
 
-	// The other warnings are about an end that the organizer has chosen. Unless it is fixed, that end is relative to the start.
 	end, chosen := s.ChosenOffsale()
 	if !chosen {
 		return ""
@@ -122,13 +107,11 @@ func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	ends := "the sale " + verb + " " + s.Relative(end)
 	switch {
 	case !isFixed && s.saleOver(now) && now.Before(s.missedAt()):
-		// A relative end has already closed the sale, although the seats are still of use.
 		return ends
 	case !isFixed:
 		// A relative end is not mistyped as easily as a date, and a warning would be repeated for each event that uses it.
 		return ""
 	case old.Settings != nil && s.Offsale == old.Offsale:
-		// The event has moved, and its fixed end has not.
 		return ends + ": an end that was set does not move with the event"
 	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):
 		return ends
@@ -136,20 +119,18 @@ func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	return ""
 }
 
-// reopensByMoving reports whether the event has moved, and its sale, which had ended, is no longer over.
 func (s Schedule) reopensByMoving(old Schedule, now time.Time) bool {
 	if old.Settings == nil {
-		return false // the event is new
+		return false
 	}
 	return s.MovedFrom(old.Settings) && old.saleOver(now) && !s.saleOver(now)
 }
 
-// Relative writes a time, and how long before or after the event's start it is.
 func (s *Settings) Relative(t time.Time) string {
 	return fmt.Sprintf("%s, %s the event on %s", s.Format(t), distance(t, s.StartsAt), s.When())
 }
 
-// distance says how long before or after start a time is, e.g. "31 days before the start of".
+// distance returns a phrase such as "31 days before the start of".
 func distance(t, start time.Time) string {
 	minutes := (t.Unix() - start.Unix()) / 60 // a Duration ends at 292 years
 	side := "after"
@@ -173,7 +154,7 @@ func distance(t, start time.Time) string {
 	return span + " " + side + " the start of"
 }
 
-// HoldWarnings returns a warning if a hold outlasts the event, which has this id. Times are in Unix milliseconds.
+// HoldWarnings takes times in Unix milliseconds.
 func (s *Settings) HoldWarnings(eventID string, now, expires int64) []chart.Problem {
 	if !s.Outlasts(now)(expires) {
 		return nil

@@ -1,5 +1,5 @@
-// Package settings validates an event's settings, and converts them to their forms in the log. The log stores them as
-// JSON that it cannot read, beside the few rules that it enforces. The package does no I/O.
+// Package settings validates an event's settings, and converts them to their forms in the log. The log stores them as JSON that
+// it cannot read, called meta, beside the few rules that it enforces. The package does no I/O.
 package settings
 
 import (
@@ -18,41 +18,35 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file makes Settings from a spec, the description of an event that an organizer sends, and encodes them for the log. The
-// encoded form is called meta.
-
 // Settings are an event's settings as the log stores them, with the defaults filled in.
 type Settings struct {
 	Spec
 	StartsAt time.Time `json:"starts_at"`
-	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil here, because
-	// it would reveal the channels' keys.
+	// FirstChannels are a new event's channels, as encoded inventory.ChannelChanges. Spec.Channels is always nil here, because it
+	// would reveal the keys.
 	FirstChannels []byte `json:"first_channels,omitempty"`
 	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in the currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
-	// Presales maps the name of a channel, a set of seats for buyers who know a key, to its sale before the general one.
+	// Presales is keyed by channel.
 	Presales map[string]eventspec.Presale `json:"presales,omitempty"`
-	// Packages maps names to the packages, such as season tickets, that include this event. They are not in Spec, so they survive a
-	// change of the spec, and a copy of the event has none.
+	// Packages are not in Spec, so they survive a change of the spec, and a copy of the event has none.
 	Packages map[string]Package `json:"packages,omitempty"`
 }
 
 const (
-	// MaxName is the maximum length of an event's name, in bytes.
+	// MaxName is in bytes.
 	MaxName = 200
 
 	defaultHoldSeconds = 480
 )
 
-// New fills in the defaults of a spec, and rejects invalid values. It leaves out the channels, and checks nothing that
-// depends on the chart.
+// New fills in a spec's defaults and validates it. It leaves out the channels, and checks nothing that depends on the chart.
 func New(spec *Spec) (*Settings, error) { return fromSpec(spec, nil) }
 
-// Changed returns the settings that replace s when an existing event gets a new spec. It fills in defaults and validates as New
-// does.
+// Changed is New for an existing event, whose settings are s.
 func (s *Settings) Changed(spec *Spec) (*Settings, error) { return fromSpec(spec, s) }
 
-// fromSpec makes validated settings from a spec. old is nil for a new event.
+// fromSpec takes a nil old for a new event, as do the methods that it calls.
 func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
 	s.Channels = nil
@@ -64,13 +58,13 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	s.HoldSeconds = cmp.Or(s.HoldSeconds, defaultHoldSeconds)
 	s.Strategy = cmp.Or(s.Strategy, eventspec.ModeDirect)
 
-	// The venue and the start come first, since the later checks need them.
+	// The later checks need the venue and the start.
 	if err := s.fillVenueAndStart(old); err != nil {
 		return nil, err
 	}
 	return s, cmp.Or(
 		input.InRange("hold_seconds", s.HoldSeconds, 1, 3600),
-		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99), // 0 means no suffix
+		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99),
 		input.CheckOptionalID("space", s.Space),
 		CheckMode("strategy", s.Strategy),
 		input.CheckPrintable("name", s.Name, MaxName),
@@ -89,7 +83,6 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	)
 }
 
-// fillVenueAndStart checks where and when the event takes place. old is nil for a new event.
 func (s *Settings) fillVenueAndStart(old *Settings) error {
 	switch {
 	case old != nil && old.StockID != s.StockID:
@@ -103,7 +96,6 @@ func (s *Settings) fillVenueAndStart(old *Settings) error {
 	return s.setStart(old)
 }
 
-// Encode returns the settings as the log stores them.
 func (s *Settings) Encode() ([]byte, error) {
 	meta, err := json.Marshal(s)
 	if len(meta) > inventory.MaxMetaLen {
@@ -112,7 +104,6 @@ func (s *Settings) Encode() ([]byte, error) {
 	return meta, err
 }
 
-// tooLarge returns the error for encoded settings that exceed the limit. It names the largest setting.
 func tooLarge(meta []byte) error {
 	var all map[string]json.RawMessage
 	_ = json.Unmarshal(meta, &all) // it was just encoded
@@ -128,7 +119,7 @@ func tooLarge(meta []byte) error {
 	return input.Refused(invalid.SettingsTooLong, field, "takes %d bytes, and all settings of an event together may take %d, not %d%s", size, inventory.MaxMetaLen, len(meta), advice)
 }
 
-// Onsale returns when the sale begins, in unix ms; 0 means at once.
+// Onsale is in Unix milliseconds; 0 means at once.
 func (s *Settings) Onsale() int64 {
 	if s.OnsaleAt == nil {
 		return 0
@@ -136,7 +127,7 @@ func (s *Settings) Onsale() int64 {
 	return max(s.OnsaleAt.UnixMilli(), 0)
 }
 
-// UndatedSum returns a hash of the settings without those in which the nights of a span usually differ: names, times and packages.
+// UndatedSum hashes the settings, except those in which the nights of a span usually differ.
 func (s *Settings) UndatedSum() ([sha256.Size]byte, error) {
 	undated := *s
 	undated.Name = ""
@@ -152,7 +143,6 @@ func (s *Settings) UndatedSum() ([sha256.Size]byte, error) {
 	return sha256.Sum256(text), err
 }
 
-// Read decodes the result of Encode.
 func Read(eventID string, meta []byte) (s Settings, err error) {
 	if err := json.Unmarshal(meta, &s); err != nil {
 		return s, fmt.Errorf("%w: settings of event %s: %w", disk.ErrDamaged, eventID, err)
@@ -161,8 +151,8 @@ func Read(eventID string, meta []byte) (s Settings, err error) {
 	return s, nil
 }
 
-// EventID returns the id of an event that is created with these settings: venue_id:event_date[:show_time][_id_suffix][~space]. The
-// space comes last because it may contain underscores.
+// EventID returns a new event's id: venue_id:event_date[:show_time][_id_suffix][~space]. The space comes last because it may
+// contain underscores.
 func (s *Settings) EventID() string {
 	if s.IsStock() {
 		return s.StockID
@@ -177,7 +167,6 @@ func (s *Settings) EventID() string {
 	return id
 }
 
-// Slot returns venue_id:event_date[:show_time], which names a venue at a time.
 func (s *Settings) Slot() string {
 	id := s.VenueID + ":" + s.EventDate
 	if s.ShowTime != "" {
@@ -193,8 +182,7 @@ func (s *Settings) Clashes(other *Settings) bool {
 	return s.Slot() == other.Slot() && s.Space == other.Space && !isNumberedApart
 }
 
-// DeepCopy returns a copy of the spec that shares no memory with the settings. The caller may change the copy while concurrent
-// claims read the original.
+// DeepCopy returns a spec that the caller may change while concurrent claims read the settings.
 func (s *Settings) DeepCopy() (spec Spec, err error) {
 	text, err := json.Marshal(&s.Spec)
 	if err == nil {
@@ -203,7 +191,6 @@ func (s *Settings) DeepCopy() (spec Spec, err error) {
 	return spec, err
 }
 
-// CheckImmutable returns an error if next differs in a setting that cannot be changed.
 func (s *Settings) CheckImmutable(next *Settings) error {
 	for _, f := range []struct {
 		name string

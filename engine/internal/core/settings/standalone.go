@@ -6,19 +6,14 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// This file handles standalone events. Such an event has no chart and sells no seats: it exists only for its waiting room, which
-// guards another website.
-
-// The default limits of a standalone waiting room.
 const (
 	standaloneMaxActive    = 500
 	standaloneNewPerMinute = 600
 )
 
-// IsStandalone reports whether the event is only a waiting room, and has no seats.
+// IsStandalone reports whether the event has no seats, and exists only for a waiting room that guards another website.
 func (s *Settings) IsStandalone() bool { return s.WaitingRoom != nil && s.WaitingRoom.Standalone }
 
-// NeedSeats returns the error for a field that is about seats if the event is standalone, and otherwise nil.
 func (s *Settings) NeedSeats(field string) error {
 	if s.IsStandalone() {
 		return input.Invalid(field, "is not possible with waiting_room.standalone, which means that the event has no seats")
@@ -26,11 +21,9 @@ func (s *Settings) NeedSeats(field string) error {
 	return nil
 }
 
-// fillStandalone fills in the defaults of a standalone event, and rejects settings about seats. Any other event must have a chart.
-// old is nil for a new event.
 func (s *Settings) fillStandalone(old *Settings) error {
 	if !s.IsStandalone() {
-		// An event cannot cease to be standalone. The error then names the changed room, and not the missing chart.
+		// An event cannot cease to be standalone. Report the changed room rather than the missing chart.
 		if old != nil && old.IsStandalone() {
 			return checkRoomChange(old.WaitingRoom, s.WaitingRoom)
 		}

@@ -10,13 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 )
 
-// IsStock reports whether the event is a stock: it has no date, and each area of its generated chart is an item.
 func (s *Settings) IsStock() bool { return s.StockID != "" }
 
 // TakesPlace reports whether the event happens on a day. A stock has no date, and that of a standalone waiting room only names it.
 func (s *Settings) TakesPlace() bool { return !s.IsStock() && !s.IsStandalone() }
 
-// NeedTickets returns the error for a field that names a stock or its booking in a call about tickets, and otherwise nil.
 func (s *Settings) NeedTickets(field string) error {
 	if s.IsStock() {
 		return input.Invalid(field, "is of the stock %s, which has no tickets", s.StockID)
@@ -24,14 +22,13 @@ func (s *Settings) NeedTickets(field string) error {
 	return nil
 }
 
-// IsStockID reports whether an id has the form of a stock's, VENUE or VENUE:NAME, and not that of an event with a date. Both begin with
-// the venue, so scopes and quotas need no look-up.
+// IsStockID tells a stock's id, VENUE or VENUE:NAME, from that of an event with a date. Both begin with the venue, so scopes and
+// quotas need no look-up.
 func IsStockID(id string) bool {
 	_, name, hasName := strings.Cut(id, ":")
 	return !hasName || name == "" || name[0] < '0' || name[0] > '9'
 }
 
-// CheckStockID rejects an id that no stock can have.
 func CheckStockID(id string) error {
 	venue, name, hasName := strings.Cut(id, ":")
 	if err := input.CheckID("stock_id", venue); err != nil || !hasName {
@@ -45,7 +42,6 @@ func CheckStockID(id string) error {
 
 func isLetter(c byte) bool { return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' }
 
-// fillStock fills in the defaults of a stock, and rejects the settings that need a date, seats or tickets.
 func (s *Settings) fillStock() error {
 	if err := CheckStockID(s.StockID); err != nil {
 		return err

@@ -12,18 +12,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates limited ticket types, and converts their limits for the log. A limited type, such as an early-bird price, is
-// on sale only between two dates, or only up to a number of tickets, its cap. The base type, whose name is empty, is the ticket
-// without a type.
-
-// MaxTypeTickets is the largest cap of a ticket type.
 const MaxTypeTickets = 100_000_000
 
 func isLimited(t *eventspec.TicketTypeInfo) bool {
 	return t.From != "" || t.Until != "" || t.Tickets != 0
 }
 
-// fillTypeLimits rejects invalid dates and caps of ticket types, and gives the dates their stored form, in a new map.
+// fillTypeLimits checks the dates and caps of ticket types, and normalizes the dates in a new map.
 func (s *Settings) fillTypeLimits() error {
 	s.TicketTypeInfo = maps.Clone(s.TicketTypeInfo)
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
@@ -52,7 +47,6 @@ func (s *Settings) fillTypeLimits() error {
 	return nil
 }
 
-// TypeLimits returns the dates and caps of ticket types in the log's form, in the order of their names.
 func (s *Settings) TypeLimits() (limits inventory.TypeLimits) {
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
 		if t := s.TicketTypeInfo[name]; isLimited(&t) {
@@ -64,7 +58,6 @@ func (s *Settings) TypeLimits() (limits inventory.TypeLimits) {
 	return limits
 }
 
-// isNeeded reports whether a ticket rule demands this type in the same order as another, as a child's ticket may need an adult's.
 func (s *Settings) isNeeded(name string) bool {
 	for _, rule := range s.TicketRules {
 		if slices.Contains(rule.Needs, name) {
@@ -74,7 +67,6 @@ func (s *Settings) isNeeded(name string) bool {
 	return false
 }
 
-// typeTaxes returns the taxes of the ticket types that have their own, or nil if none has.
 func (s *Settings) typeTaxes() (all map[string]tax.Rates) {
 	for name, t := range s.TicketTypeInfo {
 		if t.Taxes == nil {

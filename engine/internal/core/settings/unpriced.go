@@ -16,8 +16,7 @@ func (s *Settings) HasPrices() bool {
 	return len(s.Packages) > 0
 }
 
-// Unpriced returns the categories of the chart x that the event must not sell for want of a price. An event without any prices is free,
-// and has none.
+// Unpriced returns the categories that must not be sold for want of a price. An event without any prices is free, and has none.
 func (s *Settings) Unpriced(x *chart.Index) []string {
 	if !s.HasPrices() {
 		return nil
@@ -40,7 +39,6 @@ func (s *Settings) WithoutPrice(x *chart.Index) (categories []string) {
 	return slices.DeleteFunc(categories, func(name string) bool { return !plain[name] })
 }
 
-// RequirePrices returns an *invalid.FieldError for the first of these categories without a price, or nil if there are none.
 func RequirePrices(categories []string) error {
 	if len(categories) == 0 {
 		return nil

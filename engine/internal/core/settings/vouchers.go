@@ -11,11 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file gives vouchers, which are discount codes, their stored form. Staff type times as local times or dates, and the settings
-// store them in RFC 3339. Presales and ticket types use the same conversion.
-
-// NormalizeVoucher replaces a voucher's ValidUntil and Scope, as they were typed, by their stored forms. path prefixes field names in
-// errors.
+// NormalizeVoucher gives ValidUntil and Scope their stored forms. path prefixes field names in errors.
 func (s *Settings) NormalizeVoucher(v *pricing.Voucher, path string) error {
 	if err := input.OneOf(path+"scope", v.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries); err != nil {
 		return err
@@ -25,24 +21,22 @@ func (s *Settings) NormalizeVoucher(v *pricing.Voucher, path string) error {
 		return input.Invalid(path+"scope", "is series, but the event has no series")
 	}
 	if !isForSeries {
-		v.Scope = "" // the default, a voucher for this event alone, is stored as empty
+		v.Scope = "" // the default is stored as empty
 	}
 	return s.normalizeTime(&v.ValidUntil, path+"valid_until", endOfPeriod)
 }
 
-// The values of normalizeTime's parameter isEnd.
 const (
 	startOfPeriod = false
 	endOfPeriod   = true
 )
 
-// normalizeTime replaces the start or the end of a period, as it was typed, by its stored form. A date includes that day.
+// normalizeTime converts the start or end of a period from a typed local time or date to RFC 3339. A bare date includes that day.
 func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
 	if *text == "" {
 		return nil
 	}
 
-	// A bare date starts a period when that day begins, and ends one when the next day begins.
 	at, err := time.Parse(time.DateOnly, strings.TrimSpace(*text))
 	if err == nil {
 		if !isEnd {
@@ -71,7 +65,7 @@ func storedTime(text string) int64 {
 	return at.UnixMilli()
 }
 
-// VoucherEnd returns the stored form of an end in unix ms: RFC 3339, with the offset of the event's time zone. 0 means no end.
+// VoucherEnd returns the stored form of an end in Unix milliseconds, where 0 means no end.
 func (s *Settings) VoucherEnd(end int64) string {
 	if end == 0 {
 		return ""
@@ -79,13 +73,11 @@ func (s *Settings) VoucherEnd(end int64) string {
 	return s.Local(time.UnixMilli(end)).Format(time.RFC3339Nano)
 }
 
-// VoucherLimits returns the limits of a stored voucher in the form of the log. It does not set the field Series, which is for a voucher
-// whose limits count over all events of a series.
+// VoucherLimits does not set the field Series.
 func VoucherLimits(v *pricing.Voucher) boxoffice.VoucherLimits {
 	return boxoffice.VoucherLimits{Until: storedTime(v.ValidUntil), Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
 }
 
-// normalizeVouchers gives the vouchers their stored form, in a new map.
 func (s *Settings) normalizeVouchers() error {
 	if len(s.Vouchers) == 0 {
 		return nil

@@ -1,4 +1,4 @@
-// Package txn has the two protocols that operations on an event follow, so that no operation spells them out:
+// Package txn has the two protocols that operations on an event follow:
 //
 //   - [Read] waits until this replica is as fresh as the caller asks, gives a consistent view of the event, and catches up
 //     with the leader before it rejects the request.

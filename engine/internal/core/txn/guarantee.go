@@ -6,8 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// BrokenPromises returns a warning if the event has fewer free places than its waiting room has guaranteed to the buyers whom it
-// has admitted. It returns nil if all promises can be kept.
 func (v View) BrokenPromises() []chart.Problem {
 	missing := v.Inventory().Shortage(v.Now)
 	if missing == 0 {

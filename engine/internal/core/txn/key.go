@@ -11,32 +11,24 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file converts the idempotency key that a caller sends to the form that commands carry, an inventory.Key. That form has:
-//
-//   - the hash of the key and its scope, under which the log stores the request's result;
-//   - the fingerprint, a hash of the request's fields, which tells a retry from another request that reuses the key;
-//   - the buyer, if there is one, so that no buyer can fill the table of results alone.
-//
-// The table of results is the idempotency table, and each buyer may fill only a share of it. In the functions below, event is this
-// node's copy of the event that the request writes to.
-
-// Key is a request's idempotency key, with its scope.
+// Key is a request's idempotency key, with its scope. Commands carry it as an inventory.Key: a hash of both, a fingerprint of the
+// request's fields, and the buyer.
 type Key struct {
 	Caller    string // callers with different names may use the same key
 	Operation string // different operations may use the same key. The name is hashed into the log, so it never changes
 	Value     string // empty: the request has no key
 	// MayRetryAnonymous means that the request may be the retry of one that was sent without a caller's name.
 	MayRetryAnonymous bool
-	// Buyer is the holder whose share of the idempotency table the key uses; empty: the caller is not a buyer.
+	// Buyer is the holder whose share of the idempotency table the key uses, so that no buyer can fill the table alone. It is
+	// empty for other callers.
 	Buyer string
-	// From is the buyer's IP address. Guests, the buyers without an account, also have one common share for each IP network.
+	// From is the buyer's IP address. The guests of a network have a common share too.
 	From netip.Addr
 }
 
-// Hash returns the hash under which the log stores the key. The key must not be empty.
-//
-// A client may send its first attempt without an API key, and a retry with one. The two hashes then differ, because they cover the
-// caller's name. So if MayRetryAnonymous is set, former is the hash that the anonymous attempt would have had. Otherwise it is nil.
+// Hash returns the hash under which the log stores the key, which must not be empty. A client may send its first attempt without
+// an API key, and a retry with one. So if MayRetryAnonymous is set, former is the hash that the anonymous attempt would have had.
+// Otherwise it is nil.
 func (k *Key) Hash(event *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
 	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
 		return hash, nil, err
@@ -48,8 +40,8 @@ func (k *Key) Hash(event *catalog.Event) (hash [16]byte, former *[16]byte, err e
 	return input.HalfFingerprint(k.Caller, k.Operation, event.ID, k.Value), former, nil
 }
 
-// OfSubject returns the key's hash for a command of the cluster's directory, the log that tracks charts, API keys and quotas. Such a
-// command belongs to no event, so subject, the thing that it is about, is the key's scope. An empty key has the zero hash.
+// OfSubject returns the hash for a command of the directory, whose scope is its subject instead of an event. An empty key has the
+// zero hash.
 func (k Key) OfSubject(subject string) (hash [16]byte) {
 	if k.Value == "" {
 		return hash
@@ -57,8 +49,7 @@ func (k Key) OfSubject(subject string) (hash [16]byte) {
 	return input.HalfFingerprint(k.Caller, k.Operation, subject, k.Value)
 }
 
-// OrRandom returns the key's hash for a command of the directory about subject. For an empty key it returns a random hash, so that
-// the command can be proposed again if its result is lost.
+// OrRandom is OfSubject, but returns a random hash for an empty key, so that the command can be retried.
 func (k Key) OrRandom(subject string) (hash [16]byte) {
 	hash = k.OfSubject(subject)
 	if k.Value == "" {
@@ -67,7 +58,7 @@ func (k Key) OrRandom(subject string) (hash [16]byte) {
 	return hash
 }
 
-// For returns the key as commands carry it, with the fingerprint of the request's fields. An empty key gives the zero Key.
+// For returns the zero inventory.Key for an empty key.
 func (k *Key) For(event *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
 	if k.Value == "" {
 		return key, nil, nil
@@ -78,8 +69,8 @@ func (k *Key) For(event *catalog.Event, fields ...string) (key inventory.Key, fo
 	return key, former, err
 }
 
-// Request returns a request with the key's hash. The caller must then add the fingerprint, with SetFields or SetNumberedFields. An empty
-// key gives the zero inventory.Key, and ignores prepaid, which otherwise says that the caller has already taken money for the request.
+// Request returns a request to which the caller must add the fingerprint, with SetFields or SetNumberedFields. An empty key gives
+// the zero inventory.Key, and ignores prepaid.
 func (k *Key) Request(event *catalog.Event, prepaid bool) (r Request, err error) {
 	r.Event = event
 	if k.Value != "" {
@@ -89,7 +80,6 @@ func (k *Key) Request(event *catalog.Event, prepaid bool) (r Request, err error)
 	return r, err
 }
 
-// SetFields sets the fingerprint of a request, unless the key is empty.
 func (k *Key) SetFields(r *Request, fields ...string) {
 	if k.Value != "" {
 		r.Key.Print = input.Fingerprint(fields...)
@@ -97,10 +87,9 @@ func (k *Key) SetFields(r *Request, fields ...string) {
 	}
 }
 
-// SetNumberedFields gives a request two fingerprints. In numbered, the fields name seats by their internal numbers, which is what earlier
-// releases hash. In asSent, they name seats as the client did, so this hash stays the same when a seat is renamed.
-//
-// resolved is false if the request names something that the chart no longer has. Both fingerprints are then made from asSent.
+// SetNumberedFields gives a request two fingerprints. numbered names seats by their internal numbers, as earlier releases hash
+// them. asSent names them as the client did, so its hash survives the renaming of a seat. resolved is false if the request names
+// something that the chart no longer has.
 func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved bool) {
 	r.unresolved = !resolved
 	if r.unresolved {
@@ -112,7 +101,7 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 	}
 }
 
-// NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set.
+// NameBuyer needs the key's fingerprint to be set.
 func (k *Key) NameBuyer(event *catalog.Event, key *inventory.Key) {
 	if k.Buyer == "" {
 		return
@@ -120,19 +109,18 @@ func (k *Key) NameBuyer(event *catalog.Event, key *inventory.Key) {
 	hash := input.HalfFingerprint(k.Buyer)
 	buyerID := binary.LittleEndian.Uint64(hash[:])
 
-	// For a guest, who buys without an account, the key also records an id of their IP network, the mark.
 	if networkMark := guests.Mark(event.Replicas, k.Buyer, k.From); networkMark != 0 {
 		key.SetGuest(buyerID, networkMark)
 		return
 	}
 
-	// Any other buyer gets an odd id, because 0 means no buyer, and an even id means a guest.
+	// The id is odd, because 0 means no buyer, and an even id means a guest.
 	key.SetBuyer(buyerID | 1)
 }
 
-// Random returns a key for a request that has none, so that its command can be proposed again if the result is lost.
+// Random returns a key for a request that has none, so that its command can be retried.
 func (k *Key) Random(event *catalog.Event) (key inventory.Key) {
-	_, _ = rand.Read(key.Hash[:]) // it never fails
+	_, _ = rand.Read(key.Hash[:])
 	k.NameBuyer(event, &key)
 	return key
 }

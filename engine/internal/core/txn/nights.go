@@ -7,15 +7,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A booking can cover several events, its nights, and then has one record in each. These records together are a bundle, and each record
-// is one of its parts. This file lets a reader see all the nights of a booking at one moment, if they are in one group, a set of events
-// with one Raft log.
-//
-// A View is an event together with its group's state, under the group's lock. An event counts as loaded if its state is in memory,
-// and the view has its current settings and chart. Events are identified by their numbers in the group, such as View.No.
-
-// WithNights calls fn with a view of this replica's state in which all events of a booking are loaded, provided that they are all
-// in the given event's group. If also is not nil, that event is loaded too. fn reaches the other events through View.At.
+// WithNights calls fn with a view in which all events of a booking are loaded, provided that they are all in event's group. If
+// also is not nil, that event is loaded too. fn reaches the other events through View.At.
 func WithNights(ctx context.Context, event *catalog.Event, booking uint32, also *catalog.Event, fn func(View) error) error {
 	if also == nil {
 		return WithNightsAnd(ctx, event, booking, nil, fn)
@@ -23,14 +16,11 @@ func WithNights(ctx context.Context, event *catalog.Event, booking uint32, also 
 	return WithNightsAnd(ctx, event, booking, []*catalog.Event{also}, fn)
 }
 
-// WithNightsAnd calls fn with a view in which all events of a booking are loaded, and any number of further events of the group.
-//
-// Which events are needed is known only under the group's lock, but loading an event takes that lock itself. So the function
-// alternates between looking and loading, until it finds nothing missing.
+// WithNightsAnd is WithNights with any number of further events of the group. Which events are needed is known only under the
+// group's lock, but loading one takes that lock, so it alternates between checking and loading.
 func WithNightsAnd(ctx context.Context, event *catalog.Event, booking uint32, also []*catalog.Event, fn func(View) error) error {
 	loaded := make(map[uint32]*catalog.Event)
 
-	// Each loaded event is pinned in memory until fn has returned.
 	var unpins []func()
 	defer func() {
 		for _, unpin := range unpins {
@@ -39,7 +29,6 @@ func WithNightsAnd(ctx context.Context, event *catalog.Event, booking uint32, al
 	}()
 
 	for {
-		// Look under the lock, and call fn if nothing is missing.
 		var missing []uint32
 		err := Local(ctx, event, func(v View) error {
 			v.others = loaded
@@ -54,7 +43,6 @@ func WithNightsAnd(ctx context.Context, event *catalog.Event, booking uint32, al
 			return err
 		}
 
-		// Load the new events, and refresh the events whose settings have changed.
 		for _, no := range missing {
 			if outdated := loaded[no]; outdated != nil {
 				loaded[no], err = event.Catalog.Local(ctx, outdated)
@@ -69,7 +57,6 @@ func WithNightsAnd(ctx context.Context, event *catalog.Event, booking uint32, al
 	}
 }
 
-// missingNights returns those events of a booking, and of also, that the view has not loaded with their current settings.
 func (v View) missingNights(booking uint32, also []*catalog.Event) (missing []uint32) {
 	need := func(event uint32) {
 		known := v.others[event]
@@ -88,8 +75,8 @@ func (v View) missingNights(booking uint32, also []*catalog.Event) (missing []ui
 	return missing
 }
 
-// At returns the view of the group's event with the number no. Unless WithNights has loaded that event, the view has its state and
-// its id, but no settings or chart. Loaded tells which is the case.
+// At returns the view of another event of the group. Unless WithNights has loaded that event, the view has its state and id, but
+// no settings or chart.
 func (v View) At(no uint32) View {
 	if other := v.others[no]; other != nil {
 		v.Event = other
@@ -104,10 +91,10 @@ func (v View) Loaded(no uint32) bool {
 	if v.others[no] != nil {
 		return true
 	}
-	return no == v.No && v.Chart != nil // the view's own event has no chart if At has made the view for an event that is not loaded
+	return no == v.No && v.Chart != nil // no chart if At has made v for an event that is not loaded
 }
 
-// Bundle returns the bundle of a booking record. It returns the zero value if the record has no bundle, or does not exist.
+// Bundle returns the zero value if the record has no bundle, or does not exist.
 func (v View) Bundle(booking uint32) (b shard.BundleInfo) {
 	if booking > 0 && booking <= v.Inventory().Bookings() {
 		b = v.Seats().BundleOf(v.No, booking)
@@ -115,8 +102,7 @@ func (v View) Bundle(booking uint32) (b shard.BundleInfo) {
 	return b
 }
 
-// First returns the first record of the booking that a record belongs to, and the view of that record's event. The first record
-// holds the payments of the whole booking.
+// First returns a booking's first record, which holds all its payments, and the view of that record's event.
 func (v View) First(booking uint32) (View, uint32) {
 	first := v.Seats().NightOf(v.No, booking)
 	return v.At(first.Event), first.Booking

@@ -14,9 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file stores an error as bytes, so that the log can keep it as the response to an idempotency key, and a retry gets the same
-// error as the first attempt. Nodes of two releases read the same bytes. So the fields of an error are in gob, which tolerates
-// fields that only one side knows.
+// The log keeps an encoded rejection as the response to an idempotency key. Nodes of two releases read the same bytes, so an
+// error's fields are in gob, which tolerates fields that only one side knows.
 
 // encodeRejection returns at most shard.MaxRejection bytes. They begin with the error in the plain form that nodes send to each
 // other. If err wraps an error of a registered type, the name and the fields of that type follow, provided that they fit.
@@ -37,8 +36,7 @@ func encodeRejection(err error) []byte {
 	return plain
 }
 
-// decodeRejection returns an error with the text, the sentinel (for errors.Is) and the fields of the error that was encoded. The
-// result also matches inventory.ErrRemembered.
+// decodeRejection restores an error's text, sentinel and fields. The result matches inventory.ErrRemembered.
 func decodeRejection(data []byte) error {
 	plain, rest, err := outcome.Read(data)
 	if err != nil {
@@ -61,7 +59,6 @@ func decodeRejection(data []byte) error {
 	return rejection
 }
 
-// decodeTyped decodes the name and the fields of an error. It returns nil if data holds no error of a registered type.
 func decodeTyped(data []byte) error {
 	var name string
 	decoder := gob.NewDecoder(bytes.NewReader(data))
@@ -80,7 +77,7 @@ func decodeTyped(data []byte) error {
 	return nil
 }
 
-// rejectionTypes lists the types of errors that keep their fields. It is written only while packages are initialized.
+// rejectionTypes is written only during initialization.
 var rejectionTypes = []reflect.Type{reflect.TypeFor[*invalid.FieldError](), reflect.TypeFor[*invalid.UnknownSeatError]()}
 
 // RegisterRejections makes errors of these types, which are pointers to structs, keep their exported fields. Call it from init. The
@@ -99,7 +96,7 @@ func Final(err error) error {
 	return &remembered{text: err.Error(), causes: []error{err, inventory.ErrRemembered}}
 }
 
-// remembered is a rejection that is final. errors.Is and errors.As find each of its causes.
+// remembered is a rejection that is final.
 type remembered struct {
 	text   string
 	causes []error

@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// NewHeat returns empty counts with the default limits.
 func NewHeat() *heat.Heat {
 	h, err := heat.New(heat.Config{})
 	if err != nil {
@@ -23,7 +22,6 @@ func NewHeat() *heat.Heat {
 	return h
 }
 
-// HeatMetrics returns metrics about the counting itself.
 func HeatMetrics(h *heat.Heat) []prometheus.Collector {
 	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
@@ -41,14 +39,14 @@ func HeatMetrics(h *heat.Heat) []prometheus.Collector {
 // HeatViewer is the serving.HeatViewer of a node.
 type HeatViewer struct {
 	catalog *catalog.Catalog
-	closed  *atomic.Bool // the engine is closed
-	counted bool         // false if Config.HeatOff is set
+	closed  *atomic.Bool
+	counted bool // false if Config.HeatOff is set
 	ref     *catalog.Event
 	viewer  *heat.Viewer
 	focus   heat.Focus
 }
 
-// NewHeatViewer returns a viewer of an event, with no focus yet. Unless it is counted, it only checks and keeps its focus.
+// NewHeatViewer returns a viewer without a focus. Unless it is counted, it only checks and keeps its focus.
 func NewHeatViewer(c *catalog.Catalog, ref *catalog.Event, counted bool, closed *atomic.Bool) *HeatViewer {
 	return &HeatViewer{catalog: c, closed: closed, counted: counted, ref: ref, viewer: c.Heat.Viewer(ref.HeatKey(), ref.Shape)}
 }
@@ -123,8 +121,7 @@ func (f *HeatFrames) Looks(foci []heat.Focus) (looks []heat.Look, viewers int, e
 	return looks, viewers, nil
 }
 
-// Availability copies the status of all of an event's seats at one moment. It returns a function that reports from that copy
-// whether the seat at a position in chart order was available.
+// Availability copies the status of all seats at one moment, and returns a test on that copy for a position in chart order.
 func Availability(ref *catalog.Event) (func(position uint32) bool, error) {
 	var packed []byte
 	err := txn.Local(context.Background(), ref, func(v txn.View) error {

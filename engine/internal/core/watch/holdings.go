@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 )
 
-// This file finds out when the holds, the bookings or the waiting list entry of some holders of an event have changed. A holder is the
-// buyer who owns such records.
-//
-// Claims tell nobody of their holders, because that would slow them down. So a [Tracker] reads the state from outside, and each poll
-// reads only:
+// Claims tell nobody of their holders, because that would slow them down. So a [Tracker] polls the state, and each poll reads only:
 //
 //   - the holds and bookings of new holders, which the group's indexes find;
 //   - the holds, bookings and parties that are new since the last poll, and the bookings that the feed has had since;
@@ -20,8 +16,6 @@ import (
 //   - the active holds of followed holders, and their entries if the waiting list has changed.
 //
 // A holder who has nothing costs nothing. No step holds the lock on the state for more than records.ScanAtOnce records.
-//
-// In this list, a party is an entry of the waiting list, and the feed is the list of bookings in the order of their last change.
 
 // MaxHoldings is how many holds and how many bookings of a holder are tracked: the newest ones.
 const MaxHoldings = 100
@@ -29,7 +23,6 @@ const MaxHoldings = 100
 // Holding is a hold, a booking or an entry of the waiting list. Its Revision changes whenever the record does.
 type Holding struct{ ID, Revision string }
 
-// Holdings is what one holder has.
 type Holdings struct {
 	Holder                   string
 	Holds, Bookings, Entries []Holding
@@ -44,11 +37,11 @@ func (h *Holdings) equal(o *Holdings) bool {
 // follower is a followed holder.
 type follower struct {
 	holder          string
-	holds, bookings []uint32  // the numbers of the holder's records, ascending
-	truncated       bool      // older records were dropped, to stay within MaxHoldings
-	holdStamp       uint64    // a hash of the holds' state when they were last read
-	partyStamp      uint64    // a hash of the waiting list entry when it was last read
-	reported        *Holdings // the last report; if it is nil, the next poll reports the holder in any case
+	holds, bookings []uint32 // record numbers, ascending
+	truncated       bool
+	holdStamp       uint64    // as last read
+	partyStamp      uint64    // as last read
+	reported        *Holdings // nil forces a report
 }
 
 type set map[*follower]struct{}
@@ -59,16 +52,15 @@ type Tracker struct {
 	newcomers map[string]*follower // the followers whose older records have not been searched yet
 	owners    map[uint32]*follower // by booking number, since a booking no longer names its holder once their data is erased
 
-	// These sets of followers tell a poll what to read.
-	dirty   set // those whose holdings the next poll reads again
+	dirty   set // to be read again by the next poll
 	holding set // with an active hold
 	waiting set // with an entry of the waiting list
 	bundled set // with a later part of a record over several events, whose changes this event does not show
 
-	epoch string   // the event's epoch, for which the fields below are valid; empty before the first poll
+	epoch string   // for which the fields below are valid; empty before the first poll
 	at    position // how far new records have been scanned
 	seq   uint64   // how far the feed has been read
-	list  uint64   // a hash of the waiting list when the entries were last compared
+	list  uint64   // the waiting list's stamp when the entries were last compared
 
 	pending []uint32 // ascending: the holds that a waiting room has offered, which get their holder when accepted
 }
@@ -104,15 +96,13 @@ func (t *Tracker) Unfollow(holder string) {
 	}
 }
 
-// disown removes a booking from owners, unless it has passed to another follower.
 func (t *Tracker) disown(f *follower, booking uint32) {
 	if t.owners[booking] == f {
 		delete(t.owners, booking)
 	}
 }
 
-// reset forgets all that was read, but keeps following the same holders. A restore from a backup gives an event a new epoch, in which the
-// same numbers may mean other records.
+// reset forgets all that was read, but not the holders. In a new epoch, the same numbers may mean other records.
 func (t *Tracker) reset(epoch string) {
 	holders := maps.Keys(t.followers)
 	*t = Tracker{
@@ -132,8 +122,6 @@ func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Hol
 		return nil, nil
 	}
 
-	// Mark the followers whose records may have changed as dirty. The steps are in holdings_scan.go. begin resets the tracker if the
-	// epoch is new, and the others make the reads that the top of this file lists.
 	steps := []func(context.Context, *catalog.Event) error{
 		t.begin, t.lookUpNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
 	}
@@ -144,7 +132,6 @@ func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Hol
 	}
 	maps.Copy(t.dirty, t.bundled)
 
-	// Describe these followers, and report those that differ from their last report.
 	for f := range t.dirty {
 		current, err := t.describe(ctx, event, f)
 		if err != nil {

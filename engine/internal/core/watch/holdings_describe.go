@@ -19,16 +19,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file builds the Holdings of a follower, which is a holder whose records a Tracker follows. Each hold, booking and party (an
-// entry of the waiting list) is reported with its id and a revision. The revision is made from a stamp, a hash of the record's
-// state, and so changes whenever the record does.
-
-// A party near the front, with at most exactAhead parties ahead, is notified of every step forward. For the others, the number of parties
-// ahead is rounded down to its three highest bits, so that 96 to 111 all count as 96. Otherwise each party that leaves would notify
-// everybody behind it.
+// A party with at most exactAhead parties ahead is notified of every step forward. For the others, the number is rounded down to
+// its three highest bits. Otherwise each party that leaves would notify everybody behind it.
 const exactAhead = 8
 
-// part is a later part of a multi-event hold or booking. It is reported under the id of the first event's part.
+// part is a later part of a bundle. It is reported under the id of the first part.
 type part struct {
 	number uint32
 	stamp  uint64
@@ -38,15 +33,13 @@ type part struct {
 func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *follower) (*Holdings, error) {
 	holdings := &Holdings{Holder: f.holder, Truncated: f.truncated}
 
-	// Read the follower's holds, bookings and entry in this event. Later parts are only noted, since their ids belong to other
-	// events.
+	// Later parts are only noted, since their ids belong to other events.
 	var holdParts, bookingParts []part
 	var secret [32]byte
 	if err := txn.Local(ctx, event, func(v txn.View) error {
 		seats := v.Inventory()
 		secret = seats.Secret()
 
-		// Drop the holds that have ended or changed hands, and list the others.
 		f.holds = slices.DeleteFunc(f.holds, func(n uint32) bool {
 			hold, ok := seats.Hold(n)
 			return !ok || hold.State() != inventory.HoldHeld || string(hold.Holder()) != f.holder
@@ -59,7 +52,6 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 			}
 		}
 
-		// Do the same for the bookings.
 		f.bookings = slices.DeleteFunc(f.bookings, func(n uint32) bool {
 			gone := string(seats.BookingHolder(n)) != f.holder
 			if gone {
@@ -75,12 +67,10 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 			}
 		}
 
-		// Keep the stamps for later polls to compare, and list the entry of the waiting list, if there is one.
 		f.holdStamp = holdsStamp(v, f.holds)
 		f.partyStamp = partyStamp(v, f.holder)
 		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
-			// A restore from a backup changes the ciphers that make public ids. FirstHold and Salt select the ciphers from the time when
-			// the party joined.
+			// A restore changes the ciphers of public ids, so use those from when the party joined.
 			ciphers := v.Ciphers.At(p.FirstHold, p.Salt)
 			id := ciphers.ID(publicid.Party, v.Group, v.No, p.Number)
 			stamp := frame.Mix(f.partyStamp, uint64(p.Expires))
@@ -91,7 +81,6 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 		return nil, err
 	}
 
-	// Note what later polls must check for this follower.
 	t.holding.put(f, len(f.holds) > 0)
 	t.waiting.put(f, len(holdings.Entries) > 0)
 	t.bundled.put(f, len(holdParts)+len(bookingParts) > 0)
@@ -105,8 +94,7 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 	return holdings, nil
 }
 
-// addHoldParts lists an event's later parts of multi-event holds. Each gets the id of the whole hold, and a revision that covers both
-// the part and the whole.
+// addHoldParts gives each part the id of the whole hold, and a revision that covers both the part and the whole.
 func (h *Holdings) addHoldParts(ctx context.Context, event *catalog.Event, parts []part, secret *[32]byte) error {
 	for _, p := range parts {
 		whole, err := records.WholeHold(ctx, records.Ref{Event: event, Number: p.number})
@@ -124,8 +112,6 @@ func (h *Holdings) addHoldParts(ctx context.Context, event *catalog.Event, parts
 	return nil
 }
 
-// addBookingParts lists an event's later parts of multi-event bookings. Each gets the id of the whole booking, and a revision that
-// covers both the part and the whole.
 func (h *Holdings) addBookingParts(ctx context.Context, event *catalog.Event, parts []part, secret *[32]byte) error {
 	for _, p := range parts {
 		whole, err := records.WholeBooking(ctx, records.Ref{Event: event, Number: p.number})
@@ -151,7 +137,6 @@ func isMissing(err error) bool {
 		errors.Is(err, shard.ErrUnknownEvent) || errors.Is(err, outcome.ErrHalted)
 }
 
-// put adds a follower to the set if member is true, and otherwise removes it.
 func (s set) put(f *follower, member bool) {
 	if member {
 		s[f] = struct{}{}
@@ -182,7 +167,7 @@ func partyStamp(v txn.View, holder string) uint64 {
 	stamp, ahead := v.Office.PartyStamp(v.No, v.Office.PartyOf(v.No, holder), v.Now)
 	if ahead > exactAhead {
 		shift := bits.Len(uint(ahead)) - 3
-		ahead = ahead >> shift << shift // keeps the three highest bits
+		ahead = ahead >> shift << shift
 	}
 	return frame.Mix(stamp, uint64(ahead))
 }

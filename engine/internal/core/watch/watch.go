@@ -14,7 +14,6 @@ import (
 	"sync/atomic"
 )
 
-// Event identifies an event by its group, the set of events with which it shares a Raft log, and by its number in that group.
 type Event struct {
 	Group int
 	No    uint32
@@ -23,25 +22,22 @@ type Event struct {
 // Table holds all subscriptions. The state machines call Changed for every batch, so it must cost almost nothing when
 // there are none.
 type Table struct {
-	count atomic.Int64 // the number of subscriptions, which Changed reads without the lock
+	count atomic.Int64 // of subscriptions; Changed reads it without the lock
 	mu    sync.RWMutex
-	ones  map[Event][]*One // the subscriptions to each event; the slices are replaced, never modified
-	alls  []*All           // the subscriptions to all events
+	ones  map[Event][]*One // the slices are replaced, never modified
+	alls  []*All
 }
 
-// NewTable returns an empty table.
 func NewTable() *Table { return &Table{ones: make(map[Event][]*One)} }
 
-// One is a subscription to one event.
 type One struct {
 	Signal chan struct{} // gets one value for one or more changes
 	event  Event
 }
 
-// Follow follows an event until Drop.
 func (t *Table) Follow(ev Event) *One { return t.FollowWith(ev, make(chan struct{}, 1)) }
 
-// FollowWith follows an event until Drop, with a signal that several events may share. The channel must have a buffer of one.
+// FollowWith is Follow with a signal that several events may share. The channel must have a buffer of one.
 func (t *Table) FollowWith(ev Event, signal chan struct{}) *One {
 	o := &One{Signal: signal, event: ev}
 	t.mu.Lock()
@@ -51,7 +47,6 @@ func (t *Table) FollowWith(ev Event, signal chan struct{}) *One {
 	return o
 }
 
-// Drop ends a Follow.
 func (t *Table) Drop(o *One) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -64,8 +59,8 @@ func (t *Table) Drop(o *One) {
 	t.count.Add(-1)
 }
 
-// FollowAll subscribes to the events of the groups 1 to groups, until DropAll. At first, every event counts as changed. count must
-// return how many events a group has, without blocking. A group's events are numbered from 0.
+// FollowAll subscribes to the events of the groups 1 to groups. At first, every event counts as changed. count must return how
+// many events a group has, without blocking.
 func (t *Table) FollowAll(groups int, count func(group int) uint32) *All {
 	a := &All{Signal: make(chan struct{}, 1), count: count, queued: make(map[Event]struct{})}
 	t.mu.Lock()
@@ -78,7 +73,6 @@ func (t *Table) FollowAll(groups int, count func(group int) uint32) *All {
 	return a
 }
 
-// DropAll ends a FollowAll.
 func (t *Table) DropAll(a *All) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -103,7 +97,6 @@ func (t *Table) Changed(group int, events []uint32) {
 		return
 	}
 
-	// All events of the group have changed.
 	for ev, ones := range t.ones {
 		if ev.Group == group {
 			wakeOnes(ones)
@@ -139,17 +132,16 @@ func wake(signal chan struct{}) {
 // All is the set of events that have changed and not been taken yet. Its size is bounded by the number of events,
 // however slow the reader is.
 type All struct {
-	Signal chan struct{}          // gets a value when there is something to take
-	count  func(group int) uint32 // returns how many events a group has
+	Signal chan struct{}
+	count  func(group int) uint32
 
 	mu      sync.Mutex
-	changed []Event            // the one that has waited longest comes first
-	queued  map[Event]struct{} // the events in changed, so that none is listed twice
+	changed []Event // oldest first
+	queued  map[Event]struct{}
 }
 
-// note adds these events of a group; nil means all of its events.
 func (a *All) note(group int, events []uint32) {
-	var all uint32 // the number of the group's events if all have changed, and otherwise 0
+	var all uint32
 	if events == nil {
 		all = a.count(group)
 	}
@@ -171,8 +163,7 @@ func (a *All) add(ev Event) {
 	}
 }
 
-// Take returns the event with the oldest pending change, or false if there is none. Read the event after taking it, so
-// that a later change queues it again.
+// Take returns the event with the oldest pending change. Read the event after taking it, so that a later change queues it again.
 func (a *All) Take() (ev Event, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -5,14 +5,13 @@ import "sync"
 
 // Pool has the goroutines of one call. Its zero value is ready.
 type Pool struct {
-	sync.WaitGroup // Go starts a goroutine that does not count towards maxWorkers, and Wait waits for all
+	sync.WaitGroup // Go does not count towards maxWorkers; Wait waits for all
 
 	mu      sync.Mutex
-	queue   []func() // work that waits for a free worker
-	started int      // workers that are running
+	queue   []func()
+	started int
 }
 
-// maxWorkers limits the goroutines of one call for work that waits.
 const maxWorkers = 256
 
 // Later runs work on another goroutine, or queues it if maxWorkers are busy. It never blocks.
@@ -31,7 +30,7 @@ func (p *Pool) Later(work func()) {
 	})
 }
 
-// nextWork takes the next work from the queue. If there is none it returns nil, and the worker must end.
+// nextWork returns nil if the worker must end.
 func (p *Pool) nextWork() (work func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
