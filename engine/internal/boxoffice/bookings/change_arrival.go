@@ -18,24 +18,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file plans the exchange of a booking's tickets for another event of the same series. Each such event is a "night". An exchange
-// is two commands in one: the old tickets "leave" their night, and new tickets "arrive" on the other night. A "channel" reserves
-// places for buyers who know its key.
-//
-// Places are given as "codes": a seat's code is its number in the chart, and the code of a standing area packs the area's number with
-// a quantity. A planner holds one night's state and tickets, and its field "to" is the night of the new places.
-
-// planArrival adds to cmd the exchange of tickets of the night from for tickets of the event r.To. nights lists all nights of the
-// booking.
+// planArrival adds an exchange for the night r.To to cmd: the old tickets leave their night, and new tickets arrive. nights lists
+// all nights of the booking.
 func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights []Night) error {
-	// Find the booking's record on the new night, if it has one, and check that both nights allow the exchange.
+	// Check that both nights allow the exchange.
 	to := Night{View: from.At(r.To.No)}
 	if i := slices.IndexFunc(nights, func(n Night) bool { return n.No == to.No }); i >= 0 {
 		to = nights[i]
 	} else if len(nights) == shard.MaxItems {
 		return input.Refused(invalid.TooManyNights, "event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
 	}
-	// The method r.only narrows the request to the tickets of the old night.
 	request, err := r.only(from, to.View)
 	switch {
 	case err != nil:
@@ -49,12 +41,11 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	if err := checkOtherNight(from.Night, to); err != nil {
 		return err
 	}
-	// Staff can override the rule against exchanging tickets for a night that is past.
 	if isOver(to.View) && !r.overrides() {
 		return input.Refused(invalid.NightOver, "event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
 	}
 
-	// Begin a command for each of the two nights, and choose the new places.
+	// Choose the new places.
 	requestOnTarget := *request
 	requestOnTarget.Booking = to.Booking
 	source, leave, errSource := newPlanner(from.View, request)
@@ -68,7 +59,6 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 		return err
 	}
 
-	// The old tickets end.
 	leave.Action = boxoffice.ActionCancel
 	for _, c := range arrive.Changes {
 		leave.Changes = append(leave.Changes, boxoffice.TicketChange{Index: c.Index, Unused: c.Unused})
@@ -78,8 +68,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 		oldTickets = append(oldTickets, source.tickets.List[c.Index])
 	}
 
-	// Both nights must still follow their events' rules. Receive and End predict the ticket lists of the new night and of the old
-	// night, and checkDistinct rejects two tickets for one seat.
+	// Both nights must still follow their events' rules.
 	after := target.tickets.List.Receive(arrive.Changes, plannedIssueStep)
 	if err := cmp.Or(target.checkDistinct(after), source.checkRules(source.tickets.List.End(leave.Changes)), target.checkRules(after)); err != nil {
 		return err
@@ -95,7 +84,6 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	return err
 }
 
-// checkOtherNight returns an error if a booking on the night from cannot get tickets for the night to.
 func checkOtherNight(from, to Night) error {
 	switch {
 	case to.Settings.VenueID != from.Settings.VenueID && guests.IsHolder(string(from.Inventory().BookingHolder(from.Booking))):
@@ -106,17 +94,13 @@ func checkOtherNight(from, to Night) error {
 	return nil
 }
 
-// channelsOfArrivals sets arrive.Channel to the channel that the new tickets on another night need. For each new ticket, it returns
-// the channel that the ticket's place comes from, or "" for general sale. vacated lists the places that the tickets leave, and needed
-// lists the places that they take.
+// channelsOfArrivals sets arrive.Channel, and returns the channel of each new ticket's place, or "" for general sale.
 func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, vacated, needed []uint32) []string {
-	// Count how many places the channel supplies for each seat or area.
 	fromChannel := make(map[uint32]uint32)
 	for _, code := range p.openChannel(arrive, vacated, needed) {
 		fromChannel[boxoffice.TicketPlace(code)] = inventory.People([]uint32{code})
 	}
 
-	// Hand those places to the tickets in order.
 	channels := make([]string, len(arrive.Changes))
 	for i, change := range arrive.Changes {
 		if fromChannel[change.Seat] > 0 {
@@ -127,14 +111,12 @@ func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, vacated, n
 	return channels
 }
 
-// isOver reports whether both the day and the sale of an event have ended. An event whose sale has no end is never over. v.Offsale is
-// the end of the sale in unix ms, or 0.
+// isOver reports whether both the day and the sale of an event have ended. A sale without an end is never over.
 func isOver(v txn.View) bool {
 	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) <= v.Now
 }
 
-// lateExchange returns a warning if an exchange goes to a night that has begun or is over. It returns nil if the night is still to
-// come, is not loaded, or has a sale without an end.
+// lateExchange warns of an exchange for a night that has begun or is over.
 func (r *Change) lateExchange(v txn.View) []chart.Problem {
 	if r.To == nil {
 		return nil
@@ -149,9 +131,8 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 	return nil
 }
 
-// departures returns the tickets that go to another night, with their places and types there. c holds the valid tickets of the old
-// night. If the request gives some tickets new places, only the tickets that it names are returned. If it names no new places, all
-// tickets are returned. A ticket without a new place gets the place with the same id on the new night.
+// departures returns the tickets that go to another night, with their places and types there: those that the request names or, if
+// it gives no new places, all. A ticket without a new place keeps its place's id.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
@@ -160,7 +141,6 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 		return nil, err
 	}
 
-	// Collect the places and types that the request gives.
 	byTicket := make(exchanged)
 	if err := c.move(byTicket); err != nil {
 		return nil, err
@@ -175,7 +155,6 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 		return nil, err
 	}
 
-	// Check that the other night has each type, and find the places that the request left open.
 	for _, i := range slices.Sorted(maps.Keys(byTicket)) {
 		change := *byTicket[i]
 		if change.Type != "" && c.to.Prices.CheckType("", change.Type) != nil {

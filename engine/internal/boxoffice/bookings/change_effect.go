@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Comparison has a booking's tickets before and after a planned cancellation or exchange.
 type Comparison struct {
 	nights  []*comparedNight // by date
 	cancels bool
@@ -22,8 +21,8 @@ type comparedNight struct {
 	before, after boxoffice.TicketList
 }
 
-// Compare applies the change to a copy of the booking's tickets. v is the view that it was planned in. The result is nil for a change
-// that neither cancels nor exchanges tickets.
+// Compare returns a booking's tickets before and after a cancellation or an exchange, and nil for other changes. v is the view
+// that the change was planned in.
 func (c *PlannedChange) Compare(v txn.View, action boxoffice.Action) *Comparison {
 	if action != boxoffice.ActionCancel && action != boxoffice.ActionExchange {
 		return nil
@@ -63,7 +62,6 @@ func (c *PlannedChange) Compare(v txn.View, action boxoffice.Action) *Comparison
 	return &Comparison{nights: byDate, cancels: action == boxoffice.ActionCancel, free: refund == 0 && c.Payment.Amount == 0}
 }
 
-// presentTickets returns the nights that the booking has, by the numbers of their events.
 func (c *PlannedChange) presentTickets(v txn.View) map[uint32]*comparedNight {
 	nights := make(map[uint32]*comparedNight)
 	for _, night := range c.booking.Nights {
@@ -79,7 +77,6 @@ func (c *PlannedChange) presentTickets(v txn.View) map[uint32]*comparedNight {
 	return nights
 }
 
-// steps returns what the command does to the nights that the booking has, and the tickets that it adds.
 func (c *PlannedChange) steps() (changes []boxoffice.ChangeTickets, arrivals []boxoffice.AddedNight) {
 	switch {
 	case c.Nights == nil:
@@ -92,10 +89,10 @@ func (c *PlannedChange) steps() (changes []boxoffice.ChangeTickets, arrivals []b
 	return c.Nights.Nights, nil
 }
 
-// Describe sets the places of an effect. It reads the directory, so the caller must not hold a view. It does nothing for nil.
+// Describe sets the places of an effect, unless c is nil. It reads the directory, so the caller must not hold a view.
 //
-// A place on consecutive nights is one element. A cancellation lists the tickets that end. An exchange lists each element that is not
-// the same afterwards in full, so that an extended stay reads "3–5 May to 3–6 May".
+// A place on consecutive nights is one element. An exchange lists each changed element in full, so that an extended stay reads
+// "3–5 May to 3–6 May".
 func (c *Comparison) Describe(effect *auditlog.Effect) {
 	if c == nil {
 		return
@@ -125,7 +122,6 @@ func (c *Comparison) offsets() map[uint32]int {
 	return offsets
 }
 
-// ended returns the tickets that a cancellation ends.
 func (n *comparedNight) ended() (tickets boxoffice.TicketList) {
 	for i, t := range n.before {
 		if n.after == nil || n.after[i].Ended {
@@ -165,7 +161,7 @@ func (c *Comparison) runs(offsets map[uint32]int, ticketsOf func(*comparedNight)
 	return all
 }
 
-// without returns the places that are left when each of the others cancels one that equals it.
+// without returns the multiset difference of places and others.
 func without(places, others []auditlog.Place) (left []auditlog.Place) {
 	counts := make(map[auditlog.Place]int)
 	for _, p := range others {

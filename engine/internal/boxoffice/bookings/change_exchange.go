@@ -18,19 +18,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file works out the new seats, areas and ticket types of an exchange. change_money.go prices them.
-//
-// The methods work on "candidates": the booking's valid tickets, together with the request (Change) and the event of the new seats
-// (to). A ticket that the request has named is "picked", so that no other item of the request takes it. A ticket's Seat is a "code",
-// which is either a seat's number or the one value that all places of a standing area share.
-
-// plannedIssueStep is how far the serial number in a ticket's code advances when a planner predicts the tickets after a change.
+// plannedIssueStep is how far a ticket's serial number advances in a planner's prediction.
 const plannedIssueStep boxoffice.IssueStep = 1
 
-// exchanged maps the index of each ticket in an exchange to its change.
+// exchanged is keyed by the ticket's index.
 type exchanged map[uint32]*boxoffice.TicketChange
 
-// of returns the change of a ticket. If there is none yet, it adds one with the ticket's current values.
+// of adds a change with the ticket's current values if there is none yet.
 func (x exchanged) of(t *candidate) *boxoffice.TicketChange {
 	if x[t.number] == nil {
 		x[t.number] = &boxoffice.TicketChange{Index: t.number, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off}
@@ -39,7 +33,7 @@ func (x exchanged) of(t *candidate) *boxoffice.TicketChange {
 	return x[t.number]
 }
 
-// exchange returns the places and types that the request gives to tickets. Their amounts are still the old ones.
+// exchange returns the requested places and types, still with the old amounts.
 func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	if err := cmp.Or(c.checkChannel(), c.checkBest()); err != nil {
 		return nil, err
@@ -50,7 +44,6 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 		return nil, input.Invalid("seats", "must name 1 to %d seats and places, unless ticket_types does", seating.MaxSeatsPerHold)
 	}
 
-	// Collect the new places and types, in the order of the tickets.
 	byTicket := make(exchanged)
 	if err := c.move(byTicket); err != nil {
 		return nil, err
@@ -62,7 +55,6 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 		changes = append(changes, *byTicket[i])
 	}
 
-	// Reject an exchange that changes nothing, or that gives two tickets one seat.
 	after := c.tickets.List.Exchange(changes, plannedIssueStep)
 	switch same := slices.Equal(after, c.tickets.List); {
 	case same && len(c.Types) > 0:
@@ -73,7 +65,6 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	return changes, c.checkDistinct(after)
 }
 
-// checkDistinct rejects a list of tickets in which two valid tickets have the same seat.
 func (p *planner) checkDistinct(tickets boxoffice.TicketList) error {
 	seats := tickets.Seats()
 	for i := 1; i < len(seats); i++ {
@@ -84,7 +75,6 @@ func (p *planner) checkDistinct(tickets boxoffice.TicketList) error {
 	return nil
 }
 
-// move sets the new places that the request names, or asks Usher to find.
 func (c *candidates) move(byTicket exchanged) error {
 	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.moveToBest} {
 		if err := step(byTicket); err != nil {
@@ -94,7 +84,6 @@ func (c *candidates) move(byTicket exchanged) error {
 	return nil
 }
 
-// moveSeats applies Change.Seats, which maps a ticket id, a seat id or an area id to the id of the new place.
 func (c *candidates) moveSeats(byTicket exchanged) error {
 	for _, from := range ticketIDsFirst(c.Change.Seats) {
 		to, err := placeIn(c.to, c.Change.Seats[from])
@@ -110,7 +99,6 @@ func (c *candidates) moveSeats(byTicket exchanged) error {
 	return nil
 }
 
-// one picks a ticket of the booking by a ticket id, a seat id or an area id. For an area it picks one of the tickets there.
 func (c *candidates) one(id string) (*candidate, error) {
 	if isTicketID(id) {
 		t, err := c.byID(id)
@@ -130,7 +118,6 @@ func (c *candidates) one(id string) (*candidate, error) {
 	return taken[0], nil
 }
 
-// moveAreas applies Change.Areas, each of which moves a number of tickets from one standing area to another.
 func (c *candidates) moveAreas(byTicket exchanged) error {
 	for i, a := range c.Areas {
 		from, errFrom := areaIn(c.View, a.AreaID)
@@ -152,7 +139,6 @@ func (c *candidates) moveAreas(byTicket exchanged) error {
 	return nil
 }
 
-// checkBest returns an error unless Best asks for exactly one seat for each ticket in BestFor.
 func (r *Change) checkBest() error {
 	switch {
 	case r.Best == nil && len(r.BestFor) > 0:
@@ -163,14 +149,12 @@ func (r *Change) checkBest() error {
 	return nil
 }
 
-// moveToBest moves the tickets in BestFor to the best available seats, other than those that the request names for other
-// tickets.
 func (c *candidates) moveToBest(byTicket exchanged) error {
 	if c.Best == nil {
 		return nil
 	}
 
-	// List the seats that the booking has up for resale or that the request gives to other tickets, and pick the tickets to move.
+	// The search must avoid the seats that the booking has up for resale, or that the request gives to other tickets.
 	var from []uint32
 	named := c.Office.ListedSeatsIn(c.to.No, c.No, c.Booking)
 	for _, change := range byTicket {
@@ -190,11 +174,10 @@ func (c *candidates) moveToBest(byTicket exchanged) error {
 		from = append(from, t.Seat)
 	}
 
-	// Search for the best seats among those that the request may use.
 	ev := c.to.Inventory()
 	const (
 		afterAllPresales = math.MaxInt64 // the times of presales do not bind staff
-		byChannelLine    = false         // the holder was not admitted from a channel's line in the waiting room
+		byChannelLine    = false
 	)
 	channelKey := ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from))
 	reach, _ := ev.ReachOf(afterAllPresales, channelKey, byChannelLine)
@@ -205,7 +188,7 @@ func (c *candidates) moveToBest(byTicket exchanged) error {
 	return err
 }
 
-// changeTypes applies Change.Types, which maps a ticket id or a seat id to the new ticket type. An empty name removes the type.
+// changeTypes applies Change.Types. An empty name removes the type.
 func (c *candidates) changeTypes(byTicket exchanged) error {
 	offered := c.to.Prices.Settings
 	if c.Buyer {
@@ -226,8 +209,7 @@ func (c *candidates) changeTypes(byTicket exchanged) error {
 	return nil
 }
 
-// toRetype returns the ticket that a ticket id or a seat id names. It does not pick the ticket, because the same request may also move
-// it. field names the request's field in errors.
+// toRetype does not pick the ticket, because the same request may also move it.
 func (c *candidates) toRetype(field, id string) (*candidate, error) {
 	if isTicketID(id) {
 		return c.byID(id)
@@ -246,7 +228,6 @@ func (c *candidates) toRetype(field, id string) (*candidate, error) {
 	}
 }
 
-// placeIn returns the code of a seat, or of one place in an area.
 func placeIn(v txn.View, id string) (uint32, error) {
 	if seat, ok := v.Chart.Find(id); ok {
 		return seat, nil

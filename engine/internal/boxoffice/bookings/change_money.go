@@ -15,14 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file puts the money of a change into its command. The state machine knows no prices, so that happens before the change is
-// proposed. The rules are elsewhere: account/refund.go decides what a cancellation refunds, and package billing prices new places.
-//
-// A booking has a record in each of its events, or "nights". Change.booking holds the tickets and payments of all nights. To "keep"
-// money means that the organizer does not refund it.
+// The state machine knows no prices, so the money of a change goes into its command before that is proposed.
 
-// price sets the money of an exchange. For tickets that are listed for resale (ActionGiveBack) no money moves yet, so it only records
-// their taxes in the command.
+// price sets the money of an exchange. A listing for resale moves no money yet, so only its taxes are recorded.
 func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
 	switch p.Action {
 	case boxoffice.ActionExchange:
@@ -38,9 +33,7 @@ func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
 	return nil
 }
 
-// priceMove refunds the difference if the changed tickets cost less, and asks for a payment if they cost more.
 func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
-	// Price the places that the booking takes against the places that it frees. A negative surcharge is a refund.
 	before := p.tickets.List
 	free, take := boxoffice.TicketDifference(before, cmd.After(p.Office, p.Now, before))
 	fromChannel := p.openChannel(cmd, free, take)
@@ -52,7 +45,7 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 		return input.Refused(invalid.OtherCurrency, "seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid, p.Prices.Currency)
 	}
 
-	// Refund the difference, or ask for a payment that may take as long as a hold lasts. TTL is in milliseconds.
+	// The payment may take as long as a hold lasts.
 	cmd.Refund = max(-surcharge, 0)
 	if surcharge > 0 {
 		cmd.Payment = p.Payment
@@ -63,9 +56,9 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 	return nil
 }
 
-// revisionsOfVoucherNights returns, by night, the revisions of the ticket lists that share a voucher, or nil if there are none. After
-// an exchange, tickets on several nights can share one voucher. Two concurrent moves on different nights could then both spend what is
-// left of it. The command carries these revisions, so that the state machine rejects the second move.
+// revisionsOfVoucherNights returns, by night, the revisions of the ticket lists that share a voucher after an exchange, or nil.
+// Two concurrent moves on different nights could both spend what is left of it, so the state machine checks these and rejects the
+// second.
 func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 	wasExchanged := func(t account.Ticket) bool { return t.Departed || t.Arrived() }
 	usesVoucher := func(t account.Ticket) bool {
@@ -84,8 +77,8 @@ func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 	return revisions
 }
 
-// cancel computes what a cancellation refunds and keeps, and writes the amounts into the given commands, one for each night. Without
-// commands, it computes the cancellation of the whole booking.
+// cancel writes what a cancellation refunds and keeps into the nights' commands. Without commands, it computes the cancellation
+// of the whole booking.
 func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, error) {
 	cancellation := account.Cancellation{Keep: r.Keep, KeepAll: r.KeepAll}
 	for _, cmd := range nights {
@@ -104,7 +97,6 @@ func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, err
 	return refund, err
 }
 
-// refundTickets completes the plan that cancels tickets of a booking with one night.
 func (r *Change) refundTickets(plan *PlannedChange) error {
 	refund, err := r.cancel(&plan.ChangeTickets)
 	keptOfRest, _ := refund.KeptOfRest()
@@ -113,7 +105,6 @@ func (r *Change) refundTickets(plan *PlannedChange) error {
 	return err
 }
 
-// refundNights completes the plan that cancels some nights of a booking, or tickets of them.
 func (r *Change) refundNights(plan *PlannedChange) error {
 	var nights []*boxoffice.ChangeTickets
 	for i := range plan.Nights.Nights {
@@ -146,7 +137,6 @@ func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader
 		return nil, err
 	}
 
-	// The command states what the organizer keeps, and how the sum is divided among the nights.
 	cmd := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
 	kept, byNight := refund.KeptOfRest()
 	cmd.Keep = kept

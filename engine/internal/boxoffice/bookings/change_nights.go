@@ -15,18 +15,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking can cover several events of a series. It then has one record, a "night", in each event. This file divides a requested
-// change among the nights, plans each night's share, and joins the plans into one boxoffice.ChangeNights command. planNights is the
-// entry point.
-//
-// A txn.View is one event with the state of its Raft group, and its field No is the event's number there. In this file, "places" are
-// the seats and standing areas that a request names by id. ActionGiveBack lists tickets for resale, and ActionTakeBack withdraws them.
-
 // Night is a booking's record in one event.
 type Night struct {
 	txn.View
-	Booking uint32         // the record's number; 0 if the booking has no record in the event yet
-	End     shard.NightEnd // why the night was cancelled or exchanged; 0 while it is open
+	Booking uint32         // 0 if the booking has no record in the event yet
+	End     shard.NightEnd // 0 while the night is open
 }
 
 // planNights plans a change to a booking whose nights can change independently.
@@ -40,7 +33,6 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		return nil, err
 	}
 
-	// Plan each selected night.
 	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
 	for _, night := range chosen {
 		if r.To != nil && r.To.No != night.No {
@@ -53,7 +45,6 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		}
 	}
 
-	// Add the refund or the payment.
 	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
 	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
 		if err := r.refundNights(plan); err != nil {
@@ -70,24 +61,21 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	return plan, nil
 }
 
-// guardVoucher makes an exchange state the revisions of the ticket lists that it was priced with, so that two concurrent exchanges
-// cannot both spend the rest of a voucher.
 func (r *Change) guardVoucher(v txn.View, cmd *boxoffice.ChangeNights) {
 	cmd.Revisions = r.revisionsOfVoucherNights(v)
 
-	// In a stay, which is a booking of consecutive nights, all nights may share the voucher's amount. One revision covers them all.
+	// In a stay, all nights may share the voucher's amount.
 	if r.booking.IsStay() && r.booking.Sale().Voucher != "" {
 		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
 	}
 }
 
-// planNight adds a change within one night to the command.
 func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 	if r.cancelsNights() && s.hasEnded() {
-		return nil // cancelling it again changes nothing
+		return nil
 	}
 
-	// Plan the night. A command that cancels a whole night needs no list of tickets.
+	// A command that cancels a whole night needs no list of tickets.
 	request, err := r.only(s, s.View)
 	if err != nil {
 		return err
@@ -102,10 +90,10 @@ func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 		}
 	}
 	if r.Action == boxoffice.ActionTakeBack && len(nightCmd.Resales) == 0 {
-		return nil // the night has nothing to withdraw
+		return nil
 	}
 
-	// Add the night to the command. A night states only the amount of its surcharge, since one payment covers all nights.
+	// A night states only the amount of its surcharge, since one payment covers all nights.
 	nightCmd.Refund = min(nightCmd.Refund, s.Seats().RefundableFor(s.No, s.Booking)) // imported tickets may be worth more than was paid
 	nightCmd.Payment = boxoffice.Payment{Amount: nightCmd.Payment.Amount}
 	cmd.Nights = append(cmd.Nights, nightCmd)
@@ -113,8 +101,7 @@ func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 	return nil
 }
 
-// setPayment completes the payment of a plan for several nights, once the nights have added up its amount. The payment may take as
-// long as a hold lasts.
+// setPayment completes the payment once the nights have added up its amount.
 func (r *Change) setPayment(plan *PlannedChange, currency string) {
 	cmd := plan.Nights
 	if due := cmd.Payment.Amount; due > 0 {
@@ -134,8 +121,7 @@ func NightsOf(v txn.View, booking uint32) (all []Night) {
 	return all
 }
 
-// checkOnlyNight checks EventIDs for a booking whose nights cannot change independently. It returns ErrWholeBooking if the request
-// cancels all tickets of the booking's only event.
+// checkOnlyNight checks EventIDs for a booking whose nights cannot change independently.
 func (r *Change) checkOnlyNight(v txn.View, extent billing.Extent) error {
 	switch {
 	case len(r.EventIDs) == 0:
@@ -149,7 +135,6 @@ func (r *Change) checkOnlyNight(v txn.View, extent billing.Extent) error {
 	return ErrWholeBooking
 }
 
-// checkEventIDs returns an error if the request names an event that is not among nights.
 func (r *Change) checkEventIDs(nights []Night) error {
 	for _, id := range r.EventIDs {
 		if !slices.ContainsFunc(nights, func(n Night) bool { return n.ID == id }) {
@@ -159,12 +144,10 @@ func (r *Change) checkEventIDs(nights []Night) error {
 	return nil
 }
 
-// cancelsNights reports whether the request cancels whole nights, rather than some of their tickets.
 func (r *Change) cancelsNights() bool {
 	return r.Action == boxoffice.ActionCancel && r.Selection.IsAll()
 }
 
-// names returns the ids of tickets, and those of seats and areas, by which the request selects tickets.
 func (r *Change) names() (tickets, places []string) {
 	tickets, places = slices.Clone(r.Selection.TicketIDs), slices.Clone(r.Selection.SeatIDs)
 	for _, id := range slices.Concat(input.SortedKeys(r.Seats), input.SortedKeys(r.Types), r.BestFor) {
@@ -186,19 +169,16 @@ func (r *Change) names() (tickets, places []string) {
 	return tickets, places
 }
 
-// hasEnded reports whether the night was cancelled or exchanged, alone or with its whole booking.
 func (n Night) hasEnded() bool {
 	return n.End != 0 || n.Inventory().Booking(n.Booking).State != inventory.BookingBooked
 }
 
-// hasTicket reports whether id is the id of a ticket for the night's event.
 func (n Night) hasTicket(id string) bool {
 	t, ok := publicid.ParseTicket(asIssued(id))
 	return ok && t.Group == n.Group && t.Event == n.No
 }
 
-// offers reports whether the night has a ticket that the action could apply to, in one of the given seats and areas. If none is given,
-// any ticket counts.
+// offers reports whether the action could apply to a ticket in one of the places, or to any ticket if none is given.
 func (n Night) offers(action boxoffice.Action, places []string) bool {
 	eligible := n.Inventory().BookingSeats(n.Booking)
 	if action == boxoffice.ActionTakeBack {
@@ -212,7 +192,6 @@ func (n Night) offers(action boxoffice.Action, places []string) bool {
 	return slices.ContainsFunc(eligible, func(code uint32) bool { return len(places) == 0 || slices.Contains(places, n.PlaceID(code)) })
 }
 
-// selected is a night that a change is about.
 type selected struct {
 	Night
 	byPlace bool // the request's seats and areas apply to it, and not only its ticket ids
@@ -227,7 +206,6 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 	tickets, places := r.names()
 	nightsWithPlaces := 0
 
-	// Select each night that has the named places, or one of the named tickets. With EventIDs, only those nights are considered.
 	for _, n := range nights {
 		if len(r.EventIDs) > 0 && !slices.Contains(r.EventIDs, n.ID) {
 			continue
@@ -241,7 +219,6 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 		}
 	}
 
-	// Reject tickets of other bookings, and requests that are ambiguous.
 	for _, id := range tickets {
 		if !slices.ContainsFunc(chosen, func(choice selected) bool { return choice.hasTicket(id) }) {
 			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
@@ -254,24 +231,24 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 	case len(chosen) > 1 && needsOneNight:
 		return nil, input.Invalid("event_ids", "must name the one night whose tickets get the best seats, or are exchanged for another night")
 	case len(chosen) == 0:
-		// No night matches. Select the first open night, so that planning it reports what is wrong with the request.
+		// Planning the first open night will report what is wrong with the request.
 		firstOpen := max(slices.IndexFunc(nights, func(n Night) bool { return n.End == 0 }), 0)
 		chosen = append(chosen, selected{Night: nights[firstOpen], byPlace: true})
 	case nightsWithPlaces == 0 && len(places) > 0:
-		// No night has the named places. Apply them to the first selected night, so that they are not silently ignored.
+		// The named places must not be silently ignored.
 		chosen[0].byPlace = true
 	}
 	return chosen, nil
 }
 
-// selectsByPlace reports whether the request's seats and areas apply to a night. tickets and places are the ids that the request names.
-// A request that names neither means all places.
+// selectsByPlace reports whether the request's seats and areas apply to a night. A request that names no tickets or places means
+// all places.
 func (r *Change) selectsByPlace(n Night, tickets, places []string) bool {
 	namesOnlyTickets := len(places) == 0 && len(tickets) > 0
 	if namesOnlyTickets {
 		return false
 	}
-	if len(r.EventIDs) > 0 { // the request has named the night
+	if len(r.EventIDs) > 0 {
 		return true
 	}
 	resellsEverything := len(places) == 0 && r.Action == boxoffice.ActionGiveBack
@@ -281,8 +258,8 @@ func (r *Change) selectsByPlace(n Night, tickets, places []string) bool {
 	return n.offers(r.Action, places)
 }
 
-// only returns a copy of the request that is narrowed to the night s. The request's seat ids and its criteria for the best seats are
-// looked up in the chart of seatsIn. In an exchange for another night, that is the new night.
+// only returns a copy of the request that is narrowed to the night s. Seats are looked up in the chart of seatsIn, which in an
+// exchange is the new night.
 func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 	r.Night = s.Event
 	if s.byPlace || r.Best != nil {
@@ -291,7 +268,7 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 		}
 	}
 
-	// Drop the tickets and places of other nights, and the money, which is settled once for all nights.
+	// The money is dropped too, since it is settled once for all nights.
 	isForOtherNight := func(id string) bool {
 		if isTicketID(id) {
 			return !s.hasTicket(id)

@@ -10,15 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file plans new codes for the tickets of a package: several events ("nights") that were sold together. Such a booking has a
-// ticket for each night, and also a "pass" for each seat, which is one code for all nights.
-//
-// To "reissue" a ticket is to revoke its code and give it a new one. A tickets.Part names the booking's record in one night, and the
-// tickets to reissue there.
-
-// PlanSeasonReissue plans a reissue for the booking of a package. It reissues the named tickets, or else the tickets of the named
-// events, or else the passes. first is the booking's first event, and booking is the number of its record there. The caller sets the
-// idempotency key. The errors are the same as for PlanChange.
+// PlanSeasonReissue reissues a package's named tickets, or else those of the named events, or else its passes. first and booking
+// name its first record. The caller sets the idempotency key. The errors are those of PlanChange.
 func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32, eventIDs, ticketIDs []string) (*boxoffice.ReissueSeason, error) {
 	cmd := &boxoffice.ReissueSeason{Event: first.No, Booking: booking, Scope: boxoffice.ReissuePasses}
 	if len(ticketIDs) > 0 {
@@ -27,8 +20,6 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 		cmd.Scope = boxoffice.ReissueNights
 	}
 
-	// Plan each night. A reissue of the passes skips the nights that are long over, but keeps the last night if it has skipped all
-	// others.
 	parts, err := tickets.ByPart(ctx, first, booking, eventIDs, ticketIDs, cmd.Scope == boxoffice.ReissuePasses)
 	for i := 0; i < len(parts) && err == nil; i++ {
 		err = txn.Local(ctx, parts[i].Event, func(v txn.View) error {
@@ -44,19 +35,16 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 	return cmd, err
 }
 
-// planSeasonNight plans one night's share of the reissue.
 func planSeasonNight(v txn.View, part tickets.Part, scope boxoffice.ReissueScope) (boxoffice.SeasonNight, error) {
 	p, cmd, err := newPlanner(v, Reissue(part))
 	err = cmp.Or(err, refuseNight(v, p.Change))
 
-	// pick selects the tickets, and rejects a night that has no valid ticket. A night whose tickets are all listed for resale must not
-	// stop a reissue of the passes, so such a reissue skips pick if the night has any listings.
+	// pick rejects a night without a valid ticket, but a night whose tickets are all for resale must not stop a reissue of the passes.
 	skipsPick := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking)
 	if err == nil && !skipsPick {
 		err = p.pick(&cmd)
 	}
 
-	// Only a reissue of named tickets lists them. The other scopes cover the whole night.
 	if scope != boxoffice.ReissueNamed {
 		cmd.Changes = nil
 	}

@@ -13,20 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds the tickets that a change is about. A request names them by ticket id, by seat, or as a number of places in a
-// standing area. Its Selection is matched against the "candidates": the booking's valid tickets, or its resale listings.
-//
-// A planner holds the request and the state of the event. Places are given as "codes": a seat's number, or a standing area's number
-// packed with a quantity. A ticket's Seat is such a code with the quantity 1, whereas its Code identifies the ticket at the door.
-// ActionTakeBack withdraws tickets from resale.
-
-// candidate is a ticket that a request may name.
 type candidate struct {
 	boxoffice.Ticket
 	number uint32 // its index in the booking's tickets, or the number of its resale listing
 	used   bool   // it is checked in
 	hasID  bool   // false for a resale listing that has no reference to its ticket
-	picked bool   // the request has selected it
+	picked bool   // no other item of the request may take it
 	unused bool   // it was picked among an area's tickets because it is not checked in
 }
 
@@ -34,17 +26,15 @@ type candidate struct {
 type candidates struct {
 	*planner
 	list    []candidate
-	missing error // the error to return for a ticket that is not in the list
+	missing error // for a ticket that is not in the list
 }
 
-// pick sets the tickets that the command changes.
 func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
 	if p.Action == boxoffice.ActionExchange {
 		cmd.Changes, err = p.valid().exchange()
 		return err
 	}
 
-	// Choose the candidates, and mark those that the request names.
 	c := p.valid()
 	if p.Action == boxoffice.ActionTakeBack {
 		c = p.listed()
@@ -55,7 +45,7 @@ func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
 		return err
 	}
 
-	// Put the marked tickets into the command. An empty selection means all tickets.
+	// An empty selection means all tickets.
 	all := p.Selection.IsAll()
 	for _, t := range c.list {
 		switch {
@@ -69,7 +59,6 @@ func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
 	return nil
 }
 
-// valid returns the booking's valid tickets.
 func (p *planner) valid() *candidates {
 	c := &candidates{planner: p, missing: inventory.ErrNotOfBooking}
 	for i, t := range p.tickets.List {
@@ -81,7 +70,6 @@ func (p *planner) valid() *candidates {
 	return c
 }
 
-// listed returns the booking's tickets that are for resale.
 func (p *planner) listed() *candidates {
 	c := &candidates{planner: p, missing: boxoffice.ErrNotForResale}
 	for _, r := range p.Office.Resales(p.No, p.Booking) {
@@ -134,10 +122,9 @@ func typeText(name string) string {
 	return "the ticket type " + name
 }
 
-// take picks n more tickets for a seat or an area, and reports whether it found that many. If ofType is not nil, they must have that
-// type. It prefers tickets that are not checked in, and among those the last in the list.
+// take picks n more tickets for a place, of the type ofType unless that is nil. It prefers tickets that are not checked in, and
+// among those the last.
 func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candidate, ok bool) {
-	// The first round skips tickets that are checked in, and the second takes any ticket.
 	for _, evenIfUsed := range []bool{false, true} {
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
 			t := &c.list[i]
@@ -154,7 +141,6 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 	return taken, len(taken) == n
 }
 
-// byID returns the candidate with a ticket id. It rejects an id that is of another booking, or was not made with the event's secret.
 func (c *candidates) byID(id string) (*candidate, error) {
 	raw, ok := publicid.ParseTicket(asIssued(id))
 	isOfBooking := raw.Group == c.Group && raw.Event == c.No && raw.Booking == c.Booking
@@ -170,7 +156,6 @@ func (c *candidates) byID(id string) (*candidate, error) {
 	return nil, fmt.Errorf("%w: %s", boxoffice.ErrTicketEnded, id)
 }
 
-// areaIn returns the code of one place in an area.
 func areaIn(v txn.View, id string) (uint32, error) {
 	no, ok := v.Chart.FindArea(id)
 	if !ok {
@@ -179,8 +164,7 @@ func areaIn(v txn.View, id string) (uint32, error) {
 	return inventory.AreaCode(uint32(no), 1), nil
 }
 
-// ticketIDsFirst returns the keys of a request's map with the ticket ids first, so that an area's id does not take a ticket that is
-// also named by its own id.
+// ticketIDsFirst orders a map's keys so that an area's id does not take a ticket that is also named by its own id.
 func ticketIDsFirst(m map[string]string) []string {
 	var ticketIDs, others []string
 	for _, id := range input.SortedKeys(m) {

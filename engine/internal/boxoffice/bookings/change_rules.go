@@ -15,17 +15,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file checks a changed booking against the rules that a claim must follow: ticket types that need a companion, and tables that
-// are only sold whole. Staff can override the rules, and then get Warnings instead of an error.
+// checkRules applies the rules of a claim to a booking's new tickets. A booking may already break a rule, after an import or an
+// override, or because the rule is newer. A change then must not make that worse.
 //
-// A planner holds the request, the event's state and the booking's present tickets. A booking has a record in each of its events, or
-// "nights". ActionTakeBack withdraws tickets from resale, so the holder gains seats again.
-
-// checkRules decides whether the event's rules allow a booking to have these tickets in place of its present ones. A booking may
-// already break a rule, after an import or an override, or because the rule is newer. A change then must not make that worse.
-//
-// The per-holder limit and the limit of an invitation are not checked here. They depend on the holder's other holds and bookings,
-// which may change at any moment, so the state machine checks them as it does for claims.
+// The limits per holder and per invitation depend on the holder's other holds and bookings, which may change at any moment, so
+// the state machine checks them.
 func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	if p.overrides() {
 		return nil
@@ -41,8 +35,7 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	switch p.Action {
 	case boxoffice.ActionExchange:
 		field = "seats"
-	// The table counts as split only if the buyer leaves some of its seats listed for resale. So a buyer who never had the whole table
-	// may still take back their own seats.
+	// A buyer who never had the whole table may still take back their own seats, provided that none stays listed.
 	case boxoffice.ActionTakeBack:
 		listed := p.listed().list
 		countsAsSplit = func(seat uint32) bool {
@@ -62,14 +55,12 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	return nil
 }
 
-// violations says how a booking's tickets break the rules that a claim must follow.
 type violations struct {
-	missing       *pricing.Missing // the first ticket rule that is broken
-	unaccompanied int              // how many tickets lack the companion that a ticket rule requires, such as a child without an adult
-	restOfTables  []uint32         // the missing seats of tables of which the booking has only some seats
+	missing       *pricing.Missing
+	unaccompanied int      // tickets that lack a required companion, such as a child without an adult
+	restOfTables  []uint32 // the missing seats of tables of which the booking has only some seats
 }
 
-// violationsOf checks a list of tickets against the rules of the event. It ignores the tickets that have ended.
 func violationsOf(v txn.View, tickets boxoffice.TicketList) (broken violations) {
 	count := make(map[string]int)
 	for _, t := range tickets.Valid() {
@@ -78,7 +69,6 @@ func violationsOf(v txn.View, tickets boxoffice.TicketList) (broken violations) 
 	broken.missing = v.Prices.Company(count)
 	broken.unaccompanied = v.Prices.Unaccompanied(count)
 	if plan := v.Inventory().Plan(); plan != nil {
-		// The seating plan knows which seats form a table. Keep only the numbers that are seats of the chart.
 		broken.restOfTables = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
 		broken.restOfTables = slices.DeleteFunc(broken.restOfTables, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
 	}
@@ -94,7 +84,7 @@ func (r *Change) isStaffOnly() bool {
 	return r.Action == boxoffice.ActionCancel || r.Action == boxoffice.ActionExchange
 }
 
-// tableOf returns the name of the table that a seat belongs to. In a chart, a table is a row.
+// tableOf names a seat's table, which in a chart is a row.
 func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " + x.Row(seat) }
 
 // Warnings lists the rules that a booking breaks after a change by staff, whom those rules did not stop.
@@ -113,7 +103,6 @@ func Warnings(v txn.View, r *Change) (all []chart.Problem, _ error) {
 	return all, nil
 }
 
-// tourWarnings warns if a holder has more places, over all events that share a waiting room, than that room allows.
 func tourWarnings(v txn.View, holder []byte) []chart.Problem {
 	tour := v.Seats().TourOf(v.No)
 	has := v.Seats().CountInTour(tour, func(night *inventory.Event) uint32 { return night.PlacesOf(holder) })
@@ -123,7 +112,6 @@ func tourWarnings(v txn.View, holder []byte) []chart.Problem {
 	return []chart.Problem{{Where: "waiting_room.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats over all nights, and may have %d", has, tour.Limit)}}
 }
 
-// productWarnings warns if a booking has a product of which its holder has more than the limit.
 func productWarnings(v txn.View, booking uint32) (warnings []chart.Problem) {
 	ev := v.Inventory()
 	for _, code := range ev.BookingSeats(booking) {
@@ -139,7 +127,6 @@ func productWarnings(v txn.View, booking uint32) (warnings []chart.Problem) {
 	return slices.Compact(warnings)
 }
 
-// warningsOf lists the rules that one night of the booking breaks.
 func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
 	mayBreakRules := r.overrides() || r.isStaffOnly()
@@ -167,7 +154,6 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 		}
 	}
 
-	// A change that takes seats may break the waiting room's guarantee of tickets, its limit per holder, or that of a product.
 	if r.Action == boxoffice.ActionTakeBack || r.Action == boxoffice.ActionExchange {
 		all = slices.Concat(all, v.BrokenPromises(), tourWarnings(v, ev.BookingHolder(r.Booking)), productWarnings(v, r.Booking))
 	}
@@ -177,10 +163,8 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	return all, nil
 }
 
-// limitWarnings warns if a holder has more seats than the event's limit per holder, or their invitation, allows.
 func limitWarnings(v txn.View, holder []byte) []chart.Problem {
-	// Asking for no additional places fails only if the holder is already over a limit. In the outcome, Count is the holder's
-	// number of seats, and Number is the limit of an invitation, or 0.
+	// Asking for no more places fails only if the holder is already over a limit. Number is the limit of an invitation, or 0.
 	const noMorePlaces = 0
 	var over inventory.Outcome
 	if v.Seats().RefuseMore(v.No, holder, noMorePlaces, &over) == nil {

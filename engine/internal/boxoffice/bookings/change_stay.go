@@ -19,12 +19,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Every change of a stay takes the same steps. The request becomes a table of the nights and places that the booking is to have
-// (change_stay_table.go). The difference between that table and the booking becomes one command (change_stay_difference.go), which
-// package billing prices.
+// Every change of a stay takes the same steps. The request becomes a table of the nights and places that the booking is to have.
+// The difference between that table and the booking becomes one command, which package billing prices.
 //
-// The "span" is the list of events from the new first night through the new last night. The booking has a record in each night that it
-// has ever had, and a night is "open" until it is cancelled or exchanged.
+// The span runs from the new first night through the new last night. The booking has a record in each night that it has ever had,
+// and a night is open until it is cancelled or exchanged.
 
 // Stay says which nights a stay is to have: either by its ends, as event ids, or in Nights.
 type Stay struct {
@@ -47,16 +46,13 @@ type StayNight struct {
 	Places  []StayPlace
 }
 
-// StayPlace is a seat, or one place in an area, with its ticket type.
 type StayPlace struct{ ID, Type string }
 
-// directoryGroup is the number of the Raft group that lists all events.
 const directoryGroup = 0
 
 // errNightsChanged means that the booking's nights have changed since listSpan read them. WithNights then tries again.
 var errNightsChanged = fmt.Errorf("%w while its new nights were listed", boxoffice.ErrBookingChanged)
 
-// stayPlanner holds the state that the steps of planStay share.
 type stayPlanner struct {
 	txn.View // of the booking's first event
 	*Change
@@ -68,7 +64,6 @@ type stayPlanner struct {
 	successors map[[2]*chart.Index]map[string]string // caches chart.Index.Successors, which reads two whole charts
 }
 
-// planStay plans a change that has r.Stay set.
 func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	open, err := r.openNights(v)
 	if err != nil {
@@ -88,7 +83,6 @@ func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) 
 		return nil, err
 	}
 
-	// Compare what the booking is to have with what it has, and price the difference.
 	table, err := p.wantedTable()
 	if err != nil {
 		return nil, err
@@ -137,7 +131,6 @@ func (s *Stay) withOwnField(err error) error {
 	return err
 }
 
-// listSpan finds the events from the stay's new first night through its new last night.
 func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
 	var had []*catalog.Event
 	if err := txn.WithNights(ctx, ref, r.Booking, nil, func(v txn.View) error {
@@ -181,7 +174,7 @@ func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
 	return err
 }
 
-// ends returns the ids of the new first and last night. first is the present first night.
+// ends returns the ids of the new first and last night.
 func (s *Stay) ends(ctx context.Context, first *catalog.Event) (firstID, lastID string, _ error) {
 	if s.Nights == nil {
 		return cmp.Or(s.FirstID, first.ID), s.LastID, nil
@@ -197,15 +190,15 @@ func (s *Stay) ends(ctx context.Context, first *catalog.Event) (firstID, lastID 
 	return slices.MinFunc(events, catalog.InOrder).ID, slices.MaxFunc(events, catalog.InOrder).ID, nil
 }
 
-// openNights returns the nights of a stay that have not ended, by date. There is at least one. It rejects a booking that is no stay.
+// openNights returns at least one night, by date. It rejects a booking that is no stay.
 func (r *Change) openNights(v txn.View) ([]Night, error) {
 	if !v.Seats().BookingIsShown(v.No, r.Booking) {
 		return nil, inventory.ErrUnknownBooking
 	}
 	record := v.Inventory().Booking(r.Booking)
-	soldAs := billing.TermsOfSale(v, r.Booking).Package // nil unless sold as a package or a span; only a package has a name
+	soldAs := billing.TermsOfSale(v, r.Booking).Package
 	soldNights := len(v.Bundle(r.Booking).AsSold().Parts)
-	wasSoldSeparately := soldAs == nil && soldNights > 1 // several events were booked together, but not as a span
+	wasSoldSeparately := soldAs == nil && soldNights > 1
 	switch {
 	case record.State != inventory.BookingBooked:
 		return nil, boxoffice.ErrBookingCancelled
@@ -224,7 +217,6 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 	return open, nil
 }
 
-// plannerOf returns the planner for one night of the booking, and a command for that night that changes nothing yet.
 func (r *Change) plannerOf(night Night) (*planner, boxoffice.ChangeTickets, error) {
 	one := *r
 	one.Booking = night.Booking
@@ -243,7 +235,6 @@ func (c *PlannedChange) NightsInTheWay(v txn.View) (ids []string) {
 	return ids
 }
 
-// offSaleWarnings returns a warning for each night that an override has added to a stay although it is not on sale.
 func (r *Change) offSaleWarnings(v txn.View) (all []chart.Problem) {
 	if r.Stay == nil || !r.overrides() {
 		return nil

@@ -47,14 +47,12 @@ func (p *stayPlanner) planDifference(table []*wantedNight) error {
 	return nil
 }
 
-// difference is what must happen to the tickets of one night.
 type difference struct {
 	exchanged []pair // by the index of the ticket
 	ended     []*ownTicket
 	arriving  []*wantedTicket
 }
 
-// pair is a wanted ticket with the present ticket that belongs to it.
 type pair struct {
 	wanted *wantedTicket
 	own    *ownTicket
@@ -108,7 +106,7 @@ func match(wanted []*wantedTicket, own []*ownTicket, tests ...func(pair) bool) (
 	return pairs, wanted, own
 }
 
-// errNoChange returns the error for a table that the stay has already. It names the gaps, which the caller may have meant to fill.
+// errNoChange names the stay's gaps, which the caller may have meant to fill.
 func (p *stayPlanner) errNoChange(table []*wantedNight) error {
 	var gaps []string
 	for _, ref := range p.Stay.span {
@@ -123,7 +121,6 @@ func (p *stayPlanner) errNoChange(table []*wantedNight) error {
 		strings.Join(gaps, ", "))
 }
 
-// checkSize rejects a table that one booking cannot hold.
 func (p *stayPlanner) checkSize(table []*wantedNight) error {
 	records := len(p.records) // a dropped night keeps its record, and uses it again if it is added back
 	places := 0
@@ -142,7 +139,6 @@ func (p *stayPlanner) checkSize(table []*wantedNight) error {
 	return nil
 }
 
-// dropNight adds the end of all tickets of a night to the command.
 func (p *stayPlanner) dropNight(night *ownNight) error {
 	p.Night = night.Event
 	if night.Office.Cancellation(night.No).Refund {
@@ -174,7 +170,6 @@ func (p *stayPlanner) keepNight(w *wantedNight) error {
 	return err
 }
 
-// changeNight adds a night that is new, or that gets other tickets, to the command.
 func (p *stayPlanner) changeNight(w *wantedNight, d difference) error {
 	p.Night = w.Event
 	p.findGuests(w, d)
@@ -236,7 +231,6 @@ func (p *stayPlanner) changeNight(w *wantedNight, d difference) error {
 	return nil
 }
 
-// checkNight rejects a change of a night that the caller, the event or the booking does not allow.
 func (p *stayPlanner) checkNight(w *wantedNight, d difference) error {
 	if w.isNew() && !p.Stay.caller.Reaches(w.ID) {
 		return fmt.Errorf("%w: the stay would gain an event outside of the caller's scope", access.ErrForbidden)
@@ -261,7 +255,7 @@ func (p *stayPlanner) checkNight(w *wantedNight, d difference) error {
 	return nil
 }
 
-// checkType rejects a type that a night lacks. A buyer may keep a reserved type, but not ask for it.
+// checkType lets a buyer keep a reserved type, but not ask for it.
 func (p *stayPlanner) checkType(w *wantedNight, t *wantedTicket) error {
 	offered := w.Prices.Settings
 	if p.Buyer && t.typeField != "" {

@@ -14,19 +14,17 @@ import (
 // A stay's tickets belong together across its nights through their passes. A new ticket gets the name and the pass of the ticket that
 // it is like, so that a guest has one code for the whole stay, in whichever rooms.
 
-// ownNight is an open night of a stay.
 type ownNight struct {
 	Night
 	tickets []*ownTicket // the valid ones, in the order of their indexes
 }
 
-// ownTicket is a valid ticket of a stay.
 type ownTicket struct {
 	*account.Ticket
 	night *ownNight
-	index int  // in the night's list
-	pass  int  // the position of its pass, or noPass
-	used  bool // it is checked in
+	index int
+	pass  int // the position of its pass, or noPass
+	used  bool
 }
 
 const noPass = -1
@@ -38,7 +36,7 @@ func (t *ownTicket) mayBeGuestOf(other *ownTicket) bool {
 	return t.pass == other.pass || t.pass == noPass || other.pass == noPass
 }
 
-// readTickets sets p.open, and notes what new tickets must know of the booking's passes.
+// readTickets sets p.open, and notes the booking's passes.
 func (p *stayPlanner) readTickets(open []Night) (err error) {
 	passes := make([]tickets.Night, len(p.records))
 	for i, night := range p.records {
@@ -69,7 +67,6 @@ func (p *stayPlanner) readTickets(open []Night) (err error) {
 	return nil
 }
 
-// ticketByID returns the valid ticket with an id.
 func (p *stayPlanner) ticketByID(id string) (*ownTicket, error) {
 	at := slices.IndexFunc(p.open, func(n *ownNight) bool { return n.hasTicket(id) })
 	if at < 0 {

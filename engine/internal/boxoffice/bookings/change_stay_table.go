@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// wantedNight is a row of the table that says what a stay is to have after a change.
+// wantedNight is a row of the table of what a stay is to have.
 type wantedNight struct {
 	Night
 	own     *ownNight // what the stay has on this night now; nil if it lacks the night
@@ -22,19 +22,16 @@ type wantedNight struct {
 	tickets []wantedTicket
 }
 
-// wantedTicket is a ticket that a stay is to have.
 type wantedTicket struct {
 	like      *ownTicket // the ticket of the model night that it continues, if that is known
 	placeID   string     // empty: the place of like
 	typeName  string
 	typeField string // the request's field that has named the type; empty if it is the type of like
-	place     uint32 // the code of its place; set by findPlaces
+	place     uint32
 }
 
-// isNew reports whether the stay has no tickets on the night so far.
 func (w *wantedNight) isNew() bool { return w.own == nil || len(w.own.tickets) == 0 }
 
-// copy gives the night the places and types of its model.
 func (w *wantedNight) copy(model *ownNight) {
 	w.model = model
 	for _, t := range model.tickets {
@@ -42,7 +39,6 @@ func (w *wantedNight) copy(model *ownNight) {
 	}
 }
 
-// wantedTable turns either form of a request into the table of the stay's nights, in their order.
 func (p *stayPlanner) wantedTable() (table []*wantedNight, err error) {
 	if p.Stay.Nights != nil {
 		table, err = p.tableOfNights()
@@ -60,7 +56,6 @@ func (p *stayPlanner) wantedTable() (table []*wantedNight, err error) {
 	return table, nil
 }
 
-// row returns the night of an event, without tickets.
 func (p *stayPlanner) row(ref *catalog.Event) *wantedNight {
 	w := &wantedNight{Night: Night{View: p.At(ref.No)}}
 	if i := p.booking.NightOf(ref.No); i >= 0 {
@@ -72,7 +67,6 @@ func (p *stayPlanner) row(ref *catalog.Event) *wantedNight {
 	return w
 }
 
-// tableOfNights returns the table of a request that lists its nights.
 func (p *stayPlanner) tableOfNights() (table []*wantedNight, _ error) {
 	positions := p.positionsInSpan()
 	for position, ref := range p.Stay.span {
@@ -106,8 +100,8 @@ func (p *stayPlanner) tableOfNights() (table []*wantedNight, _ error) {
 	return table, nil
 }
 
-// tableOfEnds returns the table of a request that names the first and the last night. Each night of the stay gets a position in the
-// new span. The span's nights before the first and after the last of these copy the nearest one, and those between them stay gaps.
+// tableOfEnds handles a request that names the first and the last night. New nights at either end copy the nearest night of the
+// stay, and its gaps remain.
 func (p *stayPlanner) tableOfEnds() (table []*wantedNight, err error) {
 	positions := p.positionsInSpan()
 	if p.Stay.isShift(p.open[0].Event, p.open[len(p.open)-1].Event) {
@@ -152,7 +146,6 @@ func (s *Stay) isShift(first, last *catalog.Event) bool {
 	return s.Nights == nil && byFirst*byLast > 0
 }
 
-// positionsInSpan leaves each night of the stay at its date.
 func (p *stayPlanner) positionsInSpan() (all []positioned) {
 	for _, night := range p.open {
 		position, isInSpan := slices.BinarySearchFunc(p.Stay.span, night.Event, catalog.InOrder)
@@ -164,7 +157,6 @@ func (p *stayPlanner) positionsInSpan() (all []positioned) {
 	return all
 }
 
-// shiftedPositions moves each night that has tickets as far as the first night moves.
 func (p *stayPlanner) shiftedPositions() (all []positioned, _ error) {
 	for i, night := range p.open {
 		offset, isKnown := p.Stay.offsets[night.No]
@@ -197,7 +189,6 @@ func (p *stayPlanner) nearest(positions []positioned, position int) (*ownNight, 
 	return models[0].night, nil
 }
 
-// applyNamed puts the request's Seats, Areas and Types into the table.
 func (p *stayPlanner) applyNamed(table []*wantedNight) error {
 	if max(len(p.Change.Seats), len(p.Areas), len(p.Types)) > seating.MaxSeatsPerHold {
 		return input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
@@ -232,7 +223,7 @@ func (p *stayPlanner) applyNamed(table []*wantedNight) error {
 	return nil
 }
 
-// nightsMeant returns the nights that Seats, Areas and Types are about: those in EventIDs, or else the new nights, or else all.
+// nightsMeant returns the nights that Seats, Areas and Types apply to.
 func (p *stayPlanner) nightsMeant(table []*wantedNight) ([]*wantedNight, error) {
 	for _, id := range p.EventIDs {
 		if !slices.ContainsFunc(table, func(w *wantedNight) bool { return w.ID == id }) {
@@ -253,7 +244,6 @@ func (p *stayPlanner) nightsMeant(table []*wantedNight) ([]*wantedNight, error) 
 	return table, nil
 }
 
-// moveWanted gives tickets another place, on each of the nights that has them. from is a ticket, a seat or an area.
 func (p *stayPlanner) moveWanted(nights []*wantedNight, from, to string, quantity int) error {
 	named, err := p.named(nights, from, quantity, func(t *wantedTicket) bool { return t.placeID == "" })
 	for _, n := range named {
@@ -301,8 +291,8 @@ type namedTicket struct {
 	ticket *wantedTicket
 }
 
-// named returns the tickets that an id of the request stands for, on each of the nights that has that many. A ticket's id stands for
-// its guest's ticket on every night. It is an error if no night has them.
+// named returns the tickets that an id stands for, on each night that has that many. A ticket's id stands for its guest's ticket
+// on every night.
 func (p *stayPlanner) named(nights []*wantedNight, id string, quantity int, isFree func(*wantedTicket) bool) (all []namedTicket, _ error) {
 	tests, err := p.testsFor(id)
 	if err != nil {
@@ -327,7 +317,7 @@ func (p *stayPlanner) named(nights []*wantedNight, id string, quantity int, isFr
 	return all, nil
 }
 
-// testsFor returns the ways to recognize the tickets that an id stands for, the most exact first. Only a ticket's id has several.
+// testsFor returns the ways to recognize the tickets that an id stands for, the most exact first.
 func (p *stayPlanner) testsFor(id string) ([]func(*ownTicket) bool, error) {
 	if !isTicketID(id) {
 		return []func(*ownTicket) bool{func(t *ownTicket) bool { return t.placeID() == id }}, nil
@@ -342,7 +332,6 @@ func (p *stayPlanner) testsFor(id string) ([]func(*ownTicket) bool, error) {
 	}, err
 }
 
-// findPlaces looks up the places of a night's tickets in its chart.
 func (p *stayPlanner) findPlaces(w *wantedNight) (err error) {
 	for i := range w.tickets {
 		t := &w.tickets[i]
@@ -362,8 +351,7 @@ func (p *stayPlanner) findPlaces(w *wantedNight) (err error) {
 	return nil
 }
 
-// placeIDOn returns the id that a ticket's place has on another night. A place that was renamed is recognized by its earlier ids, or
-// by its label.
+// placeIDOn recognizes a renamed place by its earlier ids, or by its label.
 func (p *stayPlanner) placeIDOn(other *catalog.Event, t *ownTicket) string {
 	if same, found := t.night.SamePlaceIn(other, t.Seat); found {
 		return other.PlaceID(same)

@@ -21,18 +21,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file derives a booking's history from its ledger, tickets, scans and resale listings. The history itself is not stored.
-//
-// A booking has a "part" in each of its events. addSale adds what concerns the whole booking, and addTickets adds what has happened in
-// one part. A txn.View is one event with the state of its Raft group. Times of type int64 are the log's, in unix ms.
-
 // timeline collects the items of a history. What has happened in one log entry is one item.
 type timeline struct {
 	history.History
-	index map[itemKey]int // the index of each item in Items
+	index map[itemKey]int
 }
 
-// itemKey identifies an item: what has happened, when, and for a scan at which door.
 type itemKey struct {
 	history.Type
 	at   int64
@@ -61,13 +55,12 @@ func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.H
 	return t.History, err
 }
 
-// tieBreak orders the items of one millisecond. The cancellation of an event comes before the cancellation of its booking, and payouts
-// come last. All types that are not listed get -1, and so come first.
+// tieBreak orders the items of one millisecond. Types that are not listed come first.
 func tieBreak(kind history.Type) int {
 	return slices.Index([]history.Type{history.EventCancelled, history.Cancelled, history.KeptRefunded, history.PaidOut}, kind)
 }
 
-// item returns the item of a type at a time, and adds it if it is new. It is valid until the next call.
+// item finds or adds an item. The result is valid until the next call.
 func (t *timeline) item(kind history.Type, at time.Time, door string) *history.Item {
 	k := itemKey{kind, at.UnixMilli(), door}
 	i, known := t.index[k]
@@ -79,12 +72,10 @@ func (t *timeline) item(kind history.Type, at time.Time, door string) *history.I
 	return &t.Items[i]
 }
 
-// logged returns the item of a type at a time of the log, and adds the item if it is new.
 func (t *timeline) logged(kind history.Type, at int64) *history.Item {
 	return t.item(kind, localtime.FromLog(at), "")
 }
 
-// addSale adds what belongs to the booking as a whole.
 func (t *timeline) addSale(v txn.View, booking uint32, money *account.Booking) {
 	record := v.Inventory().Booking(booking)
 	order := v.Office.Order(v.No, booking)
@@ -120,9 +111,8 @@ func (t *timeline) addSale(v txn.View, booking uint32, money *account.Booking) {
 
 var typeByDisputeStatus = map[dispute.Status]history.Type{dispute.Won: history.DisputeWon, dispute.Lost: history.DisputeLost}
 
-// addLedger adds the amounts of the ledger's entries to the items that caused them.
 func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
-	// add adds an entry to one of an item's sums. The item names a payment method only if all its entries agree on it.
+	// An item names a payment method only if all its entries agree on it.
 	add := func(item *history.Item, sum **payment.Money, entry *ledger.Entry) {
 		if isFirstEntry := cmp.Or(item.Paid, item.Refunded, item.Owed, item.Kept) == nil; isFirstEntry {
 			item.Method = entry.Method
@@ -143,11 +133,10 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 			entry.At = at
 		}
 
-		// Add its amount to the right sum. A payout by hand is an item of its own.
 		switch item := t.item(kind, entry.At, ""); {
 		case entry.Type == ledger.Kept: // even if it was refunded or charged back later
 			add(item, &item.Kept, &entry)
-		case entry.State == ledger.Cancelled: // it adds to no sum
+		case entry.State == ledger.Cancelled:
 		case entry.State == ledger.Owed:
 			add(item, &item.Owed, &entry)
 		case entry.Type == ledger.Payment:
@@ -165,8 +154,8 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	}
 }
 
-// surchargeTimes returns when each move with a surcharge was paid, by the time at which it was made. A later log entry makes the move,
-// once its payment is captured, and may transfer and refund money too.
+// surchargeTimes maps the time of each move with a surcharge to the time of its payment. A later log entry makes the move, once
+// the payment is captured.
 func surchargeTimes(money *account.Booking) map[int64]time.Time {
 	payments := make(map[uint32]time.Time)
 	for _, p := range money.Payments[1:] {
@@ -181,8 +170,7 @@ func surchargeTimes(money *account.Booking) map[int64]time.Time {
 	return times
 }
 
-// itemTypeOf returns the type of the item that a ledger entry belongs to, or "" if it belongs to none. sale is the booking's first
-// payment, and unspent holds the ids of the payments for moves that were not made.
+// itemTypeOf returns "" for an entry that belongs to no item.
 func itemTypeOf(entry *ledger.Entry, sale *account.Payment, unspent []string) history.Type {
 	if entry.Type == ledger.Chargeback || entry.Type == ledger.ChargebackReversal {
 		return "" // disputes have items of their own
@@ -211,7 +199,6 @@ var typeByReason = map[ledger.Reason]history.Type{
 	ledger.Waived: history.KeptRefunded,
 }
 
-// unspentPayments returns the ids of the payments for moves that were not made.
 func unspentPayments(money *account.Booking) (ids []string) {
 	for _, p := range money.Payments {
 		if !p.Spent && p.Entry.PaymentID != "" {
@@ -223,7 +210,6 @@ func unspentPayments(money *account.Booking) (ids []string) {
 
 var typeByScan = map[boxoffice.ScanKind]history.Type{boxoffice.ScanEntry: history.CheckedIn, boxoffice.ScanExit: history.CheckedOut, boxoffice.ScanDuplicate: history.ScannedTwice}
 
-// addTickets adds what has happened in one event of the booking.
 func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	tickets, err := billing.Tickets(v, booking)
 	if err != nil {
@@ -231,7 +217,6 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	}
 	record := v.Inventory().Booking(booking)
 
-	// Fees that staff have waived at the counter belong to the item of the sale.
 	if counter := billing.TermsOfSale(v, booking).Counter; counter != nil {
 		sale := &t.Items[0] // addSale begins with it
 		sale.WaivedFees = append(sale.WaivedFees, counter.Waived...)
@@ -239,7 +224,6 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		sale.WaivedFees = slices.Compact(sale.WaivedFees)
 	}
 
-	// Add the reissues, the scans at the doors and the resale listings, each with its places.
 	addPlace := func(item *history.Item, seat uint32) { item.Places = append(item.Places, historyPlace(v.Event, seat)) }
 	for _, ticket := range tickets.List {
 		if ticket.ReissuedAt != 0 {
@@ -272,7 +256,6 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		}
 	}
 
-	// The event's cancellation is shown only if it affected this booking.
 	end := v.Seats().NightOf(v.No, booking).End
 	cancellation := v.Office.Cancellation(v.No)
 	hadNight := end == 0 || end == shard.NightCalledOff
@@ -283,7 +266,7 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	return nil
 }
 
-// lostPlaces returns the places of a night's ended tickets, except those that the booking has got back. cancelled ends all tickets.
+// lostPlaces returns the places of a night's ended tickets, except those that the booking has got back.
 func lostPlaces(tickets boxoffice.TicketList, cancelled bool) (lost []uint32) {
 	// A ticket that was added after the sale takes the place of one that had ended. A seat is lost at most once.
 	for _, ticket := range tickets {

@@ -13,16 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A ticket that is listed for resale is refunded once its new buyer has paid. If that buyer's booking covers events in several Raft
-// groups, only the group of its first event learns whether the payment was captured. The job in this file finds that out for the other
-// groups, and commits the command that settles their listings.
-//
-// Such a booking has a "part" in each event. In a boxoffice.SettleResales command, Buyer is the number of the new buyer's part in the
-// event with the listings.
+// A resold ticket is refunded once its new buyer has paid. If that buyer's booking spans several groups, only its home learns
+// whether the payment was captured. SettleResales finds that out for the other groups.
 
 const settleResalesEvery = time.Second
 
-// SettleResales starts the job for one group. The job ends with term, which is this node's term as the group's leader.
+// SettleResales starts the job for one group. It ends with this node's term as the group's leader.
 func SettleResales(term *jobs.Runner, c *catalog.Catalog, group int) {
 	term.Poll(settleResalesEvery, func() time.Duration {
 		var awaited []boxoffice.SettleResales
@@ -54,7 +50,7 @@ func paymentHasEnded(ctx context.Context, c *catalog.Catalog, group int, cmd box
 		return cancelled, err
 	}
 
-	// The payment is recorded with the booking's first part. MoneyReserved means that it is authorized, but not yet captured.
+	// The payment is recorded with the booking's first part.
 	whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: cmd.Buyer})
 	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return true, nil // a recovery has lost the payment's record, and the seats stay sold

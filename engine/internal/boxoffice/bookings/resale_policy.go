@@ -10,14 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file enforces an event's setting Resale. The setting decides only whether tickets can be listed. Listed tickets stay on sale,
-// because their buyers have already given them up.
-
-// ErrResaleClosed means that the event's setting allows no listings now. Package engine exports it.
+// ErrResaleClosed means that the event's setting allows no listings now.
 var ErrResaleClosed = errors.New("usher: resale is closed")
 
-// WhyResaleIsClosed returns the reason why an event's setting allows no listings now, or "" if it allows them. The event's seats need
-// not be in memory: an evicted event no longer sells, so its seats are not counted.
+// WhyResaleIsClosed returns why an event's setting allows no listings now, or "". Existing listings stay on sale, because their
+// buyers have given them up. The event may be evicted: it then no longer sells, so its seats are not counted.
 func WhyResaleIsClosed(v txn.View) string {
 	switch policy := v.Settings.Resale; {
 	case policy == eventspec.ResaleOff:
@@ -39,7 +36,6 @@ func checkResalePolicy(v txn.View, action boxoffice.Action) error {
 	return nil
 }
 
-// resalePolicyWarnings returns a warning if staff have overridden the event's setting to list tickets of a booking.
 func resalePolicyWarnings(v txn.View, r *Change) []chart.Problem {
 	if checkResalePolicy(v, r.Action) == nil || !v.Office.Resells(v.No, r.Booking) {
 		return nil

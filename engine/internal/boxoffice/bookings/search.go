@@ -15,15 +15,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file finds bookings as a box office looks for them: by one text that may be a part of a name, an e-mail address, a
-// code, a ticket or a seat, and newest first. [Search] makes a page from what the text names exactly (search_exact.go), and then
-// from a scan of the orders (search_scan.go).
-//
-// The scan reads the bookings that a group's index cannot exclude. It holds the group's lock only to copy a few of them.
-//
-// Each booking has a rank, and a page holds the highest ranks below its cursor. A booking is located by its Raft group, its event's
-// number in that group, and its own number in that event. A group that has halted is left out, and the page is then marked as
-// incomplete.
+// A search takes one text, which may be a part of a name, an e-mail address, a code, a ticket or a seat. Exact matches come
+// first, and then a scan of the orders, newest first. Each booking has a rank, and a page holds the highest ranks below its
+// cursor. A halted group is left out, and the page is then marked as incomplete.
 
 // Query is a search. The fields Order, Code and SeatID of its BookingQuery are ignored.
 type Query struct {
@@ -33,16 +27,15 @@ type Query struct {
 	Scan *Scan  // carries the search over to the next page; may be nil
 }
 
-// searcher is the state of a search. A Scan keeps it between pages.
 type searcher struct {
 	Query
 	catalog   *catalog.Catalog
-	onlyEvent *catalog.Event    // nil: all events in scope
-	words     words             // the words of Text
+	onlyEvent *catalog.Event // nil: all events in scope
+	words     words
 	exact     map[location]rank // the exact matches, by the location of the booking's first record
 	sources   sources           // the events that are left to scan
-	buf       []searchCandidate // reused for each batch of the scan
-	partial   bool              // a halted group was left out
+	buf       []searchCandidate
+	partial   bool // a halted group was left out
 }
 
 // Search returns one page of bookings. read converts a booking to an item. It may be given one part of a multi-event booking, and must
@@ -54,7 +47,6 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 		return page, err
 	}
 
-	// Continue the previous page's search, or begin a new one.
 	q.Scan = cmp.Or(q.Scan, new(Scan))
 	s := q.Scan.resume(&q)
 	if s == nil {
@@ -64,7 +56,7 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 		}
 	}
 
-	// Read results in growing batches, since read may reject some, until there is one more than fits on the page.
+	// The batches grow, since read may reject some results.
 	page.Items = []T{}
 	room := paging.Room{Limit: q.Limit}
 	last := after // the rank of the last item shown, so that a cursor reveals no hidden booking
@@ -74,13 +66,13 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 			return page, err
 		}
 		for _, result := range found {
-			after = result // the next batch continues below it
+			after = result
 			item, ok, err := readAt(ctx, c, after.location, read)
 			switch err = replicas.SkipHalted(err, &s.partial); {
 			case err != nil:
 				return page, err
-			case !ok: // read has rejected the booking
-			case room.Full(): // this result belongs to the next page
+			case !ok:
+			case room.Full():
 				page.Next = last.cursor(list)
 				page.Incomplete = s.partial
 				*q.Scan = Scan{searcher: s, next: page.Next}
@@ -98,14 +90,14 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 	}
 }
 
-// Scan keeps the state of a search from one page to the next, so that a caller who reads many pages need not prepare it again.
+// Scan keeps the state of a search between pages, so that it need not be prepared again.
 type Scan struct {
 	searcher any    // *searcher, hidden to keep builds fast: see engine/instance.go
 	next     string // the cursor from which the searcher can continue
 }
 
-// resume returns the searcher of the previous page if q continues that page, and otherwise nil. It empties the Scan in both cases. An
-// equal cursor implies an equal query, except for the caller's scope, which is therefore compared too.
+// resume empties the Scan, and returns its searcher if q continues the previous page. An equal cursor implies an equal query,
+// except for the caller's scope.
 func (k *Scan) resume(q *Query) *searcher {
 	was := *k
 	s, _ := was.searcher.(*searcher)
@@ -116,7 +108,7 @@ func (k *Scan) resume(q *Query) *searcher {
 	return s
 }
 
-// readAt converts the booking at a location to an item. ok is false if read rejects the booking, or if it no longer exists.
+// readAt reports false if read rejects the booking, or if it no longer exists.
 func readAt[T any](ctx context.Context, c *catalog.Catalog, at location, read records.Read[T]) (item T, ok bool, err error) {
 	ref, err := c.ByNumber(ctx, at.group, at.event)
 	if err == nil {
@@ -125,7 +117,6 @@ func readAt[T any](ctx context.Context, c *catalog.Catalog, at location, read re
 	return item, ok && err == nil, ignoreUnknown(err)
 }
 
-// prepare finds the events to scan, and the exact matches.
 func (s *searcher) prepare(ctx context.Context, secrets *access.Access) (err error) {
 	switch {
 	case s.EventID == "":

@@ -17,18 +17,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file is the first step of a search for bookings. It looks the search text up in the indexes, as an id, a ticket, a seat, a
-// booking code, an order number and an e-mail address. These exact matches rank above the results of the scan (search_scan.go). A Raft
-// group that has halted is skipped, and marks the results as partial.
-
 const (
 	maxExact = 1000 // how many bookings with one order number or e-mail address rank first. The scan finds the others
 	maxSeats = 200  // how many seats a label such as "A 3" can match: one in each section
 )
 
-// findExact finds the bookings that have the text as their id, ticket, seat, code, order number or e-mail address.
 func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error {
-	// Try each meaning that the text can have.
 	var named []records.Ref
 	for _, find := range []func() ([]records.Ref, error){
 		func() ([]records.Ref, error) { return s.withBookingID(ctx) },
@@ -45,7 +39,6 @@ func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error 
 		}
 	}
 
-	// Record the matches in s.exact.
 	for _, r := range named {
 		if err := replicas.SkipHalted(ignoreUnknown(s.addExact(ctx, r)), &s.partial); err != nil {
 			return err
@@ -54,35 +47,30 @@ func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error 
 	return nil
 }
 
-// withBookingID returns the booking whose id is the text.
 func (s *searcher) withBookingID(ctx context.Context) ([]records.Ref, error) {
 	locate := catalog.BookingID(strings.ToLower(s.Text))
 	event, number, err := locate(ctx, s.catalog)
 	return []records.Ref{{Event: event, Number: number}}, err
 }
 
-// withTicket returns the booking of the ticket that the text names. Ended tickets match too, so that staff can tell their owners
-// what happened.
+// withTicket matches ended tickets too, so that staff can tell their owners what happened.
 func (s *searcher) withTicket(ctx context.Context, secrets *access.Access) ([]records.Ref, error) {
 	event, ticket, err := tickets.Find(ctx, s.catalog, secrets, s.Text)
 	return []records.Ref{{Event: event, Number: ticket.Booking}}, err
 }
 
-// withCode returns the bookings whose booking code is the text.
 func (s *searcher) withCode(ctx context.Context) ([]records.Ref, error) {
 	code, err := publicid.ParseCode(s.Text)
 	if err != nil {
-		return nil, nil // the text is not a code
+		return nil, nil
 	}
 	return s.listed(ctx, records.BookingQuery{Code: &code})
 }
 
-// withOrderNumber returns the bookings whose order has the text as the shop's reference.
 func (s *searcher) withOrderNumber(ctx context.Context) ([]records.Ref, error) {
 	return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Reference: s.Text}})
 }
 
-// withEmail returns the bookings whose order has the text as its e-mail address.
 func (s *searcher) withEmail(ctx context.Context) ([]records.Ref, error) {
 	if !strings.Contains(s.Text, "@") {
 		return nil, nil
@@ -90,7 +78,6 @@ func (s *searcher) withEmail(ctx context.Context) ([]records.Ref, error) {
 	return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Email: s.Text}})
 }
 
-// ignoreUnknown drops the errors that only mean that nothing was found.
 func ignoreUnknown(err error) error {
 	if errors.Is(err, inventory.ErrUnknownBooking) || errors.Is(err, tickets.ErrInvalid) || errors.Is(err, shard.ErrUnknownEvent) {
 		return nil
@@ -98,7 +85,6 @@ func ignoreUnknown(err error) error {
 	return err
 }
 
-// listed looks bookings up in the indexes of records.Bookings, with the filters of the search.
 func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]records.Ref, error) {
 	q.EventID = s.EventID
 	q.HolderID = s.HolderID
@@ -114,8 +100,7 @@ func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]record
 	return found[:len(page.Items)], err
 }
 
-// ownersOfSeats returns the bookings that have the seats that the text names. Seat labels repeat across events, so it finds
-// nothing unless the search is limited to one event.
+// ownersOfSeats finds nothing unless the search is limited to one event, because seat labels repeat across events.
 func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err error) {
 	if s.onlyEvent == nil {
 		return nil, nil
@@ -131,8 +116,7 @@ func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err
 	return owners, nil
 }
 
-// addExact records a match if the caller may see it, and it passes the filters. A match in one event of a multi-event booking counts
-// for the whole booking.
+// addExact counts a match in one event of a bundle for the whole booking.
 func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 	if !s.Scope.Reaches(r.Event.ID) {
 		return nil
@@ -145,7 +129,6 @@ func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 		return err
 	}
 
-	// Rank the booking's first record, which is the only one that callers are shown.
 	at := locationOf(whole)
 	return txn.Event(s.catalog.Replicas, at.group, at.event, func(state *shard.State) {
 		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.HasHolderAndState(ev, at.number) {

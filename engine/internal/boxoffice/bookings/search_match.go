@@ -11,25 +11,20 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file compares the text of a search with orders and seat labels.
-
-// word is one space-separated word of a search text. It is "folded": package spelling has reduced it to a form in which different
-// spellings compare equal.
+// word is one word of a search text, folded by package spelling so that different spellings compare equal.
 type word struct {
 	text   string // punctuation is replaced by spaces
 	joined string // punctuation is removed
 }
 
-// words holds the words of one search.
 type words struct {
 	all    []word
-	folded map[rune]string // a cache for mayBeIn: the folded form of each character beyond ASCII
+	folded map[rune]string // caches the folded forms of characters beyond ASCII
 }
 
-// maxWords is how many words of a search count. It is the number of bits in areIn's mask.
+// maxWords is the number of bits in areIn's mask.
 const maxWords = 16
 
-// wordsOf splits a search text into folded words. Fields that are only punctuation are dropped, unless the text has nothing else.
 func wordsOf(text string) words {
 	var all []word
 	fields := strings.Fields(text)
@@ -49,9 +44,8 @@ func isWord(text string) bool {
 
 // areIn reports whether each word is a part of an order's number, of its e-mail address, or of one of its names.
 func (ws words) areIn(o *boxoffice.Order) bool {
-	missing := uint16(1<<len(ws.all) - 1) // bit i is set until word i is found
+	missing := uint16(1<<len(ws.all) - 1)
 
-	// completes looks for the missing words in one text, and reports whether all words have now been found.
 	completes := func(text string) bool {
 		folded := ""
 		for i, w := range ws.all {
@@ -114,7 +108,6 @@ func lowerASCII(c byte) byte {
 	return c
 }
 
-// fold returns the folded form of a character, from the cache if it is there.
 func (ws words) fold(r rune) string {
 	folded, known := ws.folded[r]
 	if !known {
@@ -131,7 +124,6 @@ func (w word) isIn(folded string) bool {
 		return true
 	}
 
-	// From the start of each word of the text, compare with w while skipping spaces.
 	for rest, more := folded, true; more; _, rest, more = strings.Cut(rest, " ") {
 		if hasPrefixSkippingSpaces(rest, w.joined) {
 			return true
@@ -140,7 +132,6 @@ func (w word) isIn(folded string) bool {
 	return false
 }
 
-// hasPrefixSkippingSpaces reports whether text would begin with prefix if its spaces were removed.
 func hasPrefixSkippingSpaces(text, prefix string) bool {
 	matched := 0
 	for i := 0; i < len(text) && matched < len(prefix); i++ {
@@ -169,7 +160,6 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 		return ids
 	}
 	for _, section := range x.Shown().Chart().Sections {
-		// Count the leading tokens of the query that could belong to the section's name.
 		name := tokens(section.Name)
 		ofSection := 0
 		for ofSection < len(query) && slices.Contains(name, query[ofSection]) {
@@ -183,8 +173,7 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 	return ids
 }
 
-// seatsNamedInRow returns the seats of a row that a query names by the row's label, followed by the seat's number. Up to ofSection
-// tokens may come before the label.
+// seatsNamedInRow allows up to ofSection tokens before the row's label.
 func seatsNamedInRow(row *chart.Row, query []string, ofSection int) (ids []string) {
 	label := tokens(row.Name)
 	for start := 0; start <= ofSection && start+len(label) < len(query); start++ {

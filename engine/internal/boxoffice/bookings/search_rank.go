@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file defines the order of the results of a search for bookings: exact matches first, and then the newest. A booking's "rank" is
-// its sort key, and a page's cursor is the encoded rank of its last item. Times are in unix ms.
-
-// location is where a booking is stored.
 type location struct {
 	group         int
 	event, number uint32
@@ -23,14 +19,14 @@ type location struct {
 
 func locationOf(r records.Ref) location { return location{r.Event.Group, r.Event.No, r.Number} }
 
-// rank is the position of a booking in the results, which are in descending order.
+// rank is a booking's sort key. Results are in descending order.
 type rank struct {
-	exact uint8 // 1 if the text names the booking exactly, and otherwise 0
-	at    int64 // the time of the booking; see sortTime
+	exact uint8 // 1 for an exact match, or 0
+	at    int64 // unix ms; see sortTime
 	location
 }
 
-// aboveAll is the rank at which the first page starts. No booking reaches it, because exact is 0 or 1.
+// aboveAll is the rank at which the first page starts.
 var aboveAll = rank{exact: 2}
 
 func (a rank) compare(b rank) int {
@@ -40,7 +36,7 @@ func (a rank) compare(b rank) int {
 // cursorLen is the length of an encoded rank, whose fields are exact, group, at, event and number, in that order.
 const cursorLen = 1 + 1 + 8 + 4 + 4
 
-// cursor encodes the rank as an opaque cursor. list identifies the query, so that the cursor is valid for no other query.
+// cursor encodes the rank so that it is valid only for the query that list identifies.
 func (a rank) cursor(list []string) string {
 	b := []byte{a.exact, byte(a.group)}
 	b = binary.BigEndian.AppendUint64(b, uint64(a.at))
@@ -49,7 +45,6 @@ func (a rank) cursor(list []string) string {
 	return publicid.SealPosition(b, list...)
 }
 
-// parseCursor decodes a cursor to its rank. The empty cursor means the first page.
 func parseCursor(text string, list []string) (rank, error) {
 	if text == "" {
 		return aboveAll, nil
@@ -68,8 +63,7 @@ func parseCursor(text string, list []string) (rank, error) {
 // lateSales is how long after the end of its sale an event's bookings still sort by their own times, in milliseconds.
 const lateSales = 24 * 60 * 60 * 1000
 
-// maxSortTime returns the highest sortTime in an event. Computing it does not load an archived event. A search for the newest bookings
-// can therefore skip old events cheaply.
+// maxSortTime needs no archived event to be loaded, so a search for the newest bookings can skip old events cheaply.
 func maxSortTime(event shard.EventFacts) int64 {
 	if event.OffsaleAt == 0 {
 		return math.MaxInt64
@@ -80,19 +74,17 @@ func maxSortTime(event shard.EventFacts) int64 {
 // sortTime returns the time by which a booking is sorted. Within an event it grows with the booking's number.
 func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, maxSortTime(event)) }
 
-// topRanks collects the highest ranks that it is given.
 type topRanks struct {
 	want  int
 	ranks []rank // descending, after trim
 }
 
-// trim sorts the ranks, highest first, and drops all but the wanted number.
 func (b *topRanks) trim() {
 	slices.SortFunc(b.ranks, func(x, y rank) int { return y.compare(x) })
 	b.ranks = b.ranks[:min(len(b.ranks), b.want)]
 }
 
-// excludes reports whether enough higher ranks have been collected that r cannot be among the results. Call trim first.
+// excludes reports whether r cannot be among the results. Call trim first.
 func (b *topRanks) excludes(r rank) bool {
 	return len(b.ranks) >= b.want && r.compare(b.ranks[b.want-1]) < 0
 }

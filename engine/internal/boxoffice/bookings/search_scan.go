@@ -16,12 +16,6 @@ import (
 	"github.com/usherhq/usher/shard/lookup"
 )
 
-// This file scans the bookings of events for Search, newest first. A rank is a booking's sort key in the results. highest is the entry
-// point: it takes the most promising events from a heap of "sources", and scans each from its newest booking downwards.
-//
-// An archived event is one that has been evicted from memory, except for its indexes. A multi-event booking has a "part" in each
-// event, and callers are "shown" only its first part. The payment for a move is stored as a booking record too, and is never a result.
-
 // copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
 const copiedAtOnce = 512
 
@@ -29,7 +23,6 @@ const copiedAtOnce = 512
 // results.
 type source struct{ rank }
 
-// sourceOf returns the source for an event none of whose bookings has a sort time after newest.
 func sourceOf(group int, event uint32, newest int64) *source {
 	return &source{rank{at: newest, location: location{group, event, math.MaxUint32}}}
 }
@@ -59,8 +52,7 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 	}
 	found.trim()
 
-	// Scan the events with the highest bounds, until no other event can improve the results. Events with more results go back on the
-	// heap afterwards.
+	// Scan the events with the highest bounds, until no other can improve the results.
 	var unfinished []*source
 	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
 		src := heap.Pop(&s.sources).(*source)
@@ -84,7 +76,7 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 	return found.ranks, nil
 }
 
-// search returns the search that excludes bookings without the query's holder or, if it has none, without its text.
+// search selects by the query's holder or, if it has none, by its text.
 func (s *searcher) search(o *boxoffice.Office) lookup.Search {
 	if s.HolderID != "" {
 		return o.Seats().SearchBookings(s.HolderID)
@@ -93,10 +85,9 @@ func (s *searcher) search(o *boxoffice.Office) lookup.Search {
 	return o.SearchTexts(s.words.joined(), withLaterParts)
 }
 
-// addSources adds the events of a group that can have results.
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
-	var archived []*source // archived events whose indexes must be tested first
+	var archived []*source
 	canUseIndexes := s.Text != "" || s.HolderID != ""
 
 	var events lookup.Events
@@ -104,12 +95,11 @@ func (s *searcher) addSources(group int) error {
 		return err
 	}
 
-	// Read the events in batches, and release the group's lock in between.
 	for no, more := events.From(0), true; more; {
 		if err := g.View(func(state *shard.State) {
 			for left := copiedAtOnce; left > 0 && no < uint32(state.Events()); left-- {
 				switch facts := state.Facts(no); {
-				case facts.Deleted || !s.Scope.Reaches(facts.ID): // the caller cannot see it
+				case facts.Deleted || !s.Scope.Reaches(facts.ID):
 				case state.Archived(no) && state.HolderIndex(no) == nil: // it has no bookings
 				case state.Archived(no) && canUseIndexes:
 					archived = append(archived, sourceOf(group, no, maxSortTime(facts)))
@@ -130,8 +120,8 @@ func (s *searcher) addSources(group int) error {
 	return s.addArchived(g, archived)
 }
 
-// addArchived adds the archived events among candidates whose indexes contain the holder, and the whole words of the text. Loading
-// every archived event would take too long.
+// addArchived adds the candidates whose indexes contain the holder, and the whole words of the text. Loading every archived event
+// would take too long.
 func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
 	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text}, s.Scope.Reaches)
 	for len(candidates) > 0 {
@@ -141,7 +131,7 @@ func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
 				switch sieve.TestIndexes(o, candidates[0].event) {
 				case boxoffice.Wait: // the sieve must load an index, which it does without the lock
 					return
-				case boxoffice.Visit: // the event may have a match
+				case boxoffice.Visit:
 					s.sources = append(s.sources, candidates[0])
 				}
 				candidates = candidates[1:]
@@ -153,20 +143,19 @@ func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
 	return nil
 }
 
-// searchCandidate is a booking that has passed the filters, and has yet to be compared with the text.
+// searchCandidate has passed the filters, but not yet the text.
 type searchCandidate struct {
 	rank
 	order  boxoffice.Order
-	isPart bool // it is a later part of a multi-event booking, whose order is stored with the first event
+	isPart bool // a later part of a bundle, whose order is stored with the first
 }
 
-// scan adds one event's matching bookings to found, newest first. It skips those that rank at or above the parameter below. The result
-// is an upper bound for the ranks of the event's remaining matches, including those just added. It is the zero rank if the event has
-// none.
+// scan adds an event's matches that rank lower than below to found. It returns an upper bound for the ranks of the event's
+// remaining matches, including those just added, or the zero rank if there are none.
 func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
 	defer s.catalog.Replicas.Reader(src.group).Pin(src.event)()
-	var excluded rank                                // the rank at which the scan stopped, because found had enough higher ranks
-	for next := uint32(math.MaxUint32); next != 0; { // next is a booking number, which counts down
+	var excluded rank // where the scan stopped because found had enough
+	for next := uint32(math.MaxUint32); next != 0; {
 		// Under the lock, copy a batch of the bookings that pass the filters.
 		batch := s.buf[:0]
 		copyBatch := func(o *boxoffice.Office) {
@@ -176,7 +165,6 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 				return rank{at: sortTime(facts, ev.Booking(n).BookedAt), location: location{src.group, src.event, n}}
 			}
 			if next > ev.Bookings() { // the scan begins, or the state was replaced between two locks
-				// Begin at the newest booking that ranks lower than below. Bookings are numbered from 1.
 				next = uint32(sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(uint32(i)+1).compare(below) >= 0 }))
 			}
 			budget := records.ScanAtOnce
@@ -195,7 +183,7 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 				}
 			}
 		}
-		// replicas.Use is called only to make a long scan wait for its turn. The scan has no memory to report to it.
+		// replicas.Use only makes a long scan wait for its turn.
 		const keptBytes = 0
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, keptBytes), s.catalog.Replicas.Reader(src.group).LookUp(copyBatch)); err != nil {
 			return first, err
@@ -212,8 +200,7 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 	return cmp.Or(first, excluded), nil
 }
 
-// addMatches adds the bookings of a batch that match the text to found. It returns the rank of the first of them, or the zero rank if
-// there is none.
+// addMatches returns the rank of the batch's first match, or the zero rank.
 func (s *searcher) addMatches(ctx context.Context, batch []searchCandidate, found *topRanks) (first rank, _ error) {
 	had := len(found.ranks)
 	for i := range batch {
@@ -232,7 +219,6 @@ func (s *searcher) addMatches(ctx context.Context, batch []searchCandidate, foun
 	return first, nil
 }
 
-// matchesFilters applies the filters to a booking, and completes its candidate.
 func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
 	if !s.HasHolderAndState(ev, c.number) {
 		return false
@@ -254,16 +240,16 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 	return true
 }
 
-// mayOwe reports whether a booking could owe a refund. Most bookings have never had a refund, and this saves building their ledgers.
+// mayOwe saves building the ledgers of most bookings, which have never had a refund.
 func mayOwe(o *boxoffice.Office, ev *inventory.Event, booking uint32) bool {
 	for range o.Journal(ev.No(), booking) {
-		return true // the booking's journal of money is not empty
+		return true
 	}
 	b := ev.Booking(booking)
 	return b.State != inventory.BookingBooked || b.Refunded > 0 || len(o.PaymentsOf(ev.No(), booking)) > 0
 }
 
-// matches reports whether a booking's order contains the text. It returns false for an exact match, which highest has already ranked.
+// matches returns false for an exact match, which highest has already ranked.
 func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error) {
 	if s.Text == "" {
 		return true, nil

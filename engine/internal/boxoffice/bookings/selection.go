@@ -9,9 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Selection names tickets of one booking, in any mix of four ways: by ticket id, by seat id, by a count in a standing area, and by a
-// count of one ticket type in an area. An empty Selection selects all tickets. Cancellations, resales and reissues convert their
-// requests to it, and [PlanChange] turns it into the ticket indexes that the log's command has.
+// Selection names tickets of one booking, in any mix of its fields. An empty Selection means all tickets.
 type Selection struct {
 	TicketIDs []string
 	SeatIDs   []string
@@ -22,13 +20,12 @@ type Selection struct {
 	Places []uint32
 }
 
-// AreaCount selects a number of tickets in a standing area.
 type AreaCount struct {
 	AreaID   string
 	Quantity int
 }
 
-// TypeCount selects tickets of one type in a standing area. It has the fields of engine.TicketRequest.
+// TypeCount has the fields of engine.TicketRequest.
 type TypeCount struct {
 	Type   string
 	SeatID string // must be empty
@@ -36,7 +33,6 @@ type TypeCount struct {
 	Count  int // 0 means 1
 }
 
-// IsAll reports whether the selection names no ticket, and so means all.
 func (s *Selection) IsAll() bool {
 	return len(s.TicketIDs)+len(s.SeatIDs)+len(s.Areas)+len(s.Types) == 0
 }
@@ -52,9 +48,8 @@ func (s *Selection) Check() error {
 	return nil
 }
 
-// KeyFields returns the fields that identify the change, so that a retry with the same idempotency key can be recognized. They include
-// the places as the request named them or, if numbered is set, the codes in Selection.Places. The fields' hash is in the log, so their
-// order and spelling must never change.
+// KeyFields returns the fields that identify the change for an idempotency key, with the codes in Selection.Places if numbered is
+// set. Their hash is in the log, so their order and spelling must never change.
 func (r *Change) KeyFields(bookingID string, numbered bool) []string {
 	s := &r.Selection
 	fields := []string{bookingID}

@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Only the leader of a Raft group calls the payment providers, so some facts about a checkout exist only in the leader's memory. This
-// file lets any node ask the leader for them. On the leader, the group's worker has one "driver" for each unfinished checkout.
-
 // leaderRequest is a question to a group's leader. It is about one checkout, unless Refunds or Latency is set.
 type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
@@ -27,16 +24,14 @@ type leaderRequest struct {
 	Latency bool `json:"latency,omitempty"`
 }
 
-// leaderResponse is the leader's response: state that is in its memory, and not in the log.
+// leaderResponse is state that only the leader has, in memory, because only the leader calls the providers.
 type leaderResponse struct {
-	Driven bool            `json:"driven"`           // false if that node does not drive the checkout
-	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants the buyer to do, if anything
-	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not in flight
-	// Latency is the result of raftfsm.Group.ClaimLatency.
-	Latency time.Duration `json:"latency,omitempty"`
+	Driven  bool            `json:"driven"`           // false if that node does not drive the checkout
+	Buyer   json.RawMessage `json:"buyer,omitempty"`  // what the provider wants the buyer to do, if anything
+	Failed  int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not in flight
+	Latency time.Duration   `json:"latency,omitempty"`
 }
 
-// serveOtherNodes installs the handler for requests from other nodes.
 func (s *Service) serveOtherNodes() {
 	for _, n := range s.Replicas.Nodes() {
 		n.AnswerAsLeader(raftfsm.TopicCheckouts, func(_ context.Context, group int, raw []byte) (any, error) {
@@ -52,7 +47,6 @@ func (s *Service) serveOtherNodes() {
 	}
 }
 
-// askLeader sends a request to the node that leads the group, which may be this one.
 func (s *Service) askLeader(ctx context.Context, group int, request leaderRequest) (response leaderResponse, err error) {
 	if s.Replicas.Leader(group) != nil {
 		return s.workers[group].respond(request), nil
@@ -61,20 +55,18 @@ func (s *Service) askLeader(ctx context.Context, group int, request leaderReques
 	return response, err
 }
 
-// ClaimLatency returns what the leader of a group has measured of its claims; 0 if it has measured nothing.
+// ClaimLatency asks a group's leader. The result is 0 if it has measured nothing.
 func (s *Service) ClaimLatency(ctx context.Context, group int) (time.Duration, error) {
 	a, err := s.askLeader(ctx, group, leaderRequest{Latency: true})
 	return a.Latency, err
 }
 
-// CountStuckRefunds asks the leader of an event's group how many of its refunds have raised an alarm, and are not in flight.
 func (s *Service) CountStuckRefunds(ctx context.Context, group int, event uint32) (int, error) {
 	a, err := s.askLeader(ctx, group, leaderRequest{Refunds: true, Event: event})
 	return a.Failed, err
 }
 
-// respond returns the response to a request, from the memory of this node's worker. A request with Look or Cancel also wakes the
-// checkout's driver.
+// respond reads this node's worker. A request with Look or Cancel also wakes the checkout's driver.
 func (w *worker) respond(request leaderRequest) leaderResponse {
 	if request.Latency {
 		if g := w.s.Replicas.Leader(w.group); g != nil {
@@ -101,8 +93,7 @@ func (w *worker) respond(request leaderRequest) leaderResponse {
 	return leaderResponse{Driven: true, Buyer: d.buyer}
 }
 
-// countStuckRefunds counts the checkouts of an event that have raised an alarm and still owe a refund. Refunds that are in flight or
-// held back by an open dispute do not count.
+// countStuckRefunds leaves out refunds that are in flight, or held back by an open dispute.
 func (w *worker) countStuckRefunds(event uint32) (n int) {
 	var troubled []uint32
 	w.mu.Lock()

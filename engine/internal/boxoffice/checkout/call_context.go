@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// callContext is the context of one call to a payment provider. It behaves like context.WithDeadline, but is lazy: it sets no timer
-// and does not register with its parent until somebody waits for it, which a provider that responds from memory never does. The parent
-// must have no deadline.
+// callContext is a lazy context.WithDeadline. It sets no timer and does not register with its parent until somebody waits for it,
+// which a provider that responds from memory never does. The parent must have no deadline.
 type callContext struct {
 	parent   context.Context
 	deadline time.Time
@@ -19,7 +18,6 @@ type callContext struct {
 	stop      context.CancelFunc
 }
 
-// started creates the real context on first use, and returns it.
 func (c *callContext) started() context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -41,7 +39,6 @@ func (c *callContext) cancel() {
 	}
 }
 
-// Deadline, Done, Value and Err implement context.Context.
 func (c *callContext) Deadline() (time.Time, bool) { return c.deadline, true }
 func (c *callContext) Done() <-chan struct{}       { return c.started().Done() }
 func (c *callContext) Value(key any) any           { return c.started().Value(key) }

@@ -11,18 +11,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Cancel gives up a hold's undecided payment. It asks the checkout's driver, which runs on the group's leader and makes all calls to
-// the payment provider, to void the payment. Voiding it from here could hit an authorization that the driver has just booked. The
-// request is not in the log, so a new leader does not know of it.
+// Cancel asks the driver on the group's leader to void a hold's undecided payment. Voiding it from here could hit an
+// authorization that the driver has just booked. The request is not in the log, so a new leader does not know of it.
 func (s *Service) Cancel(ctx context.Context, ref *catalog.Event, hold uint32) error {
-	// Commit a command that changes nothing, only to authorize the call. The log rejects it if the caller's API key was revoked, even
-	// if this node does not know that yet.
+	// The filler only authorizes the call: the log rejects a revoked API key, even if this node does not know of that yet.
 	if _, err := s.Replicas.Commit(ctx, ref.Group, &group.Filler{}); err != nil {
 		return err
 	}
 
-	// Read the checkout's current state. There is nothing to do if the payment is already decided. It is undecided
-	// while the checkout is paying, and also after the hold has expired without a response (CheckoutLapsed).
+	// The payment is still undecided after the hold has expired without a response (CheckoutLapsed).
 	if err := s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return err
 	}
@@ -41,7 +38,6 @@ func (s *Service) Cancel(ctx context.Context, ref *catalog.Event, hold uint32) e
 		return nil
 	}
 
-	// Tell the driver.
 	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: checkout.Number, Cancel: true}); err != nil || !reply.Driven {
 		return replicas.MaybeApplied(outcome.ErrNoQuorum) // a leader is taking over, or the payment has just ended, so the caller must retry
 	}

@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// This file lists the disputes, or chargebacks, of all Raft groups. A dispute names the booking record that holds its payment. The
-// surcharge of a move has a record of its own, and PaidFor maps that record to the booking that callers see. A booking over several
-// events is a "bundle", with one "part" in each event.
-
 // ListDisputes returns a page of disputes, the oldest first. Disputes are rare, so it reads all of them.
 func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (page ledger.DisputePage, err error) {
 	const list = "disputes"
@@ -31,7 +27,6 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		return page, err
 	}
 
-	// Collect the matching disputes after the cursor from all groups.
 	type listed struct {
 		dispute.Record
 		shown    uint32 // the booking that callers see
@@ -59,7 +54,6 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		return page, err
 	}
 
-	// Sort them, and cut off the page.
 	slices.SortFunc(found, func(a, b listed) int { return strings.Compare(a.position, b.position) })
 	if len(found) > q.Limit {
 		found = found[:q.Limit]
@@ -76,8 +70,6 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 	return page, nil
 }
 
-// matchesQuery reports whether a dispute in the given group is in the caller's scope, and has the status and the event that the query
-// asks for, if any. onlyEvent is the event with the id q.EventID, or nil if there is none.
 func matchesQuery(st *shard.State, group int, r *dispute.Record, q *ledger.DisputeQuery, onlyEvent *catalog.Event) bool {
 	eventID := st.Facts(r.Event).ID
 	if !q.Scope.Reaches(eventID) {
@@ -89,8 +81,7 @@ func matchesQuery(st *shard.State, group int, r *dispute.Record, q *ledger.Dispu
 	return q.EventID == "" || q.EventID == eventID || hasPartIn(st, group, r, onlyEvent)
 }
 
-// hasPartIn reports whether a dispute in the given group is about a multi-event booking that includes event. It returns false if event
-// is nil. A part whose Group is 0 is in the dispute's own group.
+// hasPartIn reports whether a dispute is about a bundle that includes event, which may be nil.
 func hasPartIn(st *shard.State, group int, r *dispute.Record, event *catalog.Event) bool {
 	if event == nil || r.Booking == 0 {
 		return false
@@ -99,7 +90,6 @@ func hasPartIn(st *shard.State, group int, r *dispute.Record, event *catalog.Eve
 	return slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return cmp.Or(int(p.Group), group) == event.Group && p.Event == event.No })
 }
 
-// positionOf returns a dispute's sort key: the time it was opened, a hash of its id, and as a tie-breaker a hash of its payment.
 func positionOf(r *dispute.Record, eventID string) string {
 	id, paid := input.Fingerprint("dispute", eventID, r.ID), input.Fingerprint(r.PaymentID, strconv.Itoa(int(r.Booking)))
 	return string(slices.Concat(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), id[:8], paid[:8]))

@@ -19,16 +19,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file copies chargebacks from the providers into the log: after a webhook, when a provider's response mentions one, and once
-// an hour.
-//
-// A chargeback is called a "dispute". A "charge" is Usher's key for one attempt, or "try", to pay a hold. Providers are identified by
-// their payment method. The leader of group 1, the first Raft group with events, polls for the whole cluster.
-
 const (
-	// disputesEvery is how often the leader of group 1 asks the providers for disputes. A webhook reports one at once.
-	disputesEvery = time.Hour
-	// bookingsAtOnce is how many bookings the search for a payment reads under one lock.
+	// disputesEvery is how often the leader of group 1 polls the providers for the whole cluster.
+	disputesEvery  = time.Hour
 	bookingsAtOnce = 4096
 )
 
@@ -49,9 +42,8 @@ func (s *Service) WatchDisputes(r *jobs.Runner) {
 	})
 }
 
-// syncDisputes asks a provider for the disputes of a payment, or of all payments if paymentID is empty, and records what is new.
-// charge is the name under which Usher requested the payment, if the caller knows it. known reports whether any dispute is about a
-// payment of this shop.
+// syncDisputes records what is new about the disputes of a payment, or of all payments if paymentID is empty. charge may be
+// empty. known reports whether any dispute is about a payment of this shop.
 func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge string) (known bool, err error) {
 	all, err := s.askForDisputes(ctx, method, paymentID)
 	if err != nil || len(all) == 0 {
@@ -66,7 +58,6 @@ func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge st
 	return known, err
 }
 
-// askForDisputes asks a provider for disputes, within its rate limits. It returns none if the provider cannot list them.
 func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) ([]payment.Dispute, error) {
 	lister, ok := s.Providers[method].(payment.DisputeLister)
 	if !ok {
@@ -86,10 +77,8 @@ func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) 
 	return all, nil
 }
 
-// syncDispute records a provider's dispute, unless the log already holds it unchanged. ours reports whether it is about a payment of
-// this shop.
+// syncDispute reports whether the dispute is about a payment of this shop.
 func (s *Service) syncDispute(ctx context.Context, method string, reported *payment.Dispute) (ours bool, err error) {
-	// The name of the charge identifies the event, the hold and the payment attempt.
 	ref, hold, try, err := s.holdOfCharge(ctx, reported.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
 		return false, nil
@@ -103,7 +92,6 @@ func (s *Service) syncDispute(ctx context.Context, method string, reported *paym
 		return true, err
 	}
 
-	// Find the booking of a new dispute, and commit the report.
 	if report.Payment == (dispute.Payment{}) {
 		report.Payment, err = s.findPayment(ctx, ref, method+":"+reported.PaymentID, hold, try)
 		if err != nil {
@@ -124,7 +112,7 @@ func (s *Service) syncDispute(ctx context.Context, method string, reported *paym
 	return true, s.Replicas.AwaitWrites(ctx, ref.Group)
 }
 
-// reportOf converts a provider's dispute to its form in the log. It leaves Payment, which locates the booking, empty.
+// reportOf leaves Payment empty.
 func reportOf(method string, reported *payment.Dispute) dispute.Report {
 	report := dispute.Report{
 		ID: reported.ID, Status: disputeStatuses[reported.Status], Amount: reported.Amount.Amount, Method: method, PaymentID: reported.PaymentID,
@@ -137,8 +125,8 @@ func reportOf(method string, reported *payment.Dispute) dispute.Report {
 	return report
 }
 
-// completeFromRecord looks for an earlier record of the reported dispute in an event, and copies its Payment to the report. It returns
-// true if there is no such record, or if the report changes it.
+// completeFromRecord copies Payment from an earlier record of the dispute. changed is true if there is none, or if the report
+// changes it.
 func completeFromRecord(st *shard.State, event uint32, report *dispute.Report) (changed bool) {
 	changed = true
 	for _, recorded := range st.Disputes().All() {
@@ -155,13 +143,12 @@ func completeFromRecord(st *shard.State, event uint32, report *dispute.Report) (
 	return changed
 }
 
-// findPayment finds a payment by scanning an event's bookings. Disputes come months after the sale, when neither the hold nor the
-// checkout is remembered. If no booking has the payment, the result identifies it by hold and try.
+// findPayment scans an event's bookings, because disputes come months after the sale, when neither the hold nor the checkout is
+// remembered. Without a booking, the result has the hold and the try.
 func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (found dispute.Payment, err error) {
 	found.Event = ref.No
 	err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
 
-	// Scan in batches, and release the group's lock in between. Bookings are numbered from 1, so 0 means that none was found.
 	for booking, more := uint32(0), true; more && found.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 			event := st.Event(ref.No)

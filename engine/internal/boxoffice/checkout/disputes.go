@@ -19,31 +19,22 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates and records disputes, or chargebacks, in which a buyer's bank takes a payment back. dispute_sync.go
-// fetches them from the payment providers. A booking over several events is a "bundle", with one "part" in each event.
-//
-// A dispute.Report is what is known about a dispute, and a dispute.Record is its stored form. A report's Booking is the number of the
-// record that holds the payment, or 0 if the payment has no booking. The surcharge of a move has a record of its own, and PaidFor maps
-// that record to its booking.
-
 // Withheld tells staff why a refund waits.
 const Withheld = "the payment is disputed, so the bank has returned the money: do not refund the buyer another way"
 
 var disputeStatuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOpen: dispute.Open, payment.DisputeWon: dispute.Won, payment.DisputeLost: dispute.Lost}
 
-// disputeStatusNames maps the stored states of a dispute to their public names.
 var disputeStatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
 
-// DisputeCommand returns the command that records a report of a dispute. The command also cancels the booking if one of its events has
-// the setting CancelOnDispute. It does not if one of the events has begun: the buyer may have attended, and would get a refund if the
-// organizer wins the dispute. Events that were cancelled from the booking, or exchanged for others, are ignored.
+// DisputeCommand returns the command that records a report, whose Booking is 0 if the payment has none. The command cancels the
+// booking if one of its remaining events has CancelOnDispute, unless one has begun: the buyer may have attended, and would get a
+// refund if the organizer wins.
 func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report *dispute.Report) (*shard.RecordDispute, error) {
 	cmd := &shard.RecordDispute{Report: *report}
 	if report.Booking == 0 || report.Status == dispute.Won {
 		return cmd, nil
 	}
 
-	// Find the booking's remaining events.
 	layout, err := txn.Get(ctx, ref, func(v txn.View) (l records.Layout, _ error) {
 		if report.Booking > v.Inventory().Bookings() {
 			return l, inventory.ErrUnknownBooking
@@ -56,8 +47,7 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	layout.DropEnded()
 	parts, err := records.Parts(ctx, &layout, nil)
 
-	// Decide whether to cancel. If an event's CancelOnDispute is "open", both an open and a lost dispute cancel the booking. If it is
-	// "lost", only a lost dispute does.
+	// The setting "open" also covers a lost dispute.
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute
@@ -67,8 +57,7 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	return cmd, err
 }
 
-// AfterDispute logs and counts a dispute's new status. If the dispute has cancelled a multi-event booking, it tells the groups of
-// the other events.
+// AfterDispute logs and counts a new status, and tells the other groups of a bundle that the dispute has cancelled.
 func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, report *dispute.Report, res *shard.Result) {
 	booking := ""
 	if res.Number != 0 { // the number of the booking that callers see, or 0
@@ -134,7 +123,6 @@ func DisputeReport(v txn.View, booking uint32, request *ledger.DisputeRequest) (
 		}
 	}
 
-	// Apply the fields of the request.
 	switch {
 	case report.ID == "":
 		return report, input.Invalid("payment_id", "%q is not a payment of this booking", request.PaymentID)
@@ -152,8 +140,7 @@ func DisputeReport(v txn.View, booking uint32, request *ledger.DisputeRequest) (
 	return report, nil
 }
 
-// DescribeDispute converts a stored dispute to its public form. booking is the number of the booking that callers see, or 0 if there
-// is none.
+// DescribeDispute takes the number of the booking that callers see, or 0.
 func DescribeDispute(ref *catalog.Event, booking uint32, r *dispute.Record) ledger.Dispute {
 	d := ledger.Dispute{
 		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: disputeStatusNames[r.Status], Reason: r.Reason,
