@@ -9,28 +9,26 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Begin stores an operator's action before it runs, and End or Reject adds its result. Carry saves both commands for frequent actions.
-
-// AuditEntry records an operator's action. It is stored before the action runs or together with its change, so no action can go unrecorded.
+// AuditEntry records an operator's action. It is stored before the action runs or with its change, so none goes unrecorded.
 type AuditEntry struct {
 	Number uint32    `json:"number"` // counts from 1
 	At     time.Time `json:"at"`
 	KeyID  string    `json:"key_id,omitempty"` // "" for a call without a key
 	Name   string    `json:"name,omitempty"`   // the key's, or the person's
-	// SessionID is set for a call in a session. KeyID is then the key from which the session was made, if any.
+	// SessionID is set for a call in a session. KeyID is then the session's key, if any.
 	SessionID string `json:"session_id,omitempty"`
-	// Address is where the call came from, "" if that is unknown.
+	// Address is the caller's, or "" if unknown.
 	Address string `json:"address,omitempty"`
 	Action  string `json:"action"` // the call's method and path
 	Reason  string `json:"reason,omitempty"`
-	// Status is the HTTP status of the response. 0 means that there was none: the call is in flight, or its node ended.
+	// Status is the response's HTTP status, or 0 if the call is in flight or its node ended.
 	Status int `json:"status,omitempty"`
 	// Made is the path of the resource that the call created.
 	Made string `json:"made,omitempty"`
 	// HolderID is the holder that the call named.
 	HolderID string `json:"holder_id,omitempty"`
 	// Privilege says why a routine action needs an operator: external_payment, long_hold, staff_ticket, check_in or sign_in. Such
-	// entries may occur with every sale or visitor, so they are retained separately and cannot push others out of the audit log.
+	// entries are numerous, so they are retained separately and cannot push others out.
 	Privilege string `json:"privilege,omitempty"`
 	// Note is the data of an action that the audit log alone records: see [Access.BeginNote].
 	Note string `json:"-"`
@@ -38,11 +36,10 @@ type AuditEntry struct {
 	ResultNote string `json:"-"`
 }
 
-// A record is the stored JSON of an action or of its result.
 type record = directory.AuditRecord
 
-// Begin records an action that an operator is about to take, and returns its number for End or Reject. It can return consensus errors,
-// in which case the action must not be taken.
+// Begin records an operator's action before it is taken, and returns its number for End or Reject. After a consensus error, the
+// action must not be taken.
 func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, err error) {
 	a := serviceOf(acc)
 
@@ -79,8 +76,8 @@ type Carried interface {
 	Wait()
 }
 
-// Carry is like Begin, but stores nothing. It returns nil if the action needs Begin, as during an upgrade. Only package transport
-// calls it.
+// Carry is like Begin, but leaves the entry to the action's own command. It returns nil if the action needs Begin, as during an
+// upgrade. Only package transport calls it.
 func (acc *Access) Carry(entry AuditEntry) Carried {
 	a := serviceOf(acc)
 	begin := a.beginCommand(&entry)
@@ -115,7 +112,7 @@ func (a *service) flushBriefly(ctx context.Context) {
 	replicas.Pause(ctx)
 	ctx, cancel := context.WithTimeout(ctx, replicas.StaleWait)
 	defer cancel()
-	_ = a.filer.Flush(ctx) // they are filed later, or from their groups' outboxes
+	_ = a.filer.Flush(ctx) // filed later, or from their groups' outboxes
 }
 
 const (
@@ -127,7 +124,7 @@ const (
 // not reset it.
 func (a *service) shareOf(action record) uint64 {
 	organizer := action.Venues
-	if ring, err := a.currentKeys(); err == nil && action.Session == "" { // a session's venues are already in the record
+	if ring, err := a.currentKeys(); err == nil && action.Session == "" {
 		if key := ring.byID[action.KeyID]; key != nil {
 			organizer = organizerOf(key.Venues)
 		}
@@ -135,8 +132,7 @@ func (a *service) shareOf(action record) uint64 {
 	return directory.AuditShareOf(organizer, action.Name)
 }
 
-// End records an action's result: the response status, and the path of the created resource, if any. It does not wait,
-// because the response does not depend on it. It does nothing for the number 0.
+// End records an action's response status, and the path of any resource that it created. It does not wait, and ignores the number 0.
 func (acc *Access) End(number uint32, status int, made string) { acc.EndNote(number, status, made, "") }
 
 // EndNote is End with a note about what the action has changed, of at most 3,900 bytes as a JSON string.
@@ -154,8 +150,8 @@ func (acc *Access) EndNote(number uint32, status int, made, note string) {
 }
 
 // Reject records the result of a call that changed nothing. Such entries are retained separately, so that they do not push out
-// changes. Reject waits until the result is stored, unless the status is a server error. Otherwise a flood of rejected calls could add
-// entries faster than they are marked as rejected.
+// changes. Except after a server error, Reject waits for the write, so that a flood cannot add entries faster than they are
+// marked.
 func (acc *Access) Reject(number uint32, status int) {
 	a := serviceOf(acc)
 	if number == 0 {
@@ -174,7 +170,7 @@ func (acc *Access) Reject(number uint32, status int) {
 	}
 }
 
-// end stores a result. If that fails, the entry has no status, and counts as a change.
+// end ignores a failure: an entry without a status counts as a change.
 func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()

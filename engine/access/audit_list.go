@@ -80,8 +80,8 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	return page, nil
 }
 
-// collectCarried files the entries that commands have carried, as far as the consistency level of ctx demands. The levels that need
-// no quorum still show the log while a group or the directory is down.
+// collectCarried files carried entries as far as the consistency level demands. Levels without a quorum still show the log while
+// a group or the directory is down.
 func (a *service) collectCarried(ctx context.Context) error {
 	level := replicas.LevelOf(ctx)
 	if level == replicas.Local {

@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// EventSecret returns a secret that all nodes have for an event and a purpose, also after a restore. It differs for
-// each purpose, and reveals nothing about the others. known is false if there is no such event. Errors: read errors.
+// EventSecret returns a secret that all nodes share for an event and a purpose, also after a restore. It reveals nothing about
+// other purposes' secrets. known is false for an unknown event. Errors: read errors.
 func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
 	a := serviceOf(acc)
 
@@ -29,7 +29,7 @@ func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (se
 	if a.replicas.Alone() {
 		return secret, false, nil
 	}
-	if err = a.catchUp(ctx); err != nil { // the event may have just been made on another node
+	if err = a.catchUp(ctx); err != nil { // the event may be new on another node
 		return secret, false, err
 	}
 	err = a.view(derive)

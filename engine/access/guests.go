@@ -11,8 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
-// verifies nothing.
+// IsGuestToken reports whether a token looks like the cluster's own, for a guest or a mailed link. It verifies nothing.
 func IsGuestToken(token string) bool { return guests.IsToken(token) }
 
 // IsGuest reports whether the caller is a buyer without an account at a shop.
@@ -28,8 +27,7 @@ var errReservedSubject = errors.New("the token's sub is reserved for Usher's own
 
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
 
-// applyIssuer applies the rules that depend on who signed a token. No API key signs the cluster's own tokens, so their organizer
-// is found through the venue's shops.
+// applyIssuer finds the organizer of the cluster's own tokens through the venue's shops, since no API key signs them.
 func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	signedByShop := !strings.HasPrefix(i.KeyID, guests.KeyPrefix)
 	if signedByShop {
@@ -53,10 +51,9 @@ func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	return nil
 }
 
-// venueShops describes the unrevoked keys that sign tokens for a venue.
 type venueShops struct {
-	organizer string // that of the newest key
-	until     int64  // when the last key expires, in unix ms
+	organizer string
+	until     int64 // when the last key expires, in unix ms
 }
 
 // shopsOf lists keys that are valid for all venues under "".

@@ -12,8 +12,7 @@ type Identity struct {
 	Role  Role
 	KeyID string // or the id of the caller's session: see [Identity.SessionID]
 	Name  string // the key's, or the person's
-	// Venues and Events restrict the caller to these venues and events; empty means unrestricted. Public data is always
-	// readable.
+	// Venues and Events restrict the caller, except for public data; empty means unrestricted.
 	Venues, Events []string
 	// Organizer is the tenant whose shares and quotas the caller uses: the venues of its key, sorted and joined by commas. A
 	// buyer has that of the key that signed their token. A guest has that of the newest shop key that names the guest's venue, or
@@ -39,8 +38,8 @@ type Identity struct {
 	Expires time.Time
 }
 
-// May reports whether the caller has the permission, at least for some objects. Govern affects all venues, so a caller that is
-// limited to some venues or events never has it.
+// May reports whether the caller has the permission, at least for some objects. A limited caller never has Govern, which affects
+// all venues.
 func (i *Identity) May(right Right) bool {
 	if i == nil {
 		return true
@@ -73,8 +72,8 @@ func (i *Identity) Reaches(eventID string) bool {
 	return len(i.Venues) == 0 || slices.Contains(i.Venues, VenueOf(eventID))
 }
 
-// IsStaffOf reports whether the caller has a key for the event. Only such callers see an unpublished event, and all its ticket
-// types and channels. A buyer's token is not a key, and a gateway's key is for no event.
+// IsStaffOf reports whether the caller has a key for the event, other than a gateway's. Only such callers see an unpublished
+// event, and all its ticket types and channels.
 func (i *Identity) IsStaffOf(eventID string) bool {
 	if i == nil {
 		return true
@@ -86,9 +85,8 @@ func (i *Identity) IsStaffOf(eventID string) bool {
 // Limited reports whether the caller is limited to some venues or events.
 func (i *Identity) Limited() bool { return i != nil && len(i.Venues)+len(i.Events) > 0 }
 
-// OwnsChart reports whether the caller may use this chart id. A caller that is limited to some venues must name each chart after one
-// of these venues. With the venue "metalist", it may use "metalist" or "metalist.seated". The engine still rejects "metalist.seated"
-// if somebody else has a venue with that id.
+// OwnsChart reports whether the caller may use a chart id. A caller limited to the venue "metalist" may use "metalist" or
+// "metalist.seated". The engine still rejects the latter if it is somebody else's venue.
 func (i *Identity) OwnsChart(chartID string) bool {
 	return i == nil || len(i.Venues) == 0 || slices.ContainsFunc(i.Venues, func(venue string) bool {
 		return chartID == venue || strings.HasPrefix(chartID, venue+".")

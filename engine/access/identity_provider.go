@@ -2,9 +2,9 @@ package access
 
 import "context"
 
-// IdentityProvider authenticates people by the authorization code flow, as package oidc does. Its methods must be safe for concurrent use. An error that wraps
-// [ErrUnauthenticated] or [ErrForbidden] rejects the person; any other means that the provider is unavailable. The
-// person sees its text.
+// IdentityProvider authenticates people by the authorization code flow, as package oidc does. It must be safe for concurrent use.
+// An error that wraps [ErrUnauthenticated] or [ErrForbidden] rejects the person, and any other means that the provider is
+// unavailable. The person sees its text.
 type IdentityProvider interface {
 	// Name is shown on the button: "Sign in with …".
 	Name() string

@@ -29,7 +29,7 @@ type Key struct {
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // zero: never
 	RevokedAt time.Time `json:"revoked_at,omitzero"`
-	// LastUsedAt is when this node last authenticated a caller with the key, since the node started. Each node has its own.
+	// LastUsedAt is the key's last use on this node, since the node started.
 	LastUsedAt time.Time `json:"last_used_at,omitzero"`
 }
 
@@ -42,13 +42,12 @@ const (
 
 // NewKey is a request to create a key.
 type NewKey struct {
-	// Name identifies the key's owner. A replacement key should have the same name, so that a retry with the new key still
-	// gets the original response.
+	// Name identifies the key's owner. A replacement key should keep it, so that retries still get their original responses.
 	Name string
 	Role Role
 	// Venues limits the key to these venues; empty: all.
 	Venues []string
-	// Expires is when the key expires; zero means never.
+	// Expires is zero for never.
 	Expires time.Time
 }
 
@@ -56,8 +55,7 @@ type NewKey struct {
 type Created struct {
 	Key
 	Secret string `json:"secret"`
-	// SigningKey signs buyer tokens. The HMAC key is this string itself, not decoded. Only keys with the shop role have
-	// one.
+	// SigningKey signs buyer tokens, and is the HMAC key as it is, not decoded. Only shop keys have one.
 	SigningKey string `json:"signing_key,omitempty"`
 }
 
@@ -70,12 +68,11 @@ const (
 	maxName = 64 // characters; a key has room for them in UTF-8
 
 	idPrefix      = "key_"
-	secretPrefix  = "usk_" // lets secret scanners find it
+	secretPrefix  = "usk_" // for secret scanners
 	signingPrefix = "usig_"
 	idLength      = 12 // letters of an id after its prefix: 60 random bits
 )
 
-// checked returns a key with only the name, role and venues, in their stored form.
 func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	name := norm.NFC.String(strings.TrimSpace(n.Name)) // two keys of one name share idempotency keys
 	role, known := roleNamed(string(n.Role))
@@ -120,7 +117,7 @@ func isValidKeyName(name string) bool {
 
 func newID() string { return strings.ToLower(rand.Text()[:idLength]) }
 
-// make returns the key to store, which holds only a hash of the secret, and the secrets to show once.
+// make returns the key to store, and the secrets to show once.
 func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	key, err := n.checked(now)
 	if err != nil {
@@ -151,7 +148,7 @@ func roleList(roles []Role) string {
 	return strings.Join(all, ", ")
 }
 
-// idIn extracts the id from prefix + id + "_" + random text, without verifying the secret.
+// idIn does not verify the secret.
 func idIn(prefix, secret string) (id string, ok bool) {
 	rest, ok := strings.CutPrefix(secret, prefix)
 	if !ok || len(rest) <= idLength || rest[idLength] != '_' {

@@ -16,8 +16,8 @@ const (
 	noteEvery     = time.Hour
 )
 
-// NoteKeyless records that a call without an API key was accepted although there are API keys. It writes at most once an hour, and
-// does not wait for the write.
+// NoteKeyless records that a call without an API key was accepted although there are keys. It writes at most once an hour, in the
+// background.
 func (acc *Access) NoteKeyless() {
 	a := serviceOf(acc)
 
@@ -30,13 +30,12 @@ func (acc *Access) NoteKeyless() {
 		ctx, cancel := context.WithTimeout(a.life, 10*time.Second)
 		defer cancel()
 		if _, err := a.propose(ctx, &directory.NoteKeyless{At: now}); err != nil {
-			a.noted.CompareAndSwap(now, last) // the next call tries again
+			a.noted.CompareAndSwap(now, last)
 		}
 	}()
 }
 
-// FollowsKeyless reports whether a request with an API key may be the retry of one without. This holds until all stored responses to
-// keyless calls have expired.
+// FollowsKeyless reports whether a request with an API key may be the retry of one without, whose response is still stored.
 func (acc *Access) FollowsKeyless() (bool, error) {
 	a := serviceOf(acc)
 	ring, err := a.currentKeys()

@@ -35,30 +35,29 @@ type Access struct {
 type service struct {
 	Access
 
-	// The engine provides these fields before the first call.
 	life      context.Context // ends when the engine is closed
 	replicas  cluster
 	filer     filer
-	ready     func(context.Context) error // returns nil while the engine is open
+	ready     func(context.Context) error
 	now       func() time.Time
 	post      postFunc                                   // nil: the engine sends no mail
-	countMail func(ctx context.Context, to string) error // see CountMail; may be nil
-	audience  string                                     // the aud claim that buyers' tokens must have; "" accepts any
+	countMail func(ctx context.Context, to string) error // may be nil
+	audience  string                                     // the required aud claim; "" accepts any
 
 	ring    atomic.Pointer[ring] // the latest copy of the keys
 	used    sync.Map             // of *atomic.Int64, by key id: the last use on this node, in unix seconds
-	tokens  tokens               // verified secrets and tokens
-	signers signers              // for verifyFast
+	tokens  tokens
+	signers signers
 
 	syncMu      sync.Mutex // held during a catch-up; guards lastSync and lastSyncErr
 	lastSync    time.Time  // callers that arrived before this time share the last catch-up
 	lastSyncErr error
 
 	noted  atomic.Int64 // unix ms: when NoteKeyless last wrote
-	ending atomic.Int64 // how many calls of End still write
+	ending atomic.Int64
 }
 
-// serviceOf returns nil for a nil or zero Access, whose methods may still do what needs no state.
+// serviceOf accepts a nil Access, for methods that need no state.
 func serviceOf(acc *Access) (s *service) {
 	if acc != nil {
 		s, _ = acc.impl.(*service)
@@ -105,7 +104,7 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 		return Created{}, err
 	}
 	err = a.view(func(d *directory.Directory) {
-		if stored := d.Key(key.ID); stored != nil { // only the stored key has its time of creation
+		if stored := d.Key(key.ID); stored != nil { // only the stored key has Created
 			key = stored
 		}
 	})
@@ -113,9 +112,9 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 	return created, replicas.Applied(err)
 }
 
-// Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, a token that
-// it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group.
-// Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
+// Revoke permanently invalidates a key. After it succeeds, no call with the key, its tokens or its sessions changes anything, on
+// any node. That needs a quorum in every group. It is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus
+// errors.
 func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
@@ -160,12 +159,10 @@ func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 
 const directoryGroup = 0
 
-// view reads this node's copy of the directory, which may be behind.
 func (a *service) view(read func(*directory.Directory)) error {
 	return a.replicas.Reader(directoryGroup).ViewDirectory(read)
 }
 
-// viewFresh is view at the consistency level of ctx.
 func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)) error {
 	if err := a.ready(ctx); err != nil {
 		return err

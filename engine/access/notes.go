@@ -11,11 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// maxNote is the size of a note as a JSON string, in bytes. It leaves room for the entry's other texts.
+// maxNote bounds a note's JSON string, in bytes, to leave room for the entry's other texts.
 const maxNote = 2048
 
-// BeginNote records an action with its Note, and returns the entry's number as [Access.Begin] does.
-// Errors: *[FieldError] if the note is too long, consensus errors.
+// BeginNote is [Access.Begin] for an action with a Note. Errors: *[FieldError] if the note is too long, consensus errors.
 func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > maxNote {
 		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), maxNote)}
@@ -23,11 +22,11 @@ func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, 
 	return acc.Begin(ctx, e)
 }
 
-// Notes returns the entries of an action that have a note and were not rejected, the oldest first. They have only Number, At, Name,
-// Reason, Status and Note. It does not check the caller's permission. Errors: read errors.
+// Notes returns an action's entries that have a note and were not rejected, oldest first, with only Number, At, Name, Reason,
+// Status and Note. It checks no permission. Errors: read errors.
 //
-// The notes must be JSON objects. If seller is not empty, a note's "seller" must equal it. If venues are given, notes whose "venues"
-// lists only other venues are left out. The notes that are not selected cost nothing.
+// Notes must be JSON objects. A non-empty seller must equal a note's "seller". With venues, notes whose "venues" lists only
+// others are left out. Unselected notes cost nothing.
 func (acc *Access) Notes(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
 	a := serviceOf(acc)
 	var noted []*directory.AuditEntry

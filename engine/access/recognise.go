@@ -41,8 +41,7 @@ func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, erro
 	return identity, nil
 }
 
-// StillValid returns an error if the caller is no longer authenticated: its key or session is revoked or has expired. It is for
-// long-lived connections.
+// StillValid returns an error if the caller's key or session is now revoked or expired. It is for long-lived connections.
 func (acc *Access) StillValid(i *Identity) error {
 	a := serviceOf(acc)
 	if i == nil || i.KeyID == "" {
@@ -64,7 +63,7 @@ func (acc *Access) StillValid(i *Identity) error {
 	return nil
 }
 
-// CheckKey returns an error if the key with this id is unknown, revoked or expired. It does not count as a use of the key.
+// CheckKey returns an error if the key is unknown, revoked or expired. It does not count as a use.
 func (acc *Access) CheckKey(id string) error {
 	a := serviceOf(acc)
 	k, err := a.existingKey(id)
@@ -91,7 +90,6 @@ func validAt(k *directory.Key, now time.Time) error {
 	return nil
 }
 
-// use records a use of the key, or returns an error if the key is not valid.
 func (a *service) use(k *directory.Key) error {
 	now := a.now()
 	if err := validAt(k, now); err != nil {

@@ -11,10 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// ring is an immutable copy of the API keys, which every call reads without a lock. It is rebuilt whenever this node has applied
-// another entry of the directory's log.
+// ring is an immutable copy of the API keys, which every call reads without a lock.
 type ring struct {
-	applied uint64                    // the last log entry that this copy includes
+	applied uint64
 	keys    []*directory.Key          // in order of creation, including revoked keys
 	secret  *directory.GuestSecret    // the source of the cluster's own signing keys
 	byID    map[string]*directory.Key // includes the cluster's own signing keys, which are not API keys
@@ -30,20 +29,20 @@ func (acc *Access) HasKeys() (bool, error) {
 	return err == nil && len(r.keys) > 0, err
 }
 
-// KnowsKeys returns an ErrStarting while the engine is starting, and may not have read all keys that are in its log.
+// KnowsKeys returns an ErrStarting while the engine may not have read all keys in its log.
 func (acc *Access) KnowsKeys() error {
 	a := serviceOf(acc)
 
 	if _, ready := a.replicas.Reader(directoryGroup).Inherited(); ready {
 		return nil
 	}
-	if err := a.replicas.Reader(directoryGroup).Replaced(); err != nil { // a restored cluster has replaced this one, so it will never be ready
+	if err := a.replicas.Reader(directoryGroup).Replaced(); err != nil { // a replaced cluster will never be ready
 		return err
 	}
 	return fmt.Errorf("%w: this node has not loaded the API keys yet", outcome.ErrStarting)
 }
 
-// key returns nil for an unknown id, but only after catching up, because the key may have just been made on another node.
+// key returns nil only after catching up, because the key may be new on another node.
 func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 	k, err := a.localKey(id)
 	if k != nil || err != nil || a.replicas.Alone() {
@@ -91,7 +90,6 @@ func (a *service) readKeys() (*ring, error) {
 		return old, err
 	}
 
-	// Most entries are not about keys, and leave the indexes valid.
 	if old != nil && old.secret == r.secret && isSameSlice(old.keys, r.keys) {
 		r.byID, r.shops = old.byID, old.shops
 	} else {
@@ -126,7 +124,6 @@ func (a *service) catchUp(ctx context.Context) error {
 	}
 }
 
-// catchUpTogether reuses the result of a catch-up that began after this call arrived.
 func (a *service) catchUpTogether() error {
 	arrivedAt := time.Now()
 	a.syncMu.Lock()

@@ -40,8 +40,7 @@ const (
 	Run      Right = "run"       // block seats, cancel and refund, record external payments, run waiting rooms, verify admissions
 	Make     Right = "make"      // charts and events
 	Govern   Right = "govern"    // keys, the cluster, backups, the audit log, manually resolved payments
-	// Relay lets a gateway report the IP addresses of its callers. Even admins lack this permission, so that nobody is tempted to put
-	// an admin's key on a gateway.
+	// Relay lets a gateway report its callers' IP addresses. Admins lack it, so that nobody puts an admin's key on a gateway.
 	Relay Right = "relay"
 )
 

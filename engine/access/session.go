@@ -160,8 +160,8 @@ func (a *service) session(id string) (s *directory.Session, err error) {
 	return s, err
 }
 
-// sessionWith returns the session that has this secret or link token, even if it has ended, or nil. It catches up once, because
-// the session may have just been started on another node.
+// sessionWith returns the session of a secret or link token, even an ended one, or nil. It catches up once, because the session
+// may be new on another node.
 func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*directory.Session, error) {
 	id, ok := idIn(prefix, secret)
 	if !ok {

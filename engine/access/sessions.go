@@ -15,8 +15,8 @@ import (
 var (
 	// ErrUnknownSession means that no session has this id. One is forgotten some time after it has expired.
 	ErrUnknownSession = directory.ErrUnknownSession
-	// ErrTooManySessions means that too many sessions have been started and have not reached their end yet: in all, with one key, or
-	// by one user of the identity provider.
+	// ErrTooManySessions means that too many sessions have not reached their end: in all, of one key, or of one user of the
+	// identity provider.
 	ErrTooManySessions = directory.ErrTooManySessions
 )
 
@@ -34,8 +34,8 @@ func (a *service) started(s *directory.Session, secret string) Started {
 // NewLink is a request for a one-time link.
 type NewLink struct {
 	Person
-	// By is who asks for the link. The link and its session end when that caller's API key does. If the caller is signed in with a
-	// session, they end with the key from which that session was made, or when the caller is removed from the staff list.
+	// By is who asks for the link. The link and its session end with that caller's API key or, for a caller in a session, with
+	// its key or their removal from the staff list.
 	By *Identity
 	// Validity is how long the link can be used, and Length how long its session lasts from then on. 0 means the default.
 	Validity, Length time.Duration
@@ -62,7 +62,7 @@ func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error
 
 	// The link takes the Subject of a maker who is on the staff list, so that an admin cannot make a link that outlasts their own
 	// removal.
-	maker, _ := a.session(request.By.SessionID()) // if the directory cannot be read, the write below fails too
+	maker, _ := a.session(request.By.SessionID()) // on an error, the write below fails too
 	if maker != nil && maker.Link {
 		session.Subject = cmp.Or(maker.Subject, session.Subject)
 	}
@@ -73,8 +73,7 @@ func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error
 	return Link{describeSession(session), token}, nil
 }
 
-// makeLink turns a new session into an unused link, which is stored as a session that has not started. length counts from when
-// the link is opened, and 0 means the default.
+// makeLink turns a new session into an unused link, whose length counts from when it is opened.
 func makeLink(s *directory.Session, length time.Duration) (token string) {
 	token, s.Secret = newSecret(linkPrefix, s.ID)
 	s.Link = true
@@ -92,7 +91,6 @@ func checkLength(field string, length, limit time.Duration) error {
 	return nil
 }
 
-// keyBehind returns the id of the caller's key, or of the key behind its session, or "".
 func (a *service) keyBehind(i *Identity) (string, error) {
 	if i == nil {
 		return "", nil
@@ -100,7 +98,7 @@ func (a *service) keyBehind(i *Identity) (string, error) {
 	if i.SessionID() == "" {
 		return i.KeyID, nil
 	}
-	s, err := a.session(i.KeyID) // for a caller with a session, KeyID holds the session's id
+	s, err := a.session(i.KeyID)
 	if s == nil {
 		return "", cmp.Or(err, ErrSessionEnded)
 	}
@@ -201,7 +199,7 @@ func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
 		return err
 	}
 	// Anyone with an ended session's cookie can repeat this call forever, so do not write a revocation twice.
-	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // if the directory cannot be read, the write below fails too
+	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // on an error, the write below fails too
 		if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
 			return err
 		}

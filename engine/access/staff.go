@@ -43,8 +43,7 @@ type NewStaff struct {
 	Venues []string
 	// SessionLength is that of the session which the first link starts. 0 means the default.
 	SessionLength time.Duration
-	// By is the caller, in whose namespace IdempotencyKey is looked up. The person stays on the list if that caller's API key is
-	// revoked.
+	// By is the caller, whose namespace has IdempotencyKey. Revoking that caller's key does not remove the person.
 	By             *Identity
 	IdempotencyKey string
 }
@@ -93,7 +92,6 @@ type staffState struct {
 	sessions []*directory.Session
 }
 
-// latestStaff includes changes that were just made through other nodes.
 func (a *service) latestStaff(ctx context.Context) (state staffState, err error) {
 	if err := a.ready(ctx); err != nil {
 		return state, err
@@ -116,7 +114,7 @@ func (x staffState) byID(id string) *directory.Staff {
 	return x.find(func(p *directory.Staff) bool { return p.ID == id })
 }
 
-// hasSessions also counts unused links, and ended sessions that are not forgotten yet.
+// hasSessions counts unused links and ended sessions too.
 func (x staffState) hasSessions(staffID string) bool {
 	return staffID != "" && slices.ContainsFunc(x.sessions, (&directory.Staff{ID: staffID}).Owns)
 }
@@ -158,7 +156,7 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 	case err != nil:
 	case earlier == nil:
 		_, err = a.propose(ctx, &directory.PutStaff{Staff: *person})
-	case earlier.ID == person.ID: // this is a retry
+	case earlier.ID == person.ID:
 		person = earlier
 	default:
 		err = inventory.ErrIdempotencyMismatch
@@ -190,7 +188,7 @@ func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error
 	}
 }
 
-// tryStaffChange returns directory.ErrConflict if another change came between its read and its write.
+// tryStaffChange returns directory.ErrConflict after a concurrent change.
 func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*directory.Staff, error) {
 	state, err := a.latestStaff(ctx)
 	old := state.byID(change.StaffID)
@@ -224,7 +222,7 @@ func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
 	state, err := a.latestStaff(ctx)
 	if state.byID(staffID) != nil {
 		_, err = a.propose(ctx, &directory.RemoveStaff{ID: staffID})
-	} else if !state.hasSessions(staffID) { // with sessions, an earlier attempt may have removed the person without revoking them
+	} else if !state.hasSessions(staffID) { // an earlier attempt may have left sessions unrevoked
 		err = cmp.Or(err, ErrUnknownStaff)
 	}
 	if err != nil {

@@ -22,7 +22,7 @@ type postFunc = func(compose func(context.Context) (*mail.Message, error)) error
 func (acc *Access) UseMail(post postFunc) { serviceOf(acc).post = post }
 
 // CountMail sets the function that counts each message of MailLink against the mail limits. Its error prevents the message. Only
-// package engine calls CountMail, together with UseMail.
+// package engine calls it, with UseMail.
 //
 //go:noinline
 func (acc *Access) CountMail(count func(ctx context.Context, to string) error) {

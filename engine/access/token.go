@@ -36,7 +36,7 @@ type tokens struct {
 	current, old map[string]*Identity
 }
 
-const tokensKept = 16_384 // in each generation
+const tokensKept = 16_384 // per generation
 
 func (t *tokens) get(token string) *Identity {
 	t.mu.RLock()
@@ -156,8 +156,7 @@ func IsOurs(token string) bool {
 // IsSecret reports whether a bearer token looks like a key's secret, valid or not.
 func IsSecret(token string) bool { return strings.HasPrefix(token, secretPrefix) }
 
-// SeesOnlyPublic reports whether a caller with this bearer token would see only an event's public data, just as a caller without a
-// token does. It verifies nothing.
+// SeesOnlyPublic reports whether this bearer token shows no more of an event than no token does. It verifies nothing.
 func SeesOnlyPublic(token string) bool {
 	segments := strings.SplitN(token, ".", 3)
 	if len(segments) < 3 {

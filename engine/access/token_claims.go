@@ -31,7 +31,7 @@ type claims struct {
 	Email    string  `json:"usher_email"`   // ignored in a shop's token
 }
 
-// subject is a string, or the digits of a whole number in its place: many shops number their customers.
+// subject accepts a whole number too, because many shops number their customers.
 type subject string
 
 func (s *subject) UnmarshalJSON(data []byte) error {
@@ -42,7 +42,6 @@ func (s *subject) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*string)(s))
 }
 
-// texts is a list, or a single text in its place.
 type texts []string
 
 func (t *texts) UnmarshalJSON(data []byte) error {
@@ -54,7 +53,7 @@ func (t *texts) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*[]string)(t))
 }
 
-// malformed says why the library could not decode a JWT. It decodes the claims again with json/v2, whose errors say where they arose.
+// malformed decodes the claims again with json/v2, whose errors say where they arose.
 func malformed(token string) string {
 	_, rest, _ := strings.Cut(token, ".")
 	encoded, _, _ := strings.Cut(rest, ".")

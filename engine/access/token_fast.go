@@ -18,13 +18,13 @@ import (
 )
 
 // In an on-sale most tokens are seen once or twice, so a cache does not help, and the JWT library takes longer than the seat
-// claim itself. The fast path verifies tokens of the usual form without the library. It never rejects a token, but leaves it to
-// the library. FuzzFastPath checks that the library accepts all that is accepted here.
+// claim itself. The fast path accepts tokens of the usual form, and leaves all others to the library. FuzzFastPath checks that
+// the library accepts all that is accepted here.
 
-// signer is a JWT header with which the library has verified a token. All tokens of a shop have the same header, byte for byte.
+// signer is a verified JWT header. All tokens of a shop have the same one, byte for byte.
 type signer struct {
 	keyID, signing string
-	verifiers      sync.Pool // of *verifier
+	verifiers      sync.Pool
 }
 
 type verifier struct {
@@ -50,7 +50,7 @@ func (s *signers) get(header string) *signer {
 	return nil
 }
 
-// learn notes the header of a verified token. Of two concurrent calls one may be lost, until the next token with that header.
+// learn may lose one of two concurrent calls, until the next token with that header.
 func (s *signers) learn(token string, k *directory.Key) {
 	header, _, _ := strings.Cut(token, ".")
 	if known := s.get(header); known != nil && known.signing == k.Signing {
@@ -73,7 +73,7 @@ func (a *service) verifyFast(token string) *Identity {
 	if s == nil || len(token) > MaxToken {
 		return nil
 	}
-	ring, _ := a.currentKeys() // without keys, verify returns the error
+	ring, _ := a.currentKeys() // verify reports errors
 	key := ring.byID[s.keyID]
 	if key == nil || key.Signing != s.signing {
 		return nil
@@ -88,17 +88,16 @@ func (a *service) verifyFast(token string) *Identity {
 		return nil
 	}
 	parsed.ExpiresAt = &jwt.NumericDate{Time: exp}
-	identity, _ := parsed.identity(ring, key, a.audience, now) // verify returns the error
+	identity, _ := parsed.identity(ring, key, a.audience, now)
 	return identity
 }
 
-// signedPayload returns a token's decoded payload, or "" if its signature is not valid.
+// signedPayload returns "" if the signature is not valid.
 func (s *signer) signedPayload(token string, headerLen int) string {
 	v := s.verifiers.Get().(*verifier)
 	defer s.verifiers.Put(v)
 	text := append(v.token[:0], token...)
 
-	// The signature's fixed length gives the index of the second dot.
 	dot := len(token) - len(v.signature) - 1
 	if dot <= headerLen || text[dot] != '.' {
 		return ""
@@ -120,7 +119,6 @@ func (s *signer) signedPayload(token string, headerLen int) string {
 // numbers, booleans and null. On anything else a method empties text, the remaining input, so that all further steps fail.
 type payload struct{ text string }
 
-// read returns a zero nbf if the token has none.
 func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 	if !utf8.ValidString(p.text) || !p.skip("{") {
 		return exp, nbf, false
@@ -262,7 +260,7 @@ func (p *payload) digits() string {
 	}
 	s := p.text[:end]
 	p.text = p.text[end:]
-	hasLeadingZero := end > 1 && s[0] == '0' // JSON forbids that
+	hasLeadingZero := end > 1 && s[0] == '0' // invalid JSON
 	if end == 0 || hasLeadingZero {
 		p.text = ""
 	}

@@ -1,22 +1,11 @@
-// Package boxoffice has the calls that a venue needs around its sales. [Of] returns them for an open engine:
+// Package boxoffice has the calls that a venue needs around its sales: guest checkout, mail, money that moves without a change of
+// tickets, door lists, season passes and renewals, venue profiles, and reports. [Of] returns them for an open engine:
 //
 //	office := boxoffice.Of(e)
 //	list, err := office.DoorList(ctx, boxoffice.DoorListQuery{EventID: id})
 //
-// They come in six groups, each with an example:
-//
-//   - Guests buy without an account. [Office.GuestToken] signs them in, [Office.SendGuestCode] confirms an address, and
-//     [Office.OpenLink] brings them back from a mail. [Office.Calendar] lets them choose a date.
-//   - Mail is sent by itself. [Office.MailLog] shows what a buyer was sent, and [Office.ResendMail] sends it again.
-//   - Money can move without a change of tickets: [Office.PayOut], [Office.RefundKept], [Office.CorrectTender] and
-//     [Office.RecordDispute]. [Office.BookingHistory] tells what has happened.
-//   - The door gets its lists from [Office.DoorList] and [Office.Guests]. [Office.ReissueTickets] replaces lost tickets.
-//     Subscribers have [Office.Passes], and [Office.StartRenewals] holds their seats for the next season.
-//   - Venues have a [Office.VenueProfile], their own [Office.Integrations], and [Office.Drafts] of charts.
-//   - Reports: [Office.OnSale] has the live figures of a sale, [Office.SaleSummary] its course, and [Office.Reports] the sums.
-//
-// Selling, changing and cancelling bookings, and checking tickets in, are methods of [engine.Engine]. Its rules for callers, consistency,
-// idempotency keys and errors apply here too.
+// Selling, changing and cancelling bookings, and checking tickets in, are methods of [engine.Engine]. Its rules for callers,
+// consistency, idempotency keys and errors apply here too.
 package boxoffice
 
 import (

@@ -169,8 +169,8 @@ func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) 
 	}
 
 	// An upcoming night shows the prices at the start of its sale.
-	var cheapest progress.Category // its Left is 0 until a category is found
-	const generalSale = ""         // no channel
+	var cheapest progress.Category
+	const generalSale = ""
 	stock, err := e.ScanStock(ctx, ref, generalSale, max(now, onsale), func(category progress.Category) {
 		cheapestSoFar := cheapest.Left == 0 || category.Price < cheapest.Price
 		if category.Left > 0 && cheapestSoFar {

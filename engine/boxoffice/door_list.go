@@ -31,14 +31,14 @@ type DoorList struct {
 	Next  string        `json:"next,omitempty"`  // of the next page or, after the last one, of later changes; empty in a search
 	More  bool          `json:"more,omitempty"`  // the next page is there already
 	Reset bool          `json:"reset,omitempty"` // the list begins again, and the scanner must empty its copy first
-	// SoldAfter is set on the last page. The ids of tickets that are sold later sort after it, and all others before. An offline
-	// scanner can thus tell a ticket that is newer than its list from one that is no longer valid.
+	// SoldAfter is set on the last page. Only the ids of tickets that are sold later sort after it, so an offline scanner can
+	// tell a new ticket from one that is no longer valid.
 	SoldAfter string `json:"sold_after,omitempty"`
 	Cancelled bool   `json:"cancelled,omitempty"` // the event is cancelled, so no ticket admits
-	// SectionNames and AreaNames come with Reset. They map Ticket.Section and Ticket.AreaID to the names that buyers see.
+	// SectionNames and AreaNames come with Reset, and map Ticket.Section and Ticket.AreaID to display names.
 	SectionNames map[string]string `json:"section_names,omitempty"`
 	AreaNames    map[string]string `json:"area_names,omitempty"`
-	// Lost comes with Reset. A ticket with a valid signature and an id in one of these ranges was sold, but a restore has lost the sale.
+	// Lost comes with Reset. A validly signed ticket in one of these ranges was sold, but a restore has lost the sale.
 	Lost []TicketRange `json:"lost,omitempty"`
 }
 
@@ -54,7 +54,7 @@ type DoorBooking struct {
 	BookingCode string       `json:"booking_code,omitempty"`
 	BuyerName   string       `json:"buyer_name,omitempty"`
 	Tickets     []DoorTicket `json:"tickets"`          // the valid ones
-	Passes      []DoorPass   `json:"passes,omitempty"` // each is one code for the same seat on every night of a package
+	Passes      []DoorPass   `json:"passes,omitempty"` // the booking's season passes
 }
 
 // DoorTicket is a valid ticket with its newest scan.
@@ -70,8 +70,8 @@ type DoorScan struct {
 	Exit bool      `json:"exit,omitempty"`
 }
 
-// DoorList lists an event's bookings with their valid tickets, and then those that have changed, so that a scanner keeps its
-// copy current without downloading it again. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
+// DoorList lists an event's bookings with their valid tickets, and then those that have changed, which keeps a scanner's copy
+// current. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
 func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
 	e := instanceOf(o)
 	invalid := input.PageLimit(&q.Limit)
@@ -157,7 +157,6 @@ func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections)
 	return list, err
 }
 
-// doorBooking lists no tickets if the booking or its event is cancelled.
 func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	passes, err := doorPasses(v, booking)
 	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}

@@ -24,13 +24,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A link is an id, a dot and a signature that also covers the e-mail address it was sent to. The id names one of four targets: an
-// order, an offer from the waiting list, a turn in a waiting room, or a renewal. Reissuing tickets must end the links that were mailed
-// before.
+// A link is an id, a dot and a signature that also covers the address it was mailed to. The id names an order, an offer from the
+// waiting list, a turn in a waiting room, or a renewal. Reissuing tickets must end earlier links.
 
 const (
 	linkTokenLife = 15 * time.Minute // short, because a token outlives a correction of the address
-	// bookedOfferLife is how long the link of an offer works after it was booked, so that its page can show the tickets.
+	// bookedOfferLife keeps an offer's link working after its booking, so that its page can show the tickets.
 	bookedOfferLife = time.Hour
 )
 
@@ -38,12 +37,11 @@ type linkTarget struct {
 	guest.LinkToken
 	email        string // the address that the signature must cover
 	scope        guests.Claims
-	offerBooking string // the booking that the offer has become
+	offerBooking string
 }
 
-// OpenLink exchanges a mailed link for a buyer token, without writing to the log. The token for an order reaches only that booking,
-// and the token for a renewal only its hold and booking. The token for an offer or an admission lets the guest act in its events.
-// Errors: guest.ErrLinkInvalid, read errors.
+// OpenLink exchanges a mailed link for a buyer token, without writing to the log. An order's token reaches only that booking, a
+// renewal's only its hold and booking, and an offer's or admission's its events. Errors: guest.ErrLinkInvalid, read errors.
 func (o *Office) OpenLink(ctx context.Context, link string) (guest.LinkToken, error) {
 	e := instanceOf(o)
 	link = strings.TrimSpace(link)
@@ -92,7 +90,7 @@ func isUnknownLinkTarget(err error) bool {
 	return slices.ContainsFunc(unknown, func(target error) bool { return errors.Is(err, target) })
 }
 
-// readLinkTarget passes the target of a link's id to verify. If verify fails on a replica that lags, both are retried after a catch-up.
+// readLinkTarget retries the read and verify after a catch-up, if verify fails on a replica that lags.
 func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
 	if ticket, holder, email, ok := guests.ParseTurnID(id); ok {
 		room, n, err := e.Queues.RoomOfTicket(ctx, ticket)
@@ -120,8 +118,7 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 	return txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return verify(read(ctx, ref, n)) })
 }
 
-// checkOwnOrders rejects a link whose token would reach orders with another address, because the link may have gone to a mistyped
-// address.
+// checkOwnOrders rejects a link that would reach orders with another address, because it may have gone to a mistyped one.
 func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	own, err := e.reachedOrders(ctx, t)
 	if slices.ContainsFunc(own, func(b engine.Booking) bool {
@@ -132,8 +129,8 @@ func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	return err
 }
 
-// reachedOrders returns the guest's bookings at a link's events, of which an order's link has none. The guest has no token yet,
-// so the query runs as the empty Caller, who may read everything. More than one page at an event makes the link invalid.
+// reachedOrders reads as the empty Caller, because the guest has no token yet. More than one page of bookings at an event makes
+// the link invalid.
 func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []engine.Booking, _ error) {
 	for _, id := range t.scope.Events {
 		own, err := e.engine.Bookings(engine.WithCaller(ctx, engine.Caller{}), engine.BookingQuery{EventID: id, HolderID: t.HolderID})
@@ -145,8 +142,7 @@ func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []engi
 	return all, nil
 }
 
-// checkNotReissued keeps a link that was mailed before the booking existed from opening reissued tickets. The buyer gets a link
-// to the order instead.
+// checkNotReissued keeps a link that predates the booking from opening reissued tickets. The buyer gets a link to the order instead.
 func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error {
 	ctx = engine.WithCaller(ctx, engine.Caller{})
 	ref, n, err := e.Find(ctx, catalog.BookingID(bookingID))
@@ -277,7 +273,6 @@ func (e *instance) linkedEventWithHold(ctx context.Context, t *linkTarget) (stri
 	return "", nil
 }
 
-// eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold.
 func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget, opensHolds bool) (event string, err error) {
 	if opensHolds { // Holds are read first, since one may become a booking meanwhile.
 		event, err = e.linkedEventWithHold(ctx, t)

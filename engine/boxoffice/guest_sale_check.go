@@ -33,7 +33,6 @@ func (o *Office) CheckSale(ctx context.Context, q guest.SaleQuery) (check guest.
 	asGuest := set.GuestCheckout && !codesNeedMail
 	check.CanBuy = viaShop || asGuest
 
-	// The most serious problem comes first.
 	mailsTickets := set.MailTo != engine.MailToNobody && !set.IsStandalone()
 	switch {
 	case !set.GuestCheckout:

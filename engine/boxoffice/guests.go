@@ -27,12 +27,11 @@ import (
 
 const guestTokenLife = time.Hour
 
-// GuestToken issues a buyer token for the event's venue, without writing to the log. A returning guest gets one whatever the event's
-// settings are, in order to read their orders: the settings are checked again when a guest buys. It does not limit wrong codes;
-// package transport does.
+// GuestToken issues a buyer token for the event's venue, without writing to the log. A returning guest always gets one, to read
+// their orders: the event's settings are checked again at purchase. It does not limit wrong codes; package transport does.
 //
-// Errors: engine.ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid, access.ErrUnauthenticated for
-// an invalid refresh token, *engine.InvalidError, read errors.
+// Errors: engine.ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid,
+// access.ErrUnauthenticated for an invalid refresh token, *engine.InvalidError, read errors.
 func (o *Office) GuestToken(ctx context.Context, r guest.Request) (token guest.Token, _ error) {
 	e := instanceOf(o)
 	ref, _, err := e.Find(ctx, catalog.EventID(r.EventID))

@@ -99,9 +99,9 @@ func (o *Office) RetryMail(ctx context.Context) (int, error) {
 	return e.Outbox.ResendOrDrop(ctx, [][16]byte{webhooks.MailSubscriber}, nil, shard.AsideRetry)
 }
 
-// SendOrderLinks looks for orders with an e-mail address at a venue's coming events, and mails their links to that address. It leaves
-// out orders that get no mail. The caller does not learn whether there are any orders. Each call counts against engine.Config.MailLimits.
-// Errors: *engine.InvalidError, mail.ErrOff, guest.ErrNetworkLimit, engine.ErrOverloaded, read errors.
+// SendOrderLinks mails to an address the links of its orders at a venue's coming events, except orders that get no mail. The
+// caller does not learn whether there are any. Each call counts against engine.Config.MailLimits. Errors: *engine.InvalidError,
+// mail.ErrOff, guest.ErrNetworkLimit, engine.ErrOverloaded, read errors.
 func (o *Office) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 	e := instanceOf(o)
 	var badEmail, badLanguage error

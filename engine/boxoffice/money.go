@@ -183,9 +183,9 @@ func (o *Office) Disputes(ctx context.Context, q ledger.DisputeQuery) (ledger.Di
 	return e.Payments.ListDisputes(ctx, &q)
 }
 
-// BookingHistory returns what has happened to a booking, as far as its records tell. Two kinds of change are missing: changes of the
-// order details, and moves or cancellations of tickets for which nothing was paid or refunded. Those are only in the audit log.
-// A history names staff, so it is not for buyers. Errors: engine.ErrUnknownBooking, read errors.
+// BookingHistory returns what has happened to a booking, as far as its records tell. Changes of the order details, and moves or
+// cancellations without a payment or refund, are only in the audit log. A history names staff, so it is not for buyers. Errors:
+// engine.ErrUnknownBooking, read errors.
 func (o *Office) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
 	e := instanceOf(o)
 	if err := e.Check(ctx); err != nil {

@@ -105,7 +105,7 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 	shared, err := e.engine.Rooms().Room(ctx, sale.Event.ID)
 	for _, id := range shared.Events {
 		switch event, err := e.engine.Event(ctx, id); {
-		case errors.Is(err, engine.ErrUnknownEvent): // the event was deleted meanwhile
+		case errors.Is(err, engine.ErrUnknownEvent): // deleted meanwhile
 		case err != nil:
 			return err
 		case !event.Unpublished || id == sale.Event.ID:

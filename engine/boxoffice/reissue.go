@@ -28,16 +28,17 @@ type ReissueRequest struct {
 	EventIDs       []string // only the tickets for these events; empty: all
 }
 
-// ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
-// and check-ins stay. Links to the booking in earlier mails stop working, and the mail about this change contains a new link.
+// ReissueTickets gives tickets new ids and codes, and ends the old ones. Seats, names and check-ins stay. Links to the booking in
+// earlier mails stop working, and a new one is mailed.
 //
 // The events of a multi-event booking are changed one after the other, so retry after an error.
 //
-// The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes. After any
-// other request, the passes stay as they are, but no longer stand for the reissued tickets.
+// The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes. After
+// any other request, the passes stay as they are, but no longer stand for the reissued tickets.
 //
-// Errors: engine.ErrUnknownBooking, engine.ErrNotOfBooking, engine.ErrTicketEnded, engine.ErrEventCancelled, engine.ErrPaymentOpen while
-// a move of the booking is being paid, *engine.InvalidError, idempotency errors, and consensus errors.
+// Errors: engine.ErrUnknownBooking, engine.ErrNotOfBooking, engine.ErrTicketEnded, engine.ErrEventCancelled,
+// engine.ErrPaymentOpen while a move of the booking is being paid, *engine.InvalidError, idempotency errors, and consensus
+// errors.
 func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.Booking, error) {
 	e := instanceOf(o)
 	named := bookings.Selection{TicketIDs: r.TicketIDs}
@@ -71,13 +72,12 @@ func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.B
 	return booking, replicas.Applied(err)
 }
 
-// canReissueAtOnce reports whether one command can reissue all nights of a booking.
 func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32) (atOnce bool, _ error) {
 	soldAs, err := tickets.PackageOf(ctx, first, booking)
 	switch {
 	case err != nil:
 		return false, err
-	case soldAs != nil: // the nights of a package are always in one series
+	case soldAs != nil: // a package is always in one series
 		return true, nil
 	case first.Settings.Series == "":
 		return false, nil
@@ -94,7 +94,7 @@ func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32)
 // reissueEach commits op once for each event of a booking, and returns the first event's version.
 func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (version uint64, _ error) {
 	first := op.Event
-	const countResales = false // a ticket that is listed for resale does not count as valid
+	const countResales = false // a ticket listed for resale is not valid
 	parts, err := tickets.ByPart(engine.WithConsistency(ctx, engine.Linearizable), first, booking, r.EventIDs, r.TicketIDs, countResales)
 	if err != nil {
 		return 0, err

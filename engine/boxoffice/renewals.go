@@ -26,12 +26,12 @@ import (
 )
 
 // StartRenewals makes the group's leader hold last season's places for each subscriber, as a hold of a package that lasts until a
-// deadline. It returns at once, with a report without items. Calling it again retries the renewals whose seats could not be held or
-// whose holds have expired. It also moves the deadline of the renewals that are still held. What was paid or declined is never held
-// again.
+// deadline. It returns at once, with a report without items. Calling it again retries the renewals that could not be held or have
+// expired, and moves the deadline of those still held. What was paid or declined is never held again.
 //
 // Errors: engine.ErrUnknownEvent, also for a night of either season that is out of the caller's scope; engine.ErrUnknownPackage;
-// *engine.InvalidError; engine.ErrNotOnSale if the package is incomplete or has no nights left; idempotency errors; consensus errors.
+// *engine.InvalidError; engine.ErrNotOnSale if the package is incomplete or has no nights left; idempotency errors; consensus
+// errors.
 func (o *Office) StartRenewals(ctx context.Context, r renewal.Request) (renewal.Report, error) {
 	e := instanceOf(o)
 	ref, _, err := e.Find(ctx, catalog.EventID(r.EventID), input.Required("from_event_id", r.FromEventID != ""), input.Required("deadline", r.Deadline != ""))
@@ -83,7 +83,6 @@ func (o *Office) Renewals(ctx context.Context, q renewal.Query) (renewal.Report,
 	return e.renewalReport(replicas.OneRead(ctx), ref, &q)
 }
 
-// itemBytes estimates the memory that a renewal.Item takes.
 const itemBytes = 1 << 10
 
 func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *renewal.Query) (none renewal.Report, _ error) {

@@ -28,7 +28,7 @@ func (x *Index) Apart() []bool {
 	var neighbours neighbourhood
 	for _, row := range x.rows {
 		seats := x.chart.Sections[row.section].Rows[row.row].Seats
-		scratch = append(scratch[:0], gaps[row.from+1:row.to]...) // a copy, because median sorts it
+		scratch = append(scratch[:0], gaps[row.from+1:row.to]...) // median sorts it
 		usual := min(median(scratch), maxUsualGap)
 		mayHaveStrips := neighbours.loadIfBent(seats)
 		for k := 1; k < len(seats); k++ {
@@ -61,7 +61,6 @@ func (h *neighbourhood) loadIfBent(seats []Seat) bool {
 	return true
 }
 
-// sitsBehind reports whether seats k−1 and k of the loaded row are close, and yet not neighbours.
 func (h *neighbourhood) sitsBehind(k int, gap float64) bool {
 	isClose := gap > 0 && gap <= maxGap*h.medianGap
 	return isClose && !h.touch(k-1, k)
@@ -80,8 +79,8 @@ func (s *Seat) distance(t *Seat) float64 {
 
 func (s *Seat) hasBothCoordinates() bool { return s.X != nil && s.Y != nil }
 
-// hypot is math.Hypot as amd64 computes it. On arm64, math.Hypot fuses a product and a sum, so the last bit can differ, and with it
-// whether a gap of exactly 1.5 seats is an aisle. The conversion to float64 prevents that fusion.
+// hypot is math.Hypot as amd64 computes it. arm64 fuses a product and a sum, which can change whether a gap of exactly 1.5 seats
+// is an aisle. The conversion to float64 prevents that.
 func hypot(x, y float64) float64 {
 	long := max(math.Abs(x), math.Abs(y))
 	short := min(math.Abs(x), math.Abs(y))
@@ -113,7 +112,7 @@ func fromTheMiddle(seats []Seat, k int) bool {
 		return n
 	}
 	left, right := number(k-1), number(k)
-	areOneAndTwo := left*right == 2 && left+right == 3 // in either order
+	areOneAndTwo := left*right == 2 && left+right == 3
 	if !areOneAndTwo {
 		return false
 	}

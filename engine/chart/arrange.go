@@ -2,16 +2,15 @@ package chart
 
 import "context"
 
-// longestRow is the longest row that Arrange reorders, because the work is quadratic in the row's length. The limit is
-// lower in charts of more than 100,000 seats, so that even the worst chart takes only a few seconds.
+// longestRow bounds Arrange, whose work is quadratic in a row's length. Above 100,000 seats the limit falls, so that the worst
+// chart takes only seconds.
 const longestRow = 1000
 
-// Arrange sorts the seats of each row into their physical order, from one end to the other. Imported lists often have
-// another order: odd numbers before even ones, or numbers sorted as text.
+// Arrange sorts the seats of each row into their physical order, since imported lists often have another, such as odd numbers first.
 //
-// A row keeps its order if that order already leads along the row, whatever its shape and direction. This includes curves, horseshoes and round
-// tables. The order changes only if that brings more neighbours together or, in a straight row, shortens the path. Seats in several strips follow each
-// other strip by strip. Rows with a seat that has no coordinates, and rows of more than 1,000 seats, keep their order.
+// An order that already leads along the row stays, whatever the row's shape and direction. It changes only if that brings more
+// neighbours together or, in a straight row, shortens the path. A row drawn as several strips, one behind another, is ordered
+// strip by strip. Rows with a seat without coordinates, or with more than 1,000 seats, keep their order.
 //
 // The result depends on the chart alone, and a second call changes nothing.
 func (c *Chart) Arrange() { _ = c.ArrangeContext(context.Background()) }
@@ -19,7 +18,7 @@ func (c *Chart) Arrange() { _ = c.ArrangeContext(context.Background()) }
 // ArrangeContext is like Arrange, but stops when ctx ends, and returns its error.
 func (c *Chart) ArrangeContext(ctx context.Context) error {
 	var w walk
-	longest := min(longestRow, 100_000*longestRow/max(1, c.Seats())) // lower in a huge chart: see longestRow
+	longest := min(longestRow, 100_000*longestRow/max(1, c.Seats()))
 	for i := range c.Sections {
 		for j := range c.Sections[i].Rows {
 			if seats := c.Sections[i].Rows[j].Seats; len(seats) > 2 && len(seats) <= longest {
@@ -39,11 +38,10 @@ type walk struct {
 	neighbourhood
 	links [][2]int // each seat's neighbours in its chain, or noSeat
 	ends  []int    // for a seat at one end of a chain: the seat at the other end
-	order []int    // the best order found
+	order []int
 	seats []Seat
 }
 
-// load reports whether another order could be better than the row's current one.
 func (w *walk) load(seats []Seat) bool {
 	if !w.locate(seats) || straight(w.at) {
 		return false
@@ -74,7 +72,7 @@ func (w *walk) apply(seats []Seat) {
 	}
 }
 
-// gaps counts the seats that do not sit beside the seat before them. A nil order is the row's current one.
+// gaps counts consecutive seats that are not neighbours. A nil order is the current one.
 func (w *walk) gaps(order []int) (n int) {
 	for k := 1; k < len(w.at); k++ {
 		i := k - 1

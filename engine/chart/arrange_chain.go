@@ -8,7 +8,6 @@ import (
 
 const noSeat = -1
 
-// chain links seats that sit beside each other, the closest pairs first.
 func (w *walk) chain() {
 	w.links = w.links[:0]
 	w.ends = w.ends[:0]
@@ -24,7 +23,6 @@ func (w *walk) chain() {
 	}
 }
 
-// link joins two chains at their end seats a and b.
 func (w *walk) link(a, b int) {
 	w.addNeighbour(a, b)
 	w.addNeighbour(b, a)
@@ -41,8 +39,7 @@ func (w *walk) addNeighbour(seat, neighbour int) {
 	}
 }
 
-// turnsBack reports whether a path that leaves one chain at a and enters another at b would run back alongside the first. The two chains are then
-// separate strips, one behind the other.
+// turnsBack reports whether joining two chains at a and b would run back alongside the first, as with strips one behind the other.
 func (w *walk) turnsBack(a, b int) bool {
 	before := w.links[a][0]
 	after := w.links[b][0]
@@ -102,7 +99,6 @@ func (w *walk) farthest(seats []int) (first, last int) {
 	return first, last
 }
 
-// follow returns the path through all chains that starts at seat, which is the end of one of them.
 func (w *walk) follow(seat int, ends []int) []int {
 	order := make([]int, 0, len(w.at))
 	left := slices.Clone(ends)
@@ -132,7 +128,7 @@ func (w *walk) appendChain(order []int, start int) []int {
 	return order
 }
 
-// next returns the seat in left that is closest to end. Seats from which the path would turn back come last.
+// next prefers seats from which the path does not turn back.
 func (w *walk) next(end int, left []int) int {
 	best := left[0]
 	bestDistance := math.Inf(1)

@@ -16,7 +16,7 @@ const (
 	MaxCoordinate = 1e9
 )
 
-// Chart is a complete seat map. Seats are numbered in chart order: the order of Sections, then of their Rows, then of the Seats in each row.
+// Chart is a complete seat map. Chart order is that of Sections, then Rows, then Seats.
 type Chart struct {
 	Name        string
 	Categories  []Category
@@ -36,7 +36,7 @@ type Category struct {
 	DisplayName string // what buyers see; empty: Name
 }
 
-// Section is a block of seats. X and Y are the position of its label; Layout sets them to the middle of the seats if they are nil.
+// Section is a block of seats. X and Y position its label; if nil, Layout sets them to the middle of the seats.
 type Section struct {
 	Name        string // unique in the chart
 	X, Y        *float64
@@ -56,8 +56,7 @@ type Row struct {
 	Seats []Seat
 }
 
-// RowKind says what buyers call a row that is not an ordinary one: "Table 4" instead of "row 4". Like View, it is a number
-// because that fits into the padding of Row.
+// RowKind says what buyers call a row: "Table 4" instead of "row 4". It is a number because that fits into the padding of Row.
 type RowKind uint8
 
 // The kinds of rows. A booth is a row of one seat.
@@ -98,8 +97,8 @@ type Area struct {
 	Category string
 	X, Y     *float64
 	Floor    string // see Section.Floor
-	// Units names the area's places, such as the rooms of one type, so that they can be assigned to bookings. The names follow the rules
-	// for SeatID, and are unique among the chart's units. There are none, or at least Capacity.
+	// Units names the area's places, such as rooms, for assignment to bookings. Names follow the rules for SeatID, and are unique
+	// among the chart's units. There are none, or at least Capacity.
 	Units []string
 }
 

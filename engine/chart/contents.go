@@ -1,6 +1,6 @@
 package chart
 
-// Contents summarizes a chart in numbers that users can check against their venue.
+// Contents summarizes a chart in numbers.
 type Contents struct {
 	SeatCount
 	Rows       int                `json:"rows"`
@@ -10,7 +10,7 @@ type Contents struct {
 	Drawings   int                `json:"drawings,omitempty"`
 }
 
-// SeatCount counts Seats, and how many of them are Accessible, Companion and RestrictedView ones.
+// SeatCount counts seats, in all and by flag.
 type SeatCount struct {
 	Seats          int `json:"seats"`
 	Accessible     int `json:"accessible"`

@@ -7,10 +7,9 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// Decode parses Usher's JSON format. If the document is well formed, it returns the chart as written, without
-// validating it. Otherwise it returns a *BadChart that lists the structural errors (unknown, duplicate or missing
-// fields, and wrong types) and whatever Validate finds in the rest. Invalid JSON, or data after the chart, is reported
-// as one problem with its line and column. Decode does not retain data.
+// Decode parses Usher's JSON format, and returns a well-formed chart without validating it. Otherwise it returns a *BadChart with
+// the structural errors (unknown, duplicate or missing fields, and wrong types) and whatever Validate finds in the rest. Invalid
+// JSON or trailing data is one problem, with its line and column. Decode does not retain data.
 func Decode(data []byte) (*Chart, error) {
 	const lenient = false
 	r, malformed := jsonread.New(data, lenient)
@@ -109,7 +108,6 @@ func readRowKind(r *jsonread.Reader) RowKind {
 	return RowKind(i)
 }
 
-// orZero ignores a missing coordinate, which the reader has already reported.
 func orZero(v *float64) float64 {
 	if v == nil {
 		return 0
@@ -125,9 +123,8 @@ func problemsOf(noted []jsonread.Problem) []Problem {
 	return problems
 }
 
-// ValidateBeyond validates a chart whose parsing has found the problems in structural, and returns only further ones. name must
-// describe locations as structural does. It omits problems at or inside the location of a structural problem, and those that
-// merely follow from one, such as unknown categories after an unreadable list of categories.
+// ValidateBeyond validates a chart whose parsing has found the problems in structural. It omits problems at or inside their
+// locations, and those that merely follow from them. name must describe locations as structural does.
 func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []Problem {
 	reported := map[string]bool{}
 	categoriesRead := true

@@ -14,11 +14,10 @@ const (
 	MaxImagePixels = 32_000_000 // of all data: URLs together. A browser needs 4 bytes for each pixel
 )
 
-// A Drawing is something on the seat map that is not sold: a stage, a wall, the top of a table, a sign. It is data, never markup.
-// Drawings are painted in the order of Chart.Drawings, under the seats. Lengths are in the units of the chart's coordinates.
+// A Drawing is something on the seat map that is not sold, such as a stage. It is data, never markup. Drawings are painted in
+// order, under the seats, in the chart's coordinates.
 //
-// Kind determines which fields a drawing needs and may have; the table kindFields lists them. Where a colour, StrokeWidth or TextSize is
-// absent, the seat map's theme decides.
+// kindFields lists the fields of each Kind. The seat map's theme supplies an absent colour, StrokeWidth or TextSize.
 type Drawing struct {
 	Kind  DrawingKind
 	Role  Role
@@ -88,8 +87,8 @@ func (s Section) hasPresentation() bool {
 	return s.DisplayName != "" || s.Unnamed || slices.ContainsFunc(s.Rows, hasKind)
 }
 
-// Plain returns a copy of the chart without the details that only affect its display: drawings, display names, the kinds of rows and
-// Section.Unnamed. The copy sells the same seats in the same order. The two charts share their seats and areas.
+// Plain returns a copy without drawings, display names, kinds of rows and Section.Unnamed, which only affect display. The two
+// charts share their seats and areas, in the same order.
 func (c *Chart) Plain() *Chart {
 	plain := *c
 	plain.Drawings = nil
@@ -110,8 +109,7 @@ func (c *Chart) Plain() *Chart {
 	return &plain
 }
 
-// LongColor converts a CSS colour name, "#rgb" or "#RRGGBB" to "#rrggbb", as drawings need it. ok is false for anything
-// else, which is returned unchanged.
+// LongColor converts a CSS colour name, "#rgb" or "#RRGGBB" to "#rrggbb". It returns anything else unchanged, with false.
 func LongColor(color string) (long string, ok bool) {
 	hex := color
 	if !strings.HasPrefix(hex, "#") {

@@ -10,9 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/picture"
 )
 
-// CheckImage returns an error if a string is not a valid URL of an image drawing. A valid one begins with https://, is a path on
-// the origin of the page that shows the chart, or is a base64 data: URL of a PNG, JPEG or WebP file. An SVG file is markup, and
-// cannot be part of a chart. Only browsers fetch the URL.
+// CheckImage validates an image drawing's URL: https://, a path on the origin of the page that shows the chart, or a base64 data:
+// URL of a PNG, JPEG or WebP file. SVG is markup, and not allowed. Only browsers fetch the URL.
 func CheckImage(address string) error {
 	rest, inline := strings.CutPrefix(address, "data:")
 	if !inline {

@@ -17,7 +17,6 @@ func (c *Chart) owners() owners {
 	return o
 }
 
-// floor returns the floor of a drawing's owner, or false if it has none.
 func (o owners) floor(d *Drawing) (string, bool) {
 	ownedBySection := d.Role == RoleSection || d.Role == RoleTable
 	if s := o.sections[d.Section]; s != nil && ownedBySection {

@@ -149,7 +149,7 @@ func (v *checker) points(p Place, d *Drawing) {
 type references struct {
 	owners
 	floors map[string]bool
-	rows   map[*Section]map[string]bool // filled lazily by hasRow
+	rows   map[*Section]map[string]bool
 }
 
 func (r references) hasRow(s *Section, name string) bool {

@@ -41,7 +41,7 @@ func (c *Chart) CheckDuplicates(name func(Place) string) error {
 	return bad(v.problems)
 }
 
-// rowsByLook groups the rows that a ticket does not tell apart, in chart order.
+// rowsByLook groups the rows that a ticket does not tell apart.
 func (c *Chart) rowsByLook() (groups [][]Place) {
 	type label struct{ floor, section, row string }
 	groupOf := map[label]int{}

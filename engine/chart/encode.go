@@ -7,11 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// Encode returns the chart in its canonical form: Usher's JSON without white space, with fields in a fixed order and
-// coordinates rounded to two decimals. Absent optional fields, false flags, and empty lists of focal points and
-// drawings are omitted. Equal charts give equal bytes on every machine, and Decode(Encode(c)) encodes to the same bytes
-// again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is not finite is
-// omitted, and invalid UTF-8 becomes U+FFFD.
+// Encode returns the chart's canonical form: Usher's JSON without white space, with fields in a fixed order and coordinates
+// rounded to two decimals. It omits absent optional fields, false flags, and empty lists of focal points and drawings. Equal
+// charts give equal bytes on every machine, also after Decode. In an invalid chart, a coordinate that is not finite is omitted,
+// and invalid UTF-8 becomes U+FFFD.
 func (c *Chart) Encode() []byte {
 	const baseBytes, bytesPerSeat = 256, 96
 	e := encoder(make([]byte, 0, baseBytes+bytesPerSeat*c.Seats()))
@@ -159,7 +158,6 @@ func (e *encoder) comma() {
 func (e *encoder) open(bracket byte)  { *e = append(*e, bracket) }
 func (e *encoder) close(bracket byte) { *e = append(*e, bracket) }
 
-// quote escapes only what JSON requires.
 func (e *encoder) quote(s string) {
 	const hex = "0123456789abcdef"
 	*e = append(*e, '"')
@@ -172,7 +170,7 @@ func (e *encoder) quote(s string) {
 			*e = append(*e, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
 		case c < utf8.RuneSelf:
 			*e = append(*e, c)
-		default: // an invalid byte becomes U+FFFD
+		default:
 			r, size := utf8.DecodeRuneInString(s[i:])
 			*e = utf8.AppendRune(*e, r)
 			i += size - 1

@@ -1,7 +1,6 @@
 package chart
 
-// Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name
-// them. It returns nil for a chart without floors. Floors may overlap, so positions on different floors can be equal.
+// Floors returns the chart's floors in the order in which its sections and then its areas first name them, or nil. Floors may overlap.
 func (c *Chart) Floors() (floors []string) {
 	seen := map[string]bool{"": true}
 	c.eachFloor(func(_ Place, floor string) {
@@ -22,8 +21,7 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it must be called on the result of
-// [Index.Shown].
+// Floor returns seat i's floor, or "" in a chart without floors. Call it on the result of [Index.Shown].
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
 // floors requires all sections and areas to name a floor, or none, because buyers choose a floor by its name.

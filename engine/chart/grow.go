@@ -9,20 +9,20 @@ import (
 	"slices"
 )
 
-// Grown is the chart of an event that is on sale, with stable numbers for its seats, areas, categories and sections. Initially,
-// an item's number is its position, its index in chart order. When the event moves to another chart, existing items keep their
-// numbers and new ones are appended. A removed seat keeps its number too, because cancelled bookings still refer to it.
+// Grown is an event's chart with stable numbers for its seats, areas, categories and sections. Numbers begin as positions in
+// chart order. When the event moves to another chart, items keep their numbers and new ones are appended. A removed seat keeps
+// its number too, because cancelled bookings refer to it.
 type Grown struct {
 	shown *Index
-	seats []uint32 // the number of each seat, in chart order
-	areas []uint32 // the number of each area
+	seats []uint32 // numbers, in chart order
+	areas []uint32 // numbers, in chart order
 	memory
 }
 
 // memory is the part of a Grown that cannot be derived from the chart. Memo stores it as JSON.
 type memory struct {
-	Seats      uint32     `json:"seats"`                // how many seat numbers have been assigned
-	Areas      uint32     `json:"areas,omitempty"`      // how many area numbers have been assigned
+	Seats      uint32     `json:"seats"`                // numbers assigned so far
+	Areas      uint32     `json:"areas,omitempty"`      // numbers assigned so far
 	Order      []uint32   `json:"order,omitempty"`      // a copy of Grown.areas; set only in the JSON
 	Categories []string   `json:"categories,omitempty"` // by number, including those no longer in the chart
 	Sections   []string   `json:"sections,omitempty"`   // by number, including those no longer in the chart
@@ -74,11 +74,11 @@ var (
 	ErrTooMany   = errors.New("chart: too many seats")
 )
 
-// Grow returns the new chart, keeping the numbers of the seats and areas that remain. They are matched by id, after
-// mapping former ids through renamed. A seat that was removed and is added back gets its former number.
+// Grow returns the new chart. Seats and areas keep their numbers by id, after mapping former ids through renamed, even if they
+// were removed and come back.
 //
-// categories maps former names to distinct new ones. A renamed category keeps its number. If another category already has the new name
-// and keeps it, the two merge, and use that other category's number.
+// categories maps former names to distinct new ones. A renamed category keeps its number, unless it merges into another that has
+// and keeps the new name.
 func (g *Grown) Grow(x *Index, renamed, categories map[string]string) (*Grown, error) {
 	old := g.Index()
 	byPosition := NewGrown(x)
@@ -249,7 +249,7 @@ func (g *Grown) Memo() []byte {
 	m.Order = g.areas
 	doc, err := json.Marshal(m)
 	if err != nil {
-		panic(err) // unreachable: there are only numbers and strings
+		panic(err)
 	}
 	return doc
 }

@@ -7,26 +7,26 @@ import (
 	"sync"
 )
 
-// Index numbers a chart's seats 0…Len()−1 in chart order and finds them by id. It is built once per chart, never changes, and is safe for concurrent
-// use. It points into the chart, which must not change afterwards.
+// Index numbers a chart's seats 0…Len()−1 in chart order and finds them by id. It is immutable and safe for concurrent use. It
+// points into the chart, which must not change.
 type Index struct {
 	chart    *Chart
 	find     *seatTable
-	seats    []*Seat   // by number
+	seats    []*Seat
 	rows     []rowSpan // ascending; empty rows are left out
 	sections map[string]span
 	areas    map[string]int
 
-	categoryEnds []uint32 // where each run of CategoryRuns ends; ascending
+	categoryEnds []uint32 // for CategoryRuns; ascending
 
 	extentsOnce sync.Once
-	extents     []RowExtent // made by the first call of RowExtents
+	extents     []RowExtent
 
 	// numbered is set only by Grown.Index, whose seats are not numbered in chart order. rows and sections are then empty.
 	numbered *numbering
 }
 
-// span is the range of seats from ≤ i < to.
+// span is the range from ≤ i < to.
 type span struct{ from, to uint32 }
 
 type rowSpan struct {
@@ -34,8 +34,7 @@ type rowSpan struct {
 	section, row int
 }
 
-// NewIndex numbers the seats of a valid chart. If an id or name occurs twice, which a valid chart excludes, the first
-// one wins.
+// NewIndex numbers the seats of a valid chart. Of duplicate ids or names, the first wins.
 func NewIndex(c *Chart) *Index {
 	n := c.Seats()
 	x := &Index{
@@ -82,11 +81,11 @@ func (x *Index) addRow(i, j int) {
 // Len returns the number of seats.
 func (x *Index) Len() int { return len(x.seats) }
 
-// Find returns the number of the seat with this id, or false if the chart has none. It costs one hash look-up and allocates nothing.
+// Find returns the number of the seat with this id, without allocating.
 func (x *Index) Find(seatID string) (uint32, bool) { return x.find.find(seatID) }
 
-// FindAll looks up many ids at once. It writes their numbers to seats, which must be as long as ids, and NoSeat for unknown ids. This
-// is faster than separate calls of Find, because the CPU overlaps the cache misses.
+// FindAll writes the numbers of ids to seats, which must be as long, with NoSeat for unknown ids. It is faster than calls of
+// Find, because their cache misses overlap.
 func (x *Index) FindAll(ids []string, seats []uint32) { x.find.findAll(ids, seats) }
 
 // NoSeat is the seat number that means "none".
@@ -101,8 +100,7 @@ func (x *Index) Seat(i uint32) *Seat { return x.seats[i] }
 // Category returns the name of seat i's category.
 func (x *Index) Category(i uint32) string { return x.seats[i].Category }
 
-// CategoryRuns divides all seats, in order, into runs from ≤ i < to that have one category. Neighbours mostly share a category, so
-// this is much faster than a visit to each seat.
+// CategoryRuns divides all seats, in order, into runs from ≤ i < to of one category, which is much faster than visiting each seat.
 func (x *Index) CategoryRuns() iter.Seq2[uint32, uint32] {
 	return func(yield func(from, to uint32) bool) {
 		from := uint32(0)
@@ -143,28 +141,26 @@ func (x *Index) Row(i uint32) string {
 	return x.chart.Sections[r.section].Rows[r.row].Name
 }
 
-// SoldWhole reports whether seat i's row is only sold as a whole. Like RowRange, it must be called on the index that
-// Shown returns.
+// SoldWhole reports whether seat i's row is only sold as a whole. Call it on the result of Shown.
 func (x *Index) SoldWhole(i uint32) bool {
 	r := x.rowOf(i)
 	return x.chart.Sections[r.section].Rows[r.row].Whole
 }
 
-// RowRange returns the seats, from ≤ s < to, of the row that contains seat i. Consecutive seats are neighbours. Like
-// SectionRange and SectionStarts, it must be called on the index that Shown returns.
+// RowRange returns the seats from ≤ s < to of seat i's row. Consecutive seats are neighbours. Call it on the result of Shown,
+// like SectionRange and SectionStarts.
 func (x *Index) RowRange(i uint32) (from, to uint32) {
 	r := x.rowOf(i)
 	return r.from, r.to
 }
 
-// RowExtent is a row, with the seats From ≤ i < To, and the smallest rectangle that contains their coordinates.
+// RowExtent is the bounding box of a row with the seats From ≤ i < To.
 type RowExtent struct {
 	From, To               uint32
 	MinX, MinY, MaxX, MaxY float64 // in the units of Seat.X and Seat.Y
 }
 
-// RowExtents returns the rows that have seats, in chart order. The caller must not change them. Like RowRange, it must be called on
-// the index that Shown returns.
+// RowExtents returns the rows that have seats, in chart order. The caller must not change them. Call it on the result of Shown.
 func (x *Index) RowExtents() []RowExtent {
 	x.extentsOnce.Do(func() {
 		x.extents = make([]RowExtent, len(x.rows))
@@ -189,13 +185,13 @@ func (x *Index) Coordinates(i uint32) (float64, float64) {
 	return *seat.X, *seat.Y
 }
 
-// SectionRange returns the seats of a section, from ≤ i < to, or false if the chart has no such section. In chart order a section's seats are always consecutive.
+// SectionRange returns the seats from ≤ i < to of a section, if it exists.
 func (x *Index) SectionRange(name string) (from, to uint32, ok bool) {
 	s, ok := x.sections[name]
 	return s.from, s.to, ok
 }
 
-// SectionStarts returns the first seat of each section, in chart order and therefore ascending. A section without seats starts where the next one does.
+// SectionStarts returns the first seat of each section, ascending. A section without seats starts where the next one does.
 func (x *Index) SectionStarts() []uint32 {
 	starts := make([]uint32, len(x.chart.Sections))
 	n := 0
@@ -209,7 +205,7 @@ func (x *Index) SectionStarts() []uint32 {
 // Areas returns the chart's standing areas in chart order, which is also their numbering in live frames. The caller must not change them.
 func (x *Index) Areas() []Area { return x.chart.Areas }
 
-// FindArea returns the index of an area in Areas, or false if there is none with this id.
+// FindArea returns the index of an area in Areas, if it exists.
 func (x *Index) FindArea(areaID string) (int, bool) {
 	i, ok := x.areas[areaID]
 	return i, ok

@@ -9,23 +9,19 @@ const (
 	Aisle     = 20.0 // between neighbouring sections and between tiers, in addition to a seat's own width
 )
 
-// Layout fills in missing coordinates. The same chart always gets the same ones.
+// Layout fills in missing coordinates, deterministically and with two decimals.
 //
-//   - A chart without any coordinates is drawn as a stadium if the names or the number of its sections suggest one (see
-//     sides), with the rows facing a pitch in the middle. Otherwise it is drawn as a hall with the stage at the top. A
-//     missing number within a row leaves a gap.
-//   - Sections without coordinates, in a chart where others have them, are drawn as a hall below the rest of their floor. A section in which only some seats have
-//     coordinates is not valid and stays as it is.
-//   - Areas without coordinates are placed on the pitch, or below everything else on their floor.
-//   - In a hall, each floor is placed behind the previous one, like a balcony, so that distance from the stage still
-//     ranks the seats.
-//   - A section's own x and y become the middle of its seats. A chart without a focal point gets one: the middle of the pitch, the stage, or, if the
-//     seats already had coordinates, the middle of everything.
-//   - Drawings stay where they are. A drawing of a section, table or area gets the floor of what it refers to.
+//   - A chart without any is drawn as a stadium if the names or the number of its sections suggest one, and otherwise as a
+//     hall with the stage at the top. A missing number within a row leaves a gap.
+//   - If other sections have coordinates, those without are drawn as a hall below the rest of their floor. A section in which
+//     only some seats have them is invalid, and stays as it is.
+//   - Areas are placed on the pitch, or below everything else on their floor.
+//   - In a hall, each floor is behind the previous one, so that distance from the stage still ranks the seats.
+//   - A section's x and y become the middle of its seats. A missing focal point becomes the middle of the pitch, the stage or,
+//     if the seats had coordinates, the middle of everything.
+//   - Drawings do not move, but get the floor of what they refer to.
 //
-// Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout arranges there share
-// a position.
-// All new coordinates have two decimals.
+// Sections of a floor never overlap, and no two seats that Layout arranges there share a position.
 func (c *Chart) Layout() {
 	var unplaced []*Section
 	drawn := emptyBox()
@@ -53,7 +49,6 @@ func (c *Chart) Layout() {
 	c.arrangeDrawings()
 }
 
-// layoutFromScratch draws a chart without any coordinates, facing its focal point if it has one.
 func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	p := draw(unplaced)
 	if len(c.FocalPoints) > 0 {
@@ -98,7 +93,7 @@ func (c *Chart) arrangeOnPitch(pitch box) {
 func (c *Chart) arrangeAreas() {
 	const step = 200.0
 	boundsOf := c.floorBounds()
-	next := map[string]float64{} // for each floor, the left edge of its next area
+	next := map[string]float64{}
 	for i := range c.Areas {
 		if a := &c.Areas[i]; a.X == nil && a.Y == nil {
 			all := boundsOf(a.Floor)
@@ -159,7 +154,6 @@ func coordinates(x, y float64) (*float64, *float64) {
 
 type box struct{ left, top, right, bottom float64 }
 
-// emptyBox has infinite, inverted edges, so that the first point sets all of them.
 func emptyBox() box {
 	return box{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
 }

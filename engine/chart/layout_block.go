@@ -7,11 +7,11 @@ import (
 // A block is a section measured in seats and rows.
 type block struct {
 	section *Section
-	strips  []strip // the rows that have seats
-	width   int     // of the widest row, in seats
-	depth   int     // in rows from the front to the last one, including gaps
-	numbers bool    // the row names are numbers that rise or fall throughout
-	lowest  int     // the lowest row number
+	strips  []strip
+	width   int  // of the widest row, in seats
+	depth   int  // in rows from the front to the last one, including gaps
+	numbers bool // the row names are numbers that rise or fall throughout
+	lowest  int  // the lowest row number
 
 	// These fields are set only in a stadium: see curve.
 	from, to float64 // positions along the front line

@@ -50,7 +50,6 @@ func runLength(tier []*block) float64 {
 	return sum
 }
 
-// halfLength returns half the shortest straight piece on which every tier of the sides fits.
 func halfLength(radius float64, sides ...stand) float64 {
 	const shortest = 100.0
 	longest := shortest
@@ -110,13 +109,12 @@ func (s *stand) arrange(c curve) {
 
 // widestAisle returns at most 2 × Aisle, because sections farther apart would look like separate stands.
 func (c curve) widestAisle(tier []*block) float64 {
-	// bisect finds a smallest value, so search for the amount by which the aisle is less than 3 × Aisle.
+	// bisect finds a minimum, so search for the shortfall from 3 × Aisle.
 	return 3*Aisle - bisect(Aisle, 2*Aisle, func(less float64) bool {
 		return c.fits(tier, 3*Aisle-less)
 	})
 }
 
-// fits leaves half an aisle at each end of the side.
 func (c curve) fits(tier []*block, aisle float64) bool {
 	start := -c.limit() + aisle/2
 	end := c.run(tier, 0, start, aisle)
@@ -140,7 +138,6 @@ func skyline(blocks []*block, from, to float64) float64 {
 	return behind
 }
 
-// draw centres each row in its section's piece of the side.
 func (s *stand) draw(p *plan, c curve) {
 	for _, tier := range s.tiers {
 		for _, section := range tier {

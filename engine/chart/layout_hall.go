@@ -84,7 +84,6 @@ func groupSideBySide(sections []*Section) [][]*block {
 	return all
 }
 
-// sideways lists the words for sections that stand side by side.
 var sideways = map[string]bool{
 	"left": true, "right": true, "center": true, "centre": true, "middle": true,
 	"links": true, "rechts": true, "mitte": true,

@@ -32,9 +32,8 @@ type stand struct {
 
 type stadium [4]stand
 
-// sides assigns a stadium's sections to the sides of the pitch, clockwise in chart order. around is nil unless names with points
-// of the compass cover two opposite sides, or there are at least 12 sections and 5,000 seats. In the first case, beside lists the
-// sections with other names.
+// sides returns a nil around unless the names cover two opposite points of the compass, or there are at least 12 sections and
+// 5,000 seats. beside lists the sections whose names fit no side.
 func sides(sections []*Section) (around *stadium, beside []*Section) {
 	around = new(stadium)
 	seats := 0
@@ -104,7 +103,6 @@ func tierOf(tail string) string {
 	return ""
 }
 
-// wordsForSection do not name a tier.
 var wordsForSection = []string{"block", "section", "sector", "stand", "tribune", "sektor", "bloc", "secteur", "bloque"}
 
 // add keeps the unnamed tier in front, and the others in order of appearance.
@@ -142,7 +140,6 @@ func spreadOverSides(sections []*Section) *stadium {
 		all.add(tier, measure(s))
 	}
 
-	// Each section goes to the side where its middle falls.
 	for i, tier := range all.tiers {
 		total := 0
 		widthBefore := 0

@@ -6,18 +6,16 @@ import (
 	"slices"
 )
 
-// maxGap is the largest distance, as a multiple of the usual one, at which two seats sit beside each other. A missing seat doubles the distance, and
-// an aisle adds more.
+// maxGap is the largest distance between neighbours, in usual gaps. A missing seat doubles the distance.
 const maxGap = 1.5
 
-// neighbourhood finds which seats of one row sit beside each other, from their coordinates alone. A seat is its index in the row.
-// The memory is reused for the next row.
+// neighbourhood finds which seats of one row are neighbours, from their coordinates alone. Its memory is reused for the next row.
 type neighbourhood struct {
 	at        []Point
 	medianGap float64 // the median distance from a seat to its closest one; 0 if all are at one point
 	closest   []float64
 	pairs     []pair // all pairs of neighbours, the closest first
-	around    []pair // the pairs of the seat being examined
+	around    []pair
 	isPair    map[[2]int]bool
 }
 
@@ -28,7 +26,6 @@ type pair struct {
 	slant    int // 0 for a pair drawn side by side, 1 for one above the other
 }
 
-// locate loads a row. It returns false if a seat has no coordinates.
 func (h *neighbourhood) locate(seats []Seat) bool {
 	h.at = h.at[:0]
 	for i := range seats {
@@ -59,7 +56,6 @@ func (h *neighbourhood) findPairs() {
 	}
 }
 
-// measure sets medianGap, ignoring seats at the same point.
 func (h *neighbourhood) measure() {
 	h.closest = h.closest[:0]
 	for range h.at {
@@ -125,7 +121,6 @@ func (p pair) compare(q pair) int {
 	return cmp.Or(cmp.Compare(p.distance, q.distance), cmp.Compare(p.slant, q.slant), cmp.Compare(p.b-p.a, q.b-q.a), cmp.Compare(p.a, q.a))
 }
 
-// across reports whether j and k, seen from i, are at an angle of 60° to 120°.
 func (h *neighbourhood) across(i, j, k int) bool {
 	p, q := h.at[i].to(h.at[j]), h.at[i].to(h.at[k])
 	return math.Abs(p.dot(q)) < 0.5*math.Sqrt(p.dot(p)*q.dot(q))

@@ -2,7 +2,6 @@ package chart
 
 import "slices"
 
-// numbering maps between seats' stable numbers and their positions: see Grown.
 type numbering struct {
 	shown         *Index
 	positions     []uint32   // by number; NoSeat if the seat was removed
@@ -11,9 +10,8 @@ type numbering struct {
 	gone          []goneSeat // sorted by number
 }
 
-// Index returns an index of the chart by stable number. It includes removed seats and areas, but does not find them by
-// id. Areas, and the Categories and Sections of Chart, are ordered by number; these sections have no rows. Use Shown
-// for the chart as displayed.
+// Index returns an index by stable number. It includes removed seats and areas, but does not find them by id. Areas, and the
+// Categories and Sections of Chart, are ordered by number, and these sections have no rows.
 func (g *Grown) Index() *Index {
 	shown := g.shown.chart
 	x := &Index{
@@ -58,8 +56,7 @@ func (g *Grown) Index() *Index {
 	return x
 }
 
-// Shown returns the index of the chart as displayed, in which seats and areas are numbered by position. It is x itself
-// unless x came from Grown.Index.
+// Shown returns the index of the chart as displayed, numbered by position. It is x itself unless x came from Grown.Index.
 func (x *Index) Shown() *Index {
 	if x.numbered == nil {
 		return x
@@ -67,7 +64,7 @@ func (x *Index) Shown() *Index {
 	return x.numbered.shown
 }
 
-// Place returns the position in Shown of the seat with this number, or NoSeat if the seat was removed.
+// Place returns a seat's position in Shown, or NoSeat if it was removed.
 func (x *Index) Place(number uint32) uint32 {
 	if x.numbered == nil {
 		return number
@@ -83,8 +80,8 @@ func (x *Index) Number(position uint32) uint32 {
 	return x.numbered.numbers[position]
 }
 
-// Places returns the positions in Shown of the seats with these numbers, in the same order, omitting removed seats. The
-// caller must not modify the result, which may be the given slice.
+// Places returns the positions in Shown of these seats, in order, omitting removed ones. The caller must not modify the result,
+// which may be the given slice.
 func (x *Index) Places(numbers []uint32) []uint32 {
 	if x.numbered == nil {
 		return numbers
@@ -98,7 +95,7 @@ func (x *Index) Places(numbers []uint32) []uint32 {
 	return positions
 }
 
-// AreaPlace returns the position in Shown of the area with this number, or NoSeat if the area was removed.
+// AreaPlace returns an area's position in Shown, or NoSeat if it was removed.
 func (x *Index) AreaPlace(number uint32) uint32 {
 	if x.numbered == nil {
 		return number

@@ -14,8 +14,7 @@ type Problem struct {
 
 func (p Problem) String() string { return p.Where + ": " + p.Problem }
 
-// BadChart is the error for an invalid chart. It lists at least one problem. Structural errors, such as a missing field or a
-// wrong type, come before the problems that Validate finds.
+// BadChart is the error for an invalid chart. It lists at least one problem, with structural errors before those that Validate finds.
 type BadChart struct {
 	Problems []Problem
 }
@@ -39,7 +38,7 @@ func bad(problems []Problem) error {
 	return &BadChart{Problems: problems}
 }
 
-// Kind is the kind of element that a Place points at. It determines which of the indexes I, J and K are used.
+// Kind is the kind of element that a Place points at.
 type Kind uint8
 
 // The kinds of elements, with the indexes that each uses.

@@ -41,7 +41,6 @@ func isColor(s string) bool {
 	return err == nil && s[1] != '+' && s[1] != '-'
 }
 
-// textProblem returns why s is unsuitable as a name on pages, in logs and on tickets, or "".
 func textProblem(s string) string {
 	if !utf8.ValidString(s) {
 		return "is not valid UTF-8"

@@ -98,7 +98,6 @@ func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	}
 }
 
-// locate returns the slot of an id, or the free one where it belongs.
 func (t *seatTable) locate(id string) *seatSlot { return t.probe(maphash.String(t.seed, id), id) }
 
 func (t *seatTable) probe(i uint64, id string) *seatSlot {

@@ -16,7 +16,6 @@ func (x *Index) Successors(next *Index) map[string]string {
 	return newIDs
 }
 
-// A placeLabel is the Look of what a ticket says about a seat or an area.
 type placeLabel struct{ section, row, number, floor, area string }
 
 // labelsLackingIn returns the ids that other lacks, by label. The id of an ambiguous label is "".

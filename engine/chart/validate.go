@@ -9,27 +9,19 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file validates a chart. A checker visits every element and collects all problems, instead of stopping at the first. A Place is
-// the location of an element in the chart, by the indexes I, J and K: for a seat, those of its section, its row and the seat itself.
-// p.of(field) is the location of one of the element's fields, and the zero Place is the chart as a whole.
-
-// Validate checks what parsing alone cannot ensure: ids and names are well formed and unique, every category exists,
-// sizes are within the limits, a seat has both coordinates or none, floors are named everywhere or nowhere, views
-// are URLs, and drawings have the fields of their kind and refer to what exists.
+// Validate checks that ids and names are well formed and unique, categories exist, sizes are within the limits, seats have both
+// coordinates or none, floors are named everywhere or nowhere, and views and drawings are valid.
 //
-// The error is a *BadChart with one problem for each invalid seat or field, in chart order. It lists the first 100,000
-// and counts the rest. Locations are paths in Usher's JSON format.
+// The error is a *BadChart with one problem for each invalid seat or field, in chart order. It lists the first 100,000 and counts
+// the rest. Locations are paths in Usher's JSON format.
 func (c *Chart) Validate() error { return c.ValidateNaming(Place.String) }
 
-// ValidateNaming validates a chart that was read from another format. name returns the location in that document from which an element
-// of the chart came, and is used in place of the paths that Validate reports.
+// ValidateNaming is Validate for a chart from another format. name returns an element's location in that document.
 func (c *Chart) ValidateNaming(name func(Place) string) error {
 	const categoriesRead = true
 	return bad(c.check(name, categoriesRead))
 }
 
-// check returns the chart's problems. categoriesRead is false if the list of categories could not be parsed; the categories of seats and
-// areas are then not checked.
 func (c *Chart) check(name func(Place) string, categoriesRead bool) []Problem {
 	v := &checker{
 		name:             name,
@@ -41,7 +33,7 @@ func (c *Chart) check(name func(Place) string, categoriesRead bool) []Problem {
 		viewChecked:      make([]bool, len(c.Views)),
 	}
 
-	// Check each element. The categories come first, because seats and areas refer to them.
+	// The categories come first, because seats and areas refer to them.
 	v.text(Place{Field: "name"}, c.Name)
 	for i := range c.Categories {
 		v.category(Place{Kind: ACategory, I: i}, &c.Categories[i])
@@ -56,7 +48,6 @@ func (c *Chart) check(name func(Place) string, categoriesRead bool) []Problem {
 		v.position(Place{Kind: AFocalPoint, I: i}, &c.FocalPoints[i].X, &c.FocalPoints[i].Y)
 	}
 
-	// Check the rules that involve several elements.
 	v.floors(c)
 	v.units(c)
 	v.drawings(c)
@@ -69,24 +60,21 @@ func (c *Chart) check(name func(Place) string, categoriesRead bool) []Problem {
 	return v.problems
 }
 
-// A checker collects problems and remembers the first location of each id and name.
 type checker struct {
-	name     func(Place) string // describes a location in a problem
+	name     func(Place) string
 	problems []Problem
-	unlisted int // how many more problems were found after the list was full
+	unlisted int
 
-	// These maps hold the location at which each id or name first occurred, to report duplicates.
+	// These maps hold where each id or name first occurred.
 	ids, categories, sections map[string]Place
 
-	categoriesUnread bool              // the list of categories could not be parsed, so references to it are not checked
-	hints            map[string]string // the hint that suggestCategory made for each unknown category
+	categoriesUnread bool
+	hints            map[string]string
 
-	// Many seats share a view, a picture of what they see, so each URL is checked only once.
-	views       []string // Chart.Views
-	viewChecked []bool   // by index in views
+	views       []string
+	viewChecked []bool
 }
 
-// whole checks the size of the chart as a whole.
 func (v *checker) whole(c *Chart) {
 	switch n := c.Seats(); {
 	case n > MaxSeats:
@@ -129,8 +117,7 @@ func (v *checker) section(p Place, s *Section) {
 	}
 }
 
-// row checks a row without its seats, and adds it to rows, the section's rows so far by name. The name may be empty, because a
-// section's only row often has no name.
+// row allows an empty name, because a section's only row often has none.
 func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	v.text(p.of("name"), r.Name)
 	v.view(p, r.View)
@@ -147,8 +134,7 @@ func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	rows[r.Name] = p
 }
 
-// seat checks a seat. drawn is true if its section has coordinates. Then all its seats need them, because generated
-// positions could collide with the given ones.
+// seat requires coordinates if its section has any (drawn), because generated positions could collide with the given ones.
 func (v *checker) seat(p Place, s *Seat, drawn bool) {
 	v.id(p.of("seat_id"), s.SeatID)
 	v.text(p.of("number"), s.Number)
@@ -170,7 +156,7 @@ func (v *checker) area(p Place, a *Area) {
 	}
 }
 
-// units checks the units of all areas. They have a namespace of their own, since no claim names them.
+// units have a namespace of their own, since no claim names them.
 func (v *checker) units(c *Chart) {
 	taken := make(map[string]Place)
 	for i, a := range c.Areas {
@@ -191,7 +177,7 @@ func (v *checker) units(c *Chart) {
 	}
 }
 
-// id checks a seat_id or area_id. Seats and areas share one namespace, so that an id alone is unambiguous.
+// id puts seats and areas in one namespace, so that an id alone is unambiguous.
 func (v *checker) id(p Place, id string) {
 	if !IsID(id) {
 		v.note(p, "%s is not a valid id: use 1–%d of the characters A-Z a-z 0-9 . _ -", quoteShort(id), MaxID)
@@ -204,7 +190,6 @@ func (v *checker) id(p Place, id string) {
 	v.ids[id] = p
 }
 
-// unique checks that a name is not empty and does not occur twice, and adds it to taken. what is "category" or "section".
 func (v *checker) unique(p Place, what, name string, taken map[string]Place) {
 	if name == "" {
 		v.note(p, "%s name is empty", what)
@@ -217,7 +202,6 @@ func (v *checker) unique(p Place, what, name string, taken map[string]Place) {
 	taken[name] = p
 }
 
-// knownCategory checks that a seat's or area's category is one of the chart's.
 func (v *checker) knownCategory(p Place, category string) {
 	if _, ok := v.categories[category]; !ok && !v.categoriesUnread {
 		v.note(p, "%s is not a category of this chart%s", quoteShort(category), v.suggestCategory(category))
@@ -227,7 +211,6 @@ func (v *checker) knownCategory(p Place, category string) {
 // maxHints limits the unknown categories that get a hint, because there may be as many as seats.
 const maxHints = 10
 
-// suggestCategory returns a hint for an unknown category, and caches it. Once maxHints categories have hints, others get "".
 func (v *checker) suggestCategory(category string) string {
 	if hint, cached := v.hints[category]; cached || len(v.hints) >= maxHints {
 		return hint
@@ -239,8 +222,6 @@ func (v *checker) suggestCategory(category string) string {
 	return v.hints[category]
 }
 
-// categoryHint words the hint for an unknown category. It names the known category that differs only in letter case or white space, or
-// else lists a few of the known ones.
 func categoryHint(unknown string, known []string) string {
 	if len(known) == 0 {
 		return ""
@@ -262,14 +243,12 @@ func categoryHint(unknown string, known []string) string {
 
 func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }
 
-// text checks that a name is valid UTF-8, is not too long, and has no control characters.
 func (v *checker) text(p Place, s string) {
 	if flaw := textProblem(s); flaw != "" {
 		v.note(p, "%s %s", p.Field, flaw)
 	}
 }
 
-// position checks that x and y are both absent, or both present and within range.
 func (v *checker) position(p Place, x, y *float64) {
 	if x != nil && !isCoordinate(*x) {
 		v.note(p.of("x"), "%v is not a finite number of at most ±%.0f", *x, MaxCoordinate)
@@ -285,7 +264,6 @@ func (v *checker) position(p Place, x, y *float64) {
 	}
 }
 
-// note records a problem at p. Once the list is full, it only counts the problem.
 func (v *checker) note(p Place, format string, args ...any) {
 	if len(v.problems) >= jsonread.MaxProblems {
 		v.unlisted++

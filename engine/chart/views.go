@@ -12,13 +12,12 @@ import (
 // MaxView is the maximum length of a view's URL, in bytes.
 const MaxView = 512
 
-// A View identifies an image of the view from a section, a row or a seat: 1 is the first URL in the chart's Views, and
-// 0 means none. A seat's view overrides its row's, which overrides its section's.
-//
-// It is a number because that fits into the padding of Seat and Row, so a chart without views needs no memory for them.
+// A View identifies an image of the view from a section, row or seat: 1 is the first URL in the chart's Views, and 0 means none.
+// A seat's view overrides its row's, which overrides its section's. It is a number because that fits into the padding of Seat and
+// Row.
 type View uint32
 
-// AddView adds an image URL to c.Views and returns its number. Any number of sections, rows and seats can share it.
+// AddView adds an image URL to c.Views and returns its number, which can be shared.
 func (c *Chart) AddView(address string) View {
 	c.Views = append(c.Views, address)
 	return View(len(c.Views))
@@ -32,8 +31,8 @@ func (c *Chart) Address(v View) string {
 	return c.Views[v-1]
 }
 
-// CheckView returns an error if a string is not a valid view URL. A valid URL begins with https:// or http://, or is a
-// path on the origin of the page that shows the chart. Only browsers fetch it.
+// CheckView validates a view's URL: https://, http://, or a path on the origin of the page that shows the chart. Only browsers
+// fetch it.
 func CheckView(address string) error {
 	if len(address) > MaxView {
 		return fmt.Errorf("has %d bytes; at most %d are allowed", len(address), MaxView)
@@ -54,8 +53,7 @@ func CheckView(address string) error {
 	return fmt.Errorf("%s is not an image URL: write it as https://example.com/stalls.jpg or /stalls.jpg", quoteShort(address))
 }
 
-// view validates a reference to view n at the location p in a chart, and notes any problem. Thousands of seats may share a view, so
-// its URL is checked only where it is first used.
+// view checks a URL only where it is first used, because thousands of seats may share it.
 func (v *checker) view(p Place, n View) {
 	switch {
 	case n == 0:

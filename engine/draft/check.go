@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/picture"
 )
 
-// This file validates a request to save a draft, which is unfinished work on a chart. Only sizes and types are checked, because the
-// design itself may still be invalid.
-
-// check returns the error of the first invalid field of the request, or nil.
 func (r *Save) check() error {
 	return cmp.Or(
 		input.CheckID("chart_id", r.ChartID), input.CheckOptionalSum("base_sha256", r.BaseSHA256), checkName(r.Name),
@@ -25,8 +21,7 @@ func (r *Save) check() error {
 	)
 }
 
-// checkName checks only the length and the encoding. It allows names that a chart may not have, because work must be saved even while
-// it is invalid.
+// checkName allows names that a chart may not have, because work must be saved even while it is invalid.
 func checkName(name string) error {
 	if len(name) > MaxName || !utf8.ValidString(name) {
 		return input.Invalid("name", "must be UTF-8 of at most %d bytes", MaxName)
@@ -44,14 +39,12 @@ func checkDesign(design []byte) error {
 	return nil
 }
 
-// pictureType matches the beginning of a picture's URL. An editor shows the pictures to other users, so they may neither be fetched
-// from elsewhere nor be of a type that can have scripts.
+// pictureType allows no picture that is fetched from elsewhere or can have scripts, because an editor shows it to other users.
 var pictureType = regexp.MustCompile(`^data:image/(png|jpeg|webp);base64,`)
 
 // maxPixels bounds all pictures of a draft. It allows 39 floors with the designer's largest picture, of 2,560 pixels a side.
 const maxPixels = 256_000_000
 
-// checkPictures checks the names, types and sizes of a draft's pictures. pictures maps each name to a data: URL.
 func checkPictures(pictures map[string]string) error {
 	if len(pictures) > MaxPictures {
 		return input.Invalid("pictures", "has %d pictures, at most %d are allowed", len(pictures), MaxPictures)
@@ -83,7 +76,6 @@ func checkPictures(pictures map[string]string) error {
 	return nil
 }
 
-// parseRevision parses a revision, which is 16 hexadecimal digits. It returns 0 for an empty text.
 func parseRevision(text string) (uint64, error) {
 	if text == "" {
 		return 0, nil

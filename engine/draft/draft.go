@@ -1,7 +1,7 @@
 // Package draft keeps unfinished work on charts, as an editor saves it. boxoffice.Office.Drafts returns an engine's [Service].
 //
-// A chart id has at most one draft, whether or not a chart is stored under it. The draft belongs to the venue that owns the id, and
-// counts against that venue's quotas of charts. Each save names the revision that it replaces, and the log decides, so two editors
+// A chart id has at most one draft, even without a stored chart. The draft belongs to the venue that owns the id, and counts
+// against that venue's quotas of charts. Each save names the revision that it replaces, and the log decides, so two editors
 // cannot overwrite each other. Reads are always linearizable.
 package draft
 
@@ -59,22 +59,18 @@ type Save struct {
 	Seats      int             // the number of seats, shown in lists of drafts
 	Edited     bool            // false while the design equals the version BaseSHA256
 	Design     json.RawMessage // a JSON object, which Usher does not interpret
-	// Pictures are base64 data: URLs of PNG, JPEG or WebP files, by name. They replace all earlier ones. If Pictures is nil,
-	// the earlier pictures stay.
+	// Pictures are base64 data: URLs of PNG, JPEG or WebP files, by name. They replace all earlier ones, unless nil.
 	Pictures map[string]string
-	// IdempotencyKey matters for a draft's first save. If the draft is deleted and that save is then retried, the retry would create
-	// the draft again. The key prevents that for 24 hours after the deletion.
+	// IdempotencyKey keeps a retry of a draft's first save from creating it again, for 24 hours after its deletion.
 	IdempotencyKey string
 }
 
 // Deletion is a request that deletes a draft.
 type Deletion struct {
 	ChartID string
-	// IfRevision is the only revision to delete. If it is empty, any revision is deleted. If it is set, a draft that is already gone
-	// is not an error.
+	// IfRevision is the only revision to delete; empty: any. If it is set, a draft that is already gone is not an error.
 	IfRevision string
-	// IdempotencyKey makes the deletion safe to retry for 24 hours. The retry succeeds, and does not delete a new draft that was saved
-	// in the meantime.
+	// IdempotencyKey lets a retry succeed for 24 hours, without deleting a draft that was saved in the meantime.
 	IdempotencyKey string
 }
 
@@ -91,7 +87,7 @@ type Page struct {
 	Next  string  `json:"next,omitempty"`
 }
 
-// describe converts a stored draft to its public form. An all-zero Base means that the design did not begin from a chart.
+// describe takes an all-zero Base to mean that the design did not begin from a chart.
 func describe(r *directory.Draft) Draft {
 	d := Draft{
 		ChartID: r.ChartID, Revision: fmt.Sprintf("%016x", r.Revision), Name: r.Name, Seats: int(r.Seats), Edited: r.Edited,

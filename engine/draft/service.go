@@ -23,22 +23,17 @@ type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
-// service implements Service. Drafts are recorded in the directory, the Raft group that holds the cluster's shared data.
 type service struct {
-	catalog *catalog.Catalog // gives access to charts, drafts, the caller's identity and this node's replicas
+	catalog *catalog.Catalog
 
-	// ready returns an error if the engine cannot serve a call, or if one of the given results of input checks is an error.
-	ready func(context.Context, ...error) error
-	// venues returns the venues that share the caller's quotas.
+	ready  func(context.Context, ...error) error
 	venues func(context.Context) []string
-	// key returns the caller's idempotency key for an operation.
-	key keyFunc
+	key    keyFunc
 }
 
-// directoryGroup is the number of the directory's Raft group.
 const directoryGroup = 0
 
-// serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
+// serviceOf returns nil for a nil or zero Service, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
 	if svc != nil {
 		s, _ = svc.impl.(*service)
@@ -52,8 +47,8 @@ type (
 	keyFunc       = func(ctx context.Context, operation, value string) txn.Key
 )
 
-// New returns the Service of an engine. Only package engine calls it. ready returns an error if the engine cannot serve a call or its
-// input is invalid. venues returns the venues that share the caller's quotas, and key returns the caller's idempotency key.
+// New returns the Service of an engine. Only package engine calls it. ready checks the engine and the input, venues returns the
+// venues that share the caller's quotas, and key the caller's idempotency key.
 func New(c engineCatalog, ready func(context.Context, ...error) error, venues func(context.Context) []string, key keyFunc) *Service {
 	return &Service{&service{c, ready, venues, key}}
 }
@@ -67,8 +62,7 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 		return Draft{}, err
 	}
 
-	// Build the command. If the caller has given no idempotency key, OrRandom makes one up, so that the command can be proposed
-	// again if its result is lost.
+	// A random key lets the command be proposed again if its result is lost.
 	cmd := &directory.SaveDraft{
 		ChartID: r.ChartID, By: s.venues(ctx), Revision: newRevision(), IfRevision: replaces, KeepPictures: r.Pictures == nil,
 		Key:          s.key(ctx, "save draft", r.IdempotencyKey).OrRandom(r.ChartID),
@@ -80,18 +74,17 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 		cmd.SavedBy = strings.ToValidUTF8(name, "") // the cut may have split a character
 	}
 
-	// Store the draft. Here and below, ForeignChart turns the error for another venue's chart into engine.ErrForbidden.
 	var pictures []byte
 	if len(r.Pictures) > 0 {
-		pictures, _ = json.Marshal(r.Pictures) // strings always have an encoding
+		pictures, _ = json.Marshal(r.Pictures) // cannot fail
 	}
 	res, err := s.catalog.Charts.SaveDraft(ctx, cmd, r.Design, pictures)
 	if err != nil {
 		return Draft{}, catalog.ForeignChart(err)
 	}
 
-	// Build the result from the command. Reading the draft back could return another editor's revision, and this editor would then
-	// overwrite that save. The state machine returns the revision in the generic field Token, and the time of the save in Expires.
+	// Reading the draft back could return another editor's revision, which this editor would then overwrite. The result has the
+	// revision in Token, and the time of the save in Expires.
 	return describe(&directory.Draft{ChartID: r.ChartID, Revision: res.Token, SavedAt: res.Expires, DraftContent: cmd.DraftContent}), nil
 }
 
@@ -107,10 +100,8 @@ func (svc *Service) Delete(ctx context.Context, r Deletion) error {
 	return catalog.ForeignChart(err)
 }
 
-// beginWrite returns an error if a write may not be proposed. invalid holds the results of the caller's input checks.
-//
-// It checks that the caller owns the chart, although the state machine does so too. The state machine knows only the venues that
-// share the caller's quotas. A call from a web page may be limited to fewer venues: those that allow the page's origin.
+// beginWrite checks the chart's owner although the state machine does too. The state machine knows only the venues that share the
+// caller's quotas, and a call from a web page may be limited to fewer.
 func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err
@@ -118,7 +109,7 @@ func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...err
 	return s.catalog.CheckChartOwner(ctx, chartID)
 }
 
-// newRevision returns a random revision. It is never 0, which stands for no revision.
+// newRevision never returns 0, which stands for no revision.
 func newRevision() uint64 {
 	var b [8]byte
 	rand.Read(b[:])
@@ -163,7 +154,6 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		return Page{}, err
 	}
 
-	// The drafts are sorted by chart id, and the cursor is the last id of the previous page.
 	page := Page{Items: []Draft{}}
 	matches := catalog.ChartSearch(f.Query)
 	for _, stored := range all {

@@ -19,9 +19,8 @@ type Layout struct {
 	Seat func(i int, s *chart.Seat)
 }
 
-// Chart builds a chart named Hall. Its rows are A to Z, AA, AB and so on, and its seats and so on, in the category
-// "seated". The only section is "stalls"; with PerSection, the sections are S0, S1 and so on. The chart has the categories
-// that its seats and areas use, in the order of first use.
+// Chart builds a chart named Hall, with rows A to Z, AA and so on, and seats and so on in the category "seated". The
+// sections are "stalls" or, with PerSection, S0, S1 and so on. Categories are listed in order of first use.
 func Chart(l Layout) *chart.Chart {
 	c := &chart.Chart{Name: "Hall", Areas: slices.Clone(l.Areas)}
 	addCategory := func(category string) {
@@ -31,7 +30,6 @@ func Chart(l Layout) *chart.Chart {
 	}
 	perRow := cmp.Or(l.PerRow, 10)
 	for i := range l.Seats {
-		// Begin a new section and a new row where they are due.
 		if l.PerSection > 0 && i%l.PerSection == 0 {
 			c.Sections = append(c.Sections, chart.Section{Name: fmt.Sprint("S", i/l.PerSection)})
 		} else if i == 0 {
@@ -42,7 +40,6 @@ func Chart(l Layout) *chart.Chart {
 			section.Rows = append(section.Rows, chart.Row{Name: rowName(i / perRow)})
 		}
 
-		// Add the seat to the last row.
 		row := &section.Rows[len(section.Rows)-1]
 		number := fmt.Sprint(i%perRow + 1)
 		seat := chart.Seat{SeatID: row.Name + "-" + number, Number: number, Category: "seated"}
@@ -58,7 +55,6 @@ func Chart(l Layout) *chart.Chart {
 	return c
 }
 
-// rowName names rows as a spreadsheet names columns. n counts from 0.
 func rowName(n int) string {
 	letter := string(rune('A' + n%26))
 	if n < 26 {

@@ -12,17 +12,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// Clock is an engine.Clock that the test moves. Holds, sales, waiting rooms and sessions go by it. After a failed call to a payment
-// provider or a webhook, the engine waits before it retries. That wait ends as soon as its duration has passed, either on this clock
-// or in real time.
+// Clock is an engine.Clock that the test moves. Holds, sales, waiting rooms and sessions go by it. The backoff after a failed
+// call to a payment provider or a webhook ends once it has passed on this clock or in real time.
 type Clock struct {
 	start   time.Time
-	running bool         // if true, the real time since start counts too
-	skipped atomic.Int64 // the total time that Advance has added, in nanoseconds
+	running bool
+	skipped atomic.Int64 // nanoseconds that Advance has added
 
-	moving  sync.Mutex       // held by Advance
-	mu      sync.Mutex       // guards engines
-	engines []*engine.Engine // the engines that Advance waits for
+	moving  sync.Mutex // held by Advance
+	mu      sync.Mutex // guards engines
+	engines []*engine.Engine
 }
 
 var _ engine.Clock = (*Clock)(nil)
@@ -32,8 +31,8 @@ func NewClock(now time.Time) *Clock {
 	return &Clock{start: now.Round(0).Truncate(time.Millisecond)} // as exact as the engine's time
 }
 
-// NewRunningClock returns a clock that shows the system's time plus what Advance has added. It is for engines that must
-// see time pass by itself, such as the nodes of a cluster, whose leader leases end by this clock.
+// NewRunningClock returns a clock that shows the system's time plus what Advance has added. The nodes of a cluster need one,
+// because their leader leases end by it.
 func NewRunningClock() *Clock { return &Clock{start: time.Now(), running: true} }
 
 // Attach makes Advance wait for an engine that was opened with this clock by package engine. Open and OpenOnDisk call it.
@@ -43,13 +42,10 @@ func (c *Clock) Attach(e *engine.Engine) {
 	c.engines = append(slices.DeleteFunc(c.engines, hasEnded), e)
 }
 
-// hasEnded reports whether an engine is closed or has failed, so that Advance need not wait for it.
 func hasEnded(e *engine.Engine) bool { return e.Err() != nil }
 
-// Advance lets d go by, and returns when the engines have done all that became due: holds have expired, sales have begun,
-// waiting rooms have admitted at their pace, sessions have ended. Things happen in their order, each at its own time.
-//
-// Calls to payment providers and webhooks that became due are started, and may still be in flight: Drain waits for them.
+// Advance lets d go by, and returns when the engines have done all that became due, in order and each at its own time. Calls to
+// payment providers and webhooks may still be in flight: Drain waits for them.
 func (c *Clock) Advance(d time.Duration) {
 	if d < 0 {
 		panic(fmt.Sprintf("enginetest: the clock cannot go back by %v", -d))
@@ -57,7 +53,7 @@ func (c *Clock) Advance(d time.Duration) {
 	c.moving.Lock()
 	defer c.moving.Unlock()
 
-	// Move from one due job to the next, and let the engines run their jobs after every step, including the last.
+	// The engines run their jobs after every step, including the last.
 	for next := c.catchUp(); d > 0; next = c.catchUp() {
 		step := min(next, d)
 		c.skipped.Add(int64(step))
@@ -65,7 +61,6 @@ func (c *Clock) Advance(d time.Duration) {
 	}
 }
 
-// catchUp lets the engines do what is due now. It returns the time until the next job is due.
 func (c *Clock) catchUp() (next time.Duration) {
 	c.mu.Lock()
 	c.engines = slices.DeleteFunc(c.engines, hasEnded)

@@ -1,5 +1,5 @@
-// Package enginetest provides an engine for the tests of applications that embed Usher: a whole engine in memory, which
-// opens in milliseconds, and a clock that the test moves.
+// Package enginetest provides an engine for the tests of applications that embed Usher: a whole engine in memory, and a clock
+// that the test moves.
 //
 //	func TestShop(t *testing.T) {
 //		clock := enginetest.NewClock(time.Date(2027, 5, 1, 18, 0, 0, 0, time.UTC))
@@ -9,11 +9,10 @@
 //		clock.Advance(8 * time.Minute)
 //	}
 //
-// It is not a fake: the same log and the same state machines decide as in production, only nothing is written to a disk.
-// To test what a restart keeps, or a cluster, call OpenOnDisk.
+// It is not a fake: the log and the state machines are those of production. To test what a restart keeps, or a cluster, call
+// OpenOnDisk.
 //
-// The engine works inside a bubble of testing/synctest, too. There it needs no Clock, because its time is the bubble's:
-// time.Sleep(8 * time.Minute) returns at once, and the holds have expired after a synctest.Wait.
+// Inside a bubble of testing/synctest the engine needs no Clock: holds expire after time.Sleep and synctest.Wait.
 package enginetest
 
 import (
@@ -30,8 +29,8 @@ import (
 // Option changes the engine that Open opens.
 type Option func(*engine.Config)
 
-// WithConfig opens the engine with this configuration, such as payment providers of your own. Dir, Replicas and Cluster must be empty.
-// It replaces everything that earlier options have set. The exception is their clock, which stays if c has no Clock.
+// WithConfig opens the engine with this configuration, whose Dir, Replicas and Cluster must be empty. It replaces all that
+// earlier options have set, except their clock if c has none.
 func WithConfig(c engine.Config) Option {
 	return func(to *engine.Config) {
 		earlier := to.Clock
@@ -45,7 +44,7 @@ func WithConfig(c engine.Config) Option {
 // WithClock lets the test move the engine's time. Several engines can have the same clock.
 func WithClock(c *Clock) Option { return func(to *engine.Config) { to.Clock = c } }
 
-// Open returns an engine in memory that is ready. It ends the test if that fails, and closes the engine at the test's end.
+// Open returns a ready engine in memory, or ends the test. The engine is closed at the test's end.
 func Open(t testing.TB, options ...Option) *engine.Engine {
 	t.Helper()
 	cfg := configure(options)
@@ -53,8 +52,8 @@ func Open(t testing.TB, options ...Option) *engine.Engine {
 	return open(t, cfg)
 }
 
-// OpenOnDisk returns an engine that writes to a disk, for tests of restarts, restores and replicas. Like Open, it closes the engine at
-// the test's end. The configuration may have Replicas or Cluster. Without a Dir the engine gets a temporary directory.
+// OpenOnDisk is Open with a disk, for tests of restarts, restores and replicas. The configuration may have Replicas or Cluster.
+// Without a Dir the engine gets a temporary directory.
 func OpenOnDisk(t testing.TB, options ...Option) *engine.Engine {
 	t.Helper()
 	cfg := configure(options)
@@ -91,9 +90,8 @@ func open(t testing.TB, cfg engine.Config) *engine.Engine {
 	return e
 }
 
-// Drain returns when the engines' background work is idle: holds that are due have expired, payments are captured or
-// refunded, webhooks are delivered, and whatever failed waits for its retry, which Clock.Advance brings nearer. Drain thus also
-// waits for calls to payment providers and webhooks. It ends the test if the engines are not idle within a minute.
+// Drain returns when the engines' background work is idle: due holds have expired, payments are captured or refunded, webhooks
+// are delivered, and whatever failed waits for its retry, which Clock.Advance brings nearer. It ends the test after a minute.
 func Drain(t testing.TB, engines ...*engine.Engine) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -108,7 +106,7 @@ func Drain(t testing.TB, engines ...*engine.Engine) {
 // Check verifies the invariants of an engine's current state, as `usher check` does for a data directory.
 func Check(e *engine.Engine) error { return eachGroup(e, testhook.Group.Check) }
 
-// Snapshot makes an engine take a snapshot of each Raft group, so that it starts from the snapshots when it is opened again.
+// Snapshot makes an engine take a snapshot of each Raft group, from which it starts when it is opened again.
 func Snapshot(e *engine.Engine) error { return eachGroup(e, testhook.Group.Snapshot) }
 
 func eachGroup(e *engine.Engine, do func(testhook.Group) error) error {
@@ -120,9 +118,9 @@ func eachGroup(e *engine.Engine, do func(testhook.Group) error) error {
 	return nil
 }
 
-// Hall creates an event that is on sale, and returns its id. It has the seats A-1 to A-10, B-1 to B-10 and C-1 to C-10 at
-// 60.00 EUR, and the standing area pit with 100 places at 30.00 EUR. change, if given, changes the event before it is
-// created: another ShowTime makes a second one, a WaitingRoom puts a queue before it.
+// Hall creates an event that is on sale, and returns its id. It has the seats A-1 to A-10, B-1 to B-10 and C-1 to C-10 at 60.00
+// EUR, and the standing area pit with 100 places at 30.00 EUR. change edits the event before it is created: another ShowTime
+// makes a second one.
 func Hall(t testing.TB, e *engine.Engine, change ...func(*engine.EventSpec)) (eventID string) {
 	t.Helper()
 	hall := Chart(Layout{Seats: 30, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 100}}})

@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// Eventually polls ok until it returns true. After two minutes it fails the test, naming what it waited for. That timeout
-// only ends a test that hangs, and is long enough for a busy machine.
+// Eventually polls ok until it returns true. It fails the test after two minutes, which is long enough for a busy machine.
 func Eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(2 * time.Minute)

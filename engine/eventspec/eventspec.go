@@ -11,20 +11,17 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// The settings below use these terms. A claim is a request for seats, and a hold keeps the seats of a successful claim while its
-// holder, the buyer, pays. A place is room for one person: a seat, or one unit of a standing area.
-
 // The range of engine.EventSpec.OffsaleBeforeSeconds.
 const (
 	MinOffsaleBeforeSeconds = -7 * 24 * 60 * 60
 	MaxOffsaleBeforeSeconds = 365 * 24 * 60 * 60
 )
 
-// Limits restrict how many seats and places of an event one holder may have, and how many one claim may request. Each
-// is 1…1000, or 0 for no limit. They also restrict how long a hold can last. A new event's Limits must set at least one.
+// Limits restrict what one holder may have of an event, what one claim may request, and how long a hold lasts. Each count is
+// 1…1000, or 0 for no limit. A new event's Limits must set at least one.
 //
-// A buyer's token holds at most 100 seats and places at a time, and a guest a tenth of the event's capacity, between 20 and 100. If one
-// of the limits or the buyer's invitation is higher, that applies instead.
+// A buyer's token holds at most 100 seats and places at a time, and a guest a tenth of the event's capacity, between 20 and 100,
+// unless one of the limits or the buyer's invitation is higher.
 type Limits struct {
 	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
 	MinPerClaim int `json:"min_per_claim,omitempty"` // also applies to a party on the waiting list
@@ -32,10 +29,9 @@ type Limits struct {
 	// MaxHoldSeconds is how long a hold can last from its grant, with all extensions and payments: 1…3,888,000. It applies to every
 	// caller, but not to a TTL of more than an hour. 0 means two hours for buyers' tokens, and no limit for others.
 	MaxHoldSeconds int `json:"max_hold_seconds,omitempty"`
-	// NetworkPercent limits what the guests of one network (IP address or prefix) may take together, 1…100. The percentage applies
-	// separately to the event's places, counting only unpaid holds; to the people in its waiting room; to those on its waiting list;
-	// and to its idempotency keys. Anonymous guests stop at half the share. 0 means 5, and with 100 there is no bound. See
-	// guest.NetworkOf, and docs/reference/networks.md.
+	// NetworkPercent limits what the guests of one network (IP address or prefix) may take together, 1…100. It applies separately
+	// to places in unpaid holds, the waiting room, the waiting list and idempotency keys. Anonymous guests stop at half the
+	// share. 0 means 5, and with 100 there is no bound. See guest.NetworkOf, and docs/reference/networks.md.
 	NetworkPercent int `json:"network_percent,omitempty"`
 	// PerProduct limits what one holder may have of a product, held plus booked: 1…1000. The product "air" is all items or areas whose
 	// ID is "air" or begins with "air.", also those that are added later.
@@ -57,8 +53,7 @@ type WaitingRoom struct {
 	FirstUseSeconds int `json:"first_use_seconds,omitempty"`
 	// Lobby makes those who join before OnsaleAt wait for a draw. If it is false, they queue in order of arrival. Nil means true.
 	Lobby *bool `json:"lobby,omitempty"`
-	// Tiers gives groups of buyers priority lanes, each with a ratio. With "platinum": "3:1", one platinum buyer is admitted for every
-	// three general buyers.
+	// Tiers are priority lanes. With "platinum": "3:1", one platinum buyer is admitted for every three general buyers.
 	Tiers map[string]string `json:"tiers,omitempty"`
 	// Pace is "fixed" to admit as NewPerMinute says, or "auto" to admit as fast as Usher, payments and the shop allow. Empty means
 	// fixed.
@@ -78,8 +73,8 @@ type WaitingRoom struct {
 	Standalone bool `json:"standalone,omitempty"`
 	// PerHolder limits the held and booked places of one holder in all events of the room together: 1…1,000; 0 means no limit.
 	PerHolder int `json:"per_holder,omitempty"`
-	// Guarantee makes sure that admitted buyers find places. The room admits another buyer only if enough places are free for all
-	// admitted buyers to reach their per-holder limit. It needs PerHolder or Limits.PerHolder, and a room of one event.
+	// Guarantee admits a buyer only if enough places are free for all admitted buyers to reach their per-holder limit. It needs
+	// PerHolder or Limits.PerHolder, and a room of one event.
 	Guarantee bool `json:"guarantee,omitempty"`
 }
 
@@ -89,8 +84,7 @@ const (
 	ScopeSeries = "series"
 )
 
-// AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port
-// must be those of one of ReturnURLs, and its path must be equal to that URL's or below it.
+// AllowsReturn reports whether raw has the scheme, host and port of one of ReturnURLs, and a path at or below that URL's.
 func (w *WaitingRoom) AllowsReturn(raw string) bool {
 	return w != nil && input.AllowsReturn(w.ReturnURLs, raw, w.Standalone)
 }
@@ -115,14 +109,12 @@ type Channel struct {
 // event can have 8. The times have the forms of TicketTypeInfo.From and Until.
 type Presale struct {
 	From string `json:"from"` // the channel's key opens nothing before
-	// Until lets the presale end before the general sale begins. Between the two, the channel's key opens nothing. Once the general
-	// sale begins, the key opens the channel's seats again. Empty means OnsaleAt.
+	// Until ends the presale: the channel's key then opens nothing until the general sale begins. Empty means OnsaleAt.
 	Until    string `json:"until,omitempty"`
 	AllSeats bool   `json:"all_seats,omitempty"` // the presale also has the seats of the general sale, at the general prices
 }
 
-// PriceSettings are the settings of an event's prices besides engine.EventSpec.Prices, which are the prices by category. All of an
-// event's prices are in one currency.
+// PriceSettings complement engine.EventSpec.Prices, the prices by category. All of an event's prices are in one currency.
 type PriceSettings struct {
 	// TicketTypes lists prices by ticket type, such as child, and then by category. Categories not listed fall back to
 	// Prices.
@@ -131,7 +123,7 @@ type PriceSettings struct {
 	ChannelPrices map[string]pricing.ChannelPrices `json:"channel_prices,omitempty"`
 	// SeatPrices are by seat id.
 	SeatPrices map[string]pricing.SeatPrice `json:"seat_prices,omitempty"`
-	// Fees are by name. Each appears under this name in a hold's price breakdown.
+	// Fees are by the name that a hold's price breakdown shows.
 	Fees map[string]pricing.Fee `json:"fees,omitempty"`
 	// Taxes apply to every ticket and fee that has none of its own.
 	Taxes tax.Rates `json:"taxes,omitempty"`
@@ -142,7 +134,7 @@ type PriceSettings struct {
 	TicketRules map[string]pricing.TicketRule `json:"ticket_rules,omitempty"`
 	// ReservedTypes are the ticket types that not every buyer may have. For the others they do not exist.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitempty"`
-	// TicketTypeInfo holds the settings of ticket types other than prices. The key "" is the base type: that of tickets without one.
+	// TicketTypeInfo is by ticket type. The key "" is the base type, of tickets without one.
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitempty"`
 }
 

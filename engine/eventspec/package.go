@@ -3,7 +3,6 @@ package eventspec
 import "github.com/usherhq/usher/engine/payment"
 
 // Package is a set of events of one series that are sold together, with the same seat on all of them, such as a season ticket.
-// Each of its events is called a night.
 type Package struct {
 	DisplayName string   `json:"display_name,omitempty"` // what buyers see in place of its name, up to 200 bytes
 	EventIDs    []string `json:"event_ids"`              // its 2…60 nights; they are stored in the order of their dates

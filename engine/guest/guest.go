@@ -9,11 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/renewal"
 )
 
-// A guest is anonymous, or has confirmed an e-mail address. To confirm it, the guest sends a CodeRequest, receives a Challenge, and
-// then presents that challenge with the code from the mail.
-//
-// A guest has no account to sign in to, so mails about a booking, a waiting list or an admission contain a "link": a URL that can be
-// exchanged for a LinkToken. One secret of the cluster signs tokens, codes and links.
+// A guest is anonymous, or has confirmed an e-mail address by presenting a Challenge with a mailed code. Having no account, a
+// guest returns through a link in a mail, which is exchanged for a LinkToken. One secret of the cluster signs tokens, codes and
+// links.
 
 var (
 	// ErrCheckoutOff means that the event does not sell to guests.
@@ -72,8 +70,7 @@ type LinkToken struct {
 	EntryID   string    `json:"entry_id,omitempty"`
 	Ticket    string    `json:"ticket,omitempty"` // the queue ticket, for the link to an admission
 	Email     string    `json:"email,omitempty"`  // with Ticket: the address to which the link was sent
-	// Renewal is set for the link of a renewal, which offers a season ticket's subscriber the same seats for the next season. Email
-	// is then set too, if the subscriber has an address.
+	// Renewal is set for the link of a renewal. Email is then set too, if the subscriber has an address.
 	Renewal *renewal.Offer `json:"renewal,omitempty"`
 }
 
@@ -98,8 +95,8 @@ type SaleQuery struct {
 	EventID string
 	// Trusting means that the server does not require Usher's keys, even if there are some.
 	Trusting bool
-	// HiddenAddresses means that the server seems to be behind a proxy that it does not trust. This is only a guess. The check uses it
-	// until the IP addresses of actual guests show whether they are hidden.
+	// HiddenAddresses is a guess that the server is behind a proxy that it does not trust. It counts until actual guests show
+	// whether addresses are hidden.
 	HiddenAddresses bool
 }
 
@@ -108,8 +105,7 @@ type SaleQuery struct {
 type SaleCheck struct {
 	CanBuy  bool    `json:"can_buy"`
 	Warning Warning `json:"warning,omitempty"` // the most urgent one
-	// Warning holds only one warning. Each of these flags is set whenever the warning of the same name applies, even if another is
-	// more urgent.
+	// Each of these flags is set whenever the warning of its name applies, even if another is more urgent.
 	UnknownAddresses    bool `json:"unknown_addresses,omitempty"`
 	AnonymousGuests     bool `json:"anonymous_guests,omitempty"`
 	PresalePricesUnused bool `json:"presale_prices_unused,omitempty"`
@@ -125,7 +121,6 @@ const (
 	TicketsNotMailed Warning = "tickets_not_mailed" // guests can buy, but the engine sends no mail
 	UnknownAddresses Warning = "unknown_addresses"  // the IP addresses of guests are unknown, so no network's share applies
 	AnonymousGuests  Warning = "anonymous_guests"   // guests need not confirm an address, so a script with many IP addresses is unbounded
-	// PresalePricesUnused is about a presale that includes the seats of the general sale. The presale's channel has prices of its own,
-	// but they do not apply to these seats, which sell at the general prices.
+	// PresalePricesUnused means that a presale includes the seats of the general sale, to which its channel's own prices do not apply.
 	PresalePricesUnused Warning = "presale_prices_unused"
 )

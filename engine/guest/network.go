@@ -6,31 +6,28 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// Guests need no account, so one script could pose as many. They are therefore limited by network: the guests at one IP address, or
-// one IPv6 prefix, together get only a share of an event. This file defines networks, their limits, and the reports about them.
+// Guests need no account, so one script could pose as many. The guests of one network therefore get only a share of an event.
 
-// ErrNetworkLimit means that the guests at the caller's IP address have used up their network's share of something: unpaid places,
-// entries in a queue or on a waiting list, idempotency keys, or mail. The error's text says which. A guest who has confirmed an e-mail
-// address has a larger share of all but mail.
+// ErrNetworkLimit means that the guests of the caller's network have used up their share of what the error's text names: unpaid
+// places, entries in a queue or waiting list, idempotency keys, or mail. A confirmed guest has a larger share of all but mail.
 var ErrNetworkLimit = network.ErrShareUsed
 
-// NetworkOf returns the addresses that count as one client: an IPv4 address, or an IPv6 /48, which is the most that one subscriber
-// usually gets (RFC 6177). Subscribers with smaller prefixes share theirs, as those behind a carrier-grade NAT share an address.
+// NetworkOf returns the addresses that count as one client: an IPv4 address, or an IPv6 /48, which is the most that one
+// subscriber usually gets (RFC 6177). Subscribers with smaller prefixes share theirs, as those behind a carrier-grade NAT share
+// an address.
 //
-// For a loopback, private or link-local address, the result is invalid. Buyers do not come from private networks, so such an address
-// belongs to a proxy that hides the addresses of many clients.
+// The result is invalid for a loopback, private or link-local address, which belongs to a proxy that hides many clients.
 func NetworkOf(a netip.Addr) netip.Prefix {
 	a = a.Unmap()
 	if a.IsLoopback() || a.IsPrivate() || a.IsLinkLocalUnicast() {
 		return netip.Prefix{}
 	}
-	prefix, _ := a.Prefix(min(a.BitLen(), 48)) // cannot fail; the zero Addr has the zero Prefix
+	prefix, _ := a.Prefix(min(a.BitLen(), 48)) // cannot fail
 	return prefix
 }
 
-// MailLimits bound how many messages the visitors of one network can trigger without paying. The limits apply to any 24 hours, in the
-// whole cluster. They cover confirmation codes, links, offers of seats, admissions from a waiting room, and messages about free
-// bookings. 0 means the default.
+// MailLimits bound the messages that one network's visitors can trigger without paying, in any 24 hours and in the whole cluster:
+// confirmation codes, links, offers, admissions, and messages about free bookings. 0 means the default.
 type MailLimits struct {
 	PerRecipient int // to one mailbox; DefaultMailPerRecipient
 	PerNetwork   int // to anybody; DefaultMailPerNetwork
@@ -74,11 +71,10 @@ type NetworkRemoval struct{ EventID, NetworkID string }
 
 // RemovedNetwork counts what a NetworkRemoval has ended.
 type RemovedNetwork struct {
-	// Holds counts the released holds. A hold that a waiting room made for an admitted guest is not counted if it ended together with
-	// that admission.
+	// Holds counts the released holds, except a waiting room's holds that ended with their admission.
 	Holds      int `json:"holds"`
 	Queued     int `json:"queued"`     // queue tickets, deferred ones included
 	Waitlisted int `json:"waitlisted"` // parties
-	// HoldsKept counts the holds that were not released, because they are being paid for or are not complete yet.
+	// HoldsKept counts the holds that stay, because they are being paid for or are incomplete.
 	HoldsKept int `json:"holds_kept"`
 }

@@ -9,7 +9,6 @@ import (
 // HalfLife is the default time in which counts halve.
 const HalfLife = 30 * time.Second
 
-// minInterval is the shortest allowed time between two ticks.
 const minInterval = 10 * time.Millisecond
 
 // Config configures a Heat. The zero value has all defaults.

@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// Buyers report what they are looking at, and these viewers count towards an event's heat. This file defines that focus, and adds and
-// removes viewers in a Map. A Shape describes how a chart's seats are divided into sections.
-
 // MaxFocus is the maximum number of seats in one viewer's focus.
 const MaxFocus = 64
 
@@ -15,7 +12,7 @@ const MaxFocus = 64
 type Focus struct {
 	seats   []uint32 // ascending, each once
 	section int      // counted from 1; 0 for none
-	shape   *Shape   // the shape that seats and section refer to
+	shape   *Shape
 }
 
 // OnSeats returns the focus on 1…MaxFocus seats.
@@ -48,9 +45,8 @@ func (s *Shape) Target(f Focus) (seats []uint32, section int) {
 	return f.seats, f.section - 1
 }
 
-// hasOtherShape reports whether the focus was made for a shape whose seats or sections differ from those of s.
 func (f Focus) hasOtherShape(s *Shape) bool {
-	if f.shape == nil || f.shape == s { // the zero Focus has no shape, and fits any
+	if f.shape == nil || f.shape == s { // the zero Focus fits any shape
 		return false
 	}
 	return f.shape.seats != s.seats || !slices.Equal(f.shape.starts, s.starts)
@@ -58,8 +54,7 @@ func (f Focus) hasOtherShape(s *Shape) bool {
 
 func (f Focus) none() bool { return f.section == 0 && len(f.seats) == 0 }
 
-// addViewer counts a viewer that stands for this many people. It returns false, and counts nothing, if the map has ended or has no
-// room for the pages.
+// addViewer returns false, and counts nothing, if the map has ended or has no room for the pages.
 func (m *Map) addViewer(f Focus, people int) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -75,8 +70,7 @@ func (m *Map) addViewer(f Focus, people int) bool {
 	return true
 }
 
-// removeViewer removes a viewer that addViewer has counted. On a map that has ended it does nothing,
-// because the counts are gone.
+// removeViewer does nothing on a map that has ended, whose counts are gone.
 func (m *Map) removeViewer(f Focus, people int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -85,15 +79,15 @@ func (m *Map) removeViewer(f Focus, people int) {
 	}
 }
 
-// count adds delta viewers to the event, and to the focus's seats and sections. The caller holds mu.
+// count requires mu.
 func (m *Map) count(f Focus, delta int) {
 	m.viewers += delta
 	if f.section > 0 {
 		m.sectionViewers[f.section-1] += int32(delta)
 	}
-	last := -1 // the previous seat's section: the seats are sorted, so each section is counted once
+	last := -1 // the seats are sorted, so each section is counted once
 	for _, s := range f.seats {
-		p := m.pages[s>>pageBits].Load() // exists since addViewer: a page with viewers is not dropped
+		p := m.pages[s>>pageBits].Load() // a page with viewers is not dropped
 		p.viewers[s%pageSeats] += int32(delta)
 		p.viewerSum += delta
 		if section := m.shape.section(s); section != last {

@@ -5,25 +5,17 @@ import (
 	"slices"
 )
 
-// This file computes the updates of a live heat map for browsers. A seat's heat is reduced to a class from 0 to 7, and a frame lists
-// only the classes that have changed. A frame has a limited size, so it sends the hottest changes first, and a "sweep" through the
-// seats in order catches up on the rest.
-//
-// The classes come from the event's Map, which holds a score for each seat (recent claims plus viewers) in pages of 256 seats. A page
-// is nil if its seats are all quiet, and the Map is nil if the whole event is.
-
 // FrameSeats is the recommended limit of seats in a live frame.
 const FrameSeats = 512
 
-// Frames computes, frame by frame, which heat classes (0 for quiet to MaxClass) have changed, for an event's subscribers. It
-// remembers what it has sent, one byte a seat, so each group of subscribers (a hub) has its own Frames. Invariant: a subscriber
-// that received a Snapshot and every Change after it has exactly the classes in the fields sent and sections.
+// Frames computes which heat classes have changed, for one group of an event's subscribers. It remembers what it has sent, one
+// byte a seat. A subscriber that has a Snapshot and every Change after it has exactly those classes.
 type Frames struct {
 	shape    *Shape
-	sent     []uint8 // the class last sent, by seat
-	warm     []int   // for each page, how many of its seats were last sent with a class above 0
-	sections []uint8 // the class last sent, by section
-	cursor   uint32  // the seat at which the next sweep starts
+	sent     []uint8
+	warm     []int // by page: the seats last sent with a class above 0
+	sections []uint8
+	cursor   uint32 // the seat at which the next sweep starts
 }
 
 // Change is a frame: the seats and sections whose class differs from the one last sent.
@@ -56,7 +48,6 @@ func NewFrames(shape *Shape) *Frames {
 // Snapshot returns the current state for a new subscriber.
 func (f *Frames) Snapshot() Snapshot { return Snapshot{nibbles(f.sections), nibbles(f.sent)} }
 
-// nibbles packs classes two to a byte, the lower bits first.
 func nibbles(classes []uint8) []byte {
 	out := make([]byte, (len(classes)+1)/2)
 	for i, c := range classes {
@@ -65,10 +56,9 @@ func nibbles(classes []uint8) []byte {
 	return out
 }
 
-// next returns a frame of at most limit seats and limit sections from m. A nil m means that the event is quiet. If more seats have
-// changed than fit, the hottest of them fill three quarters of the frame. The last quarter goes to the sweep, which takes changed
-// seats in seat order and continues where the previous frame stopped. So seats that have cooled are sent too, however hot the others
-// are.
+// next takes a nil m for a quiet event. If more seats have changed than fit, the hottest fill three quarters of the frame. The
+// rest goes to the sweep, which continues in seat order where the previous frame stopped, so that seats that have cooled are sent
+// too.
 func (f *Frames) next(m *Map, limit int) Change {
 	if m != nil {
 		m.mu.Lock()
@@ -86,13 +76,11 @@ func (f *Frames) next(m *Map, limit int) Change {
 	return change
 }
 
-// choose returns the changed seats that this frame sends. If not all fit, it moves the cursor past the swept seats.
 func (f *Frames) choose(changed changedSeats, limit int) []Ranked {
 	if changed.count <= limit {
 		return changed.hottest
 	}
 
-	// Leave room for the sweep, and add those of its seats that are not among the hottest.
 	chosen := changed.hottest[:limit-len(changed.sweep)]
 	for _, seat := range changed.sweep {
 		if !slices.Contains(chosen, seat) {
@@ -103,7 +91,6 @@ func (f *Frames) choose(changed changedSeats, limit int) []Ranked {
 	return chosen
 }
 
-// markSent records the class that a frame sends for a seat, and keeps the count of its page's warm seats.
 func (f *Frames) markSent(seat uint32, class uint8) {
 	switch was := f.sent[seat]; {
 	case was == 0 && class > 0:
@@ -114,8 +101,6 @@ func (f *Frames) markSent(seat uint32, class uint8) {
 	f.sent[seat] = class
 }
 
-// changedSections returns up to limit sections whose class has changed, and records them as sent. more means that there are further
-// changes.
 func (f *Frames) changedSections(m *Map, limit int) (changed []ClassAt, more bool) {
 	for i := range f.sections {
 		class := uint8(0)
@@ -135,16 +120,14 @@ func (f *Frames) changedSections(m *Map, limit int) (changed []ClassAt, more boo
 	return changed, false
 }
 
-// changedSeats summarizes the seats whose class differs from the class last sent.
 type changedSeats struct {
 	count   int
-	hottest []Ranked // at most limit
+	hottest []Ranked
 	sweep   []Ranked // the first limit/4 from the cursor on, continuing at seat 0
 }
 
-// changedSeats scans all seats for changed classes, and collects the candidates for a frame of limit seats.
 func (f *Frames) changedSeats(m *Map, limit int) changedSeats {
-	var before, after []Ranked // changed seats before and after the cursor
+	var before, after []Ranked
 	hottest := top{n: limit}
 	sweepSize := max(limit/4, 1)
 	count := 0
@@ -159,11 +142,10 @@ func (f *Frames) changedSeats(m *Map, limit int) changedSeats {
 			}
 		}
 	}
-	sweep := append(after, before...) // the sweep wraps around at the last seat
+	sweep := append(after, before...)
 	return changedSeats{count, hottest.result(), sweep[:min(sweepSize, len(sweep))]}
 }
 
-// changedIn yields the changed seats of a page.
 func (f *Frames) changedIn(m *Map, pageIndex int) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
 		var counters *page
@@ -171,7 +153,6 @@ func (f *Frames) changedIn(m *Map, pageIndex int) iter.Seq[Ranked] {
 			counters = m.pages[pageIndex].Load()
 		}
 
-		// Nothing can have changed if the page is quiet and all its seats were last sent as quiet.
 		if counters == nil && f.warm[pageIndex] == 0 {
 			return
 		}

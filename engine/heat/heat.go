@@ -15,13 +15,12 @@ type Key struct {
 	Shape uint32 // distinguishes the event's shapes; 0 is the first
 }
 
-// Heat measures where buyers compete for seats. It holds a Map of decaying counts for each event that has recent claims or viewers.
-// Any other event is "quiet", and takes no memory. Its methods are safe for concurrent use.
+// Heat holds a Map for each event that has recent claims or viewers. Its methods are safe for concurrent use.
 type Heat struct {
 	cfg    Config
-	budget *budget                      // limits the pages (counters for 256 seats) of all maps together
+	budget *budget
 	maps   atomic.Pointer[map[Key]*Map] // replaced under mu, never modified, so attempts read it without a lock
-	missed atomic.Uint64                // for Stats.Missed
+	missed atomic.Uint64
 
 	mu sync.Mutex // serializes the replacements of maps
 }
@@ -55,7 +54,6 @@ func (h *Heat) Run(ctx context.Context) {
 	}
 }
 
-// forget drops the maps of all events.
 func (h *Heat) forget() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -124,10 +122,8 @@ func (h *Heat) Stats() Stats {
 	return Stats{len(*h.maps.Load()), h.budget.used() * pageBytes, h.missed.Load()}
 }
 
-// find returns the event's map, or nil if the event is quiet.
 func (h *Heat) find(event Key) *Map { return (*h.maps.Load())[event] }
 
-// read returns the event's map, or an empty one if the event is quiet.
 func (h *Heat) read(event Key, shape *Shape) *Map {
 	if m := h.find(event); m != nil {
 		return m
@@ -135,7 +131,6 @@ func (h *Heat) read(event Key, shape *Shape) *Map {
 	return newMap(shape, h.cfg.HalfLife, h.budget)
 }
 
-// open finds or creates an event's map. It returns nil if there are too many.
 func (h *Heat) open(event Key, shape *Shape) *Map {
 	if m := h.find(event); m != nil && !m.dropped.Load() {
 		return m
@@ -147,7 +142,6 @@ func (h *Heat) open(event Key, shape *Shape) *Map {
 	return h.make(event, shape)
 }
 
-// make creates an event's map, unless another goroutine has just done so. It returns nil if MaxEvents events have maps.
 func (h *Heat) make(event Key, shape *Shape) *Map {
 	h.mu.Lock()
 	defer h.mu.Unlock()

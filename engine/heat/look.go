@@ -2,20 +2,14 @@ package heat
 
 import "slices"
 
-// This file tells viewers how contested the seats are that they look at: how many others look there too, and the chance of getting
-// them. A Focus is what one viewer looks at, either some seats or a section. "Foci" is its plural.
-
-// Look is the heat of a viewer's focus. For several seats it describes the most contested one, because that seat limits
-// the chance of getting them all.
+// Look is the heat of a viewer's focus. For several seats it describes the most contested one, which limits the chance of getting all.
 type Look struct {
 	Viewers int     `json:"viewers"` // of the seat with the most viewers, or of the section
 	Chance  float64 `json:"chance"`  // of the seat with the lowest chance, or of the section; 0…1, six decimals
 }
 
-// Looks returns a Look for each focus, in their order and all as of one moment, and the
-// number of viewers of the event. For the zero Focus, the Look describes the whole event.
-// available reports whether a seat is on sale; nil means that all are.
-// Each seat and section is read once, however many viewers look at it.
+// Looks returns a Look for each focus, in order and as of one moment, and the event's viewers. The zero Focus stands for the
+// whole event. available reports whether a seat is on sale; nil means that all are. Each seat and section is read once.
 func (m *Map) Looks(foci []Focus, available func(seat uint32) bool) (looks []Look, viewers int) {
 	seats := named(foci)
 	r := m.read(func() []uint32 { return seats })
@@ -41,13 +35,12 @@ func (h *Heat) Looks(event Key, shape *Shape, foci []Focus, available func(seat 
 	return h.read(event, shape).Looks(foci, available)
 }
 
-// named returns all seats of the foci, ascending and without duplicates.
 func named(foci []Focus) []uint32 {
 	var seats []uint32
-	limit := 1 << 16 // the length at which duplicates are removed early, to bound the memory
+	limit := 1 << 16
 	for _, f := range foci {
 		seats = append(seats, f.seats...)
-		if len(seats) >= limit { // a crowd looks at the same few seats
+		if len(seats) >= limit { // bounds the memory: a crowd looks at the same few seats
 			seats = unique(seats)
 			limit = max(limit, 2*len(seats))
 		}
@@ -60,25 +53,23 @@ func unique(seats []uint32) []uint32 {
 	return slices.Compact(seats)
 }
 
-// looker computes Looks from one reading, which is a copy of the counts as of one moment.
 type looker struct {
 	m         *Map
 	reading   reading
 	available func(uint32) bool
-	named     []uint32     // the seats of all foci, ascending
-	seats     []SeatReport // the report for each seat in named
-	sections  map[int]Look // a cache, by section
+	named     []uint32
+	seats     []SeatReport
+	sections  map[int]Look
 }
 
 func (l *looker) look(f Focus) Look {
 	switch {
-	case f.section > 0: // a Focus counts sections from 1
+	case f.section > 0:
 		return l.section(f.section - 1)
 	case len(f.seats) > 0:
 		return l.worst(f.seats)
 	}
 
-	// An empty focus stands for the whole event.
 	availableSeats := 0
 	for i := range l.reading.sections {
 		availableSeats += l.m.free(i, l.available)
@@ -96,7 +87,6 @@ func (l *looker) section(i int) Look {
 	return look
 }
 
-// worst returns the highest number of viewers and the lowest chance among some seats.
 func (l *looker) worst(seats []uint32) Look {
 	look := Look{Chance: 1}
 	for _, s := range seats {

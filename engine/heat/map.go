@@ -6,23 +6,17 @@ import (
 	"time"
 )
 
-// This file defines Map, and manages the life of its pages. An "attempt" is a claim for a seat, and a "viewer" is a person who is
-// looking at seats. Attempts are added to atomic counters without a lock. About once a second, a "tick" folds these counters into
-// counts that decay over time.
-
-// Map is the heat of one event: decaying counts of the claims that won and lost, and of the viewers, by seat and by section. It starts
-// without pages (blocks of counters for 256 seats), and allocates a page at the first attempt or viewer on its seats. Its methods are
-// safe for concurrent use.
+// Map is the heat of one event, by seat and by section. Its methods are safe for concurrent use.
 type Map struct {
 	// These fields fill a cache line that every attempt reads, and that only ticks write to.
 	shape       *Shape
 	halfLife    time.Duration
-	budget      *budget // of pages, shared by all events; nil: no limit
+	budget      *budget
 	pages       []atomic.Pointer[page]
 	pulse       atomic.Pointer[Pulse] // as of the last tick
 	sampleShift atomic.Uint32         // one in 2^sampleShift claims is counted
-	maxShift    int                   // the limit of sampleShift
-	dropped     atomic.Bool           // set under pageMu and mu; no page or viewer is added afterwards
+	maxShift    int
+	dropped     atomic.Bool // set under pageMu and mu; no page or viewer is added afterwards
 
 	claims [stripes]stripe // the claims since the last tick
 
@@ -32,26 +26,24 @@ type Map struct {
 
 	// mu guards the decayed counts and the viewers, here and in the pages.
 	mu             sync.Mutex
-	sections       []sum   // the attempts on the seats of each section
-	total          sum     // the sum of all sections
+	sections       []sum // the attempts on the seats of each section
+	total          sum
 	claimed        sum     // whole claims, however many seats each has
-	viewers        int     // the event's viewers, each counted once
-	sectionViewers []int32 // viewers by section, each once per section
+	viewers        int     // each counted once
+	sectionViewers []int32 // each counted once per section
 	seconds        float64 // since the map began, decayed as the counts are
 }
 
-// sum is a number of decayed attempts.
 type sum struct{ won, lost float64 }
 
 func (s sum) attempts() float64 { return s.won + s.lost }
 
-// stripes is the number of copies of the counter of claims. A claim picks its copy by the page of its first seat, because two cores
-// that add to one cache line contend for it.
+// stripes is the number of copies of the counter of claims, so that cores rarely contend for a cache line.
 const stripes = 8
 
 type stripe struct {
 	tally
-	_ [56]byte // pads the stripe to a cache line
+	_ [56]byte // pads to a cache line
 }
 
 // NewMap returns the map of an event whose counts halve in halfLife.
@@ -71,7 +63,7 @@ func newMap(shape *Shape, halfLife time.Duration, b *budget) *Map {
 	return m
 }
 
-// page finds or allocates the page of a seat. It returns nil if there is no room for it, or no such seat.
+// page returns nil if there is no room for the seat's page, or no such seat.
 func (m *Map) page(seat uint32) *page {
 	if int64(seat) >= int64(m.shape.seats) {
 		return nil
@@ -97,8 +89,7 @@ func (m *Map) makePage(i int) *page {
 	return p
 }
 
-// dropPage drops an idle page. An attempt that is being added at this moment is lost,
-// because counts are approximate. Viewers are exact: adding one needs mu, which the caller holds.
+// dropPage may lose a concurrent attempt, since counts are approximate. Viewers are exact: adding one needs mu, which the caller holds.
 func (m *Map) dropPage(i int) {
 	m.pageMu.Lock()
 	defer m.pageMu.Unlock()
@@ -106,14 +97,14 @@ func (m *Map) dropPage(i int) {
 	m.budget.give(1)
 }
 
-// drop ends the map. Goroutines that still have it may call it, but it counts nothing any more.
+// drop ends the map, which can still be called but counts nothing.
 func (m *Map) drop() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.end()
 }
 
-// dropIdle ends the map if it has no attempts and no viewers, and reports whether it did.
+// dropIdle ends a map without attempts or viewers, and reports whether it did.
 func (m *Map) dropIdle() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -129,7 +120,7 @@ func (m *Map) dropIdle() bool {
 	return true
 }
 
-// end marks the map as dropped, and returns its pages to the budget. The caller holds mu.
+// end requires mu.
 func (m *Map) end() {
 	m.pageMu.Lock()
 	defer m.pageMu.Unlock()

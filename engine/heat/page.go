@@ -5,13 +5,10 @@ import (
 	"unsafe"
 )
 
-// A page holds the heat counters of 256 seats. Claims add to its window with atomic operations. About once a second, a tick decays the
-// older counts and moves the window into them.
-
 const (
 	pageBits  = 8
 	pageSeats = 1 << pageBits
-	// pageBytes is the heap memory that a page takes: the allocator's size class that it fits in.
+	// pageBytes is the allocator's size class that a page fits in.
 	pageBytes = 5376
 	// forgotten is the number of decayed attempts below which a seat's counts become 0.
 	forgotten = 1.0 / 64
@@ -20,20 +17,19 @@ const (
 // This does not compile if a page outgrows its size class, which would break the limit of Config.
 var _ [pageBytes - unsafe.Sizeof(page{})]byte
 
-// page is the heat of 256 seats in chart order.
 type page struct {
 	window [pageSeats]tally // attempts since the last tick; any goroutine adds, the tick takes
 	dirty  atomic.Bool      // set after an addition and cleared before the window is taken, so that none is missed
 
 	// Guarded by Map.mu.
 	warm      bool // some seat has decayed attempts
-	viewerSum int  // sum of viewers
+	viewerSum int
 	won       [pageSeats]float32
 	lost      [pageSeats]float32
 	viewers   [pageSeats]int32
 }
 
-// tally counts attempts. 32 bits are enough, because it is emptied every second.
+// tally needs only 32 bits, because it is emptied every second.
 type tally struct{ won, lost atomic.Uint32 }
 
 func (t *tally) add(won bool, n uint32) {
@@ -44,7 +40,7 @@ func (t *tally) add(won bool, n uint32) {
 	}
 }
 
-// take empties the tally and returns its counts. Most are 0, and reading is cheaper than exchanging.
+// take reads before it swaps, which is cheaper because most counts are 0.
 func (t *tally) take() (won, lost uint32) {
 	if t.won.Load() != 0 {
 		won = t.won.Swap(0)
@@ -62,8 +58,6 @@ func (p *page) add(i uint32, won bool, n uint32) {
 	}
 }
 
-// tick decays the page's counts and adds the window. d.all is the factor for the older counts. d.window is the factor for the
-// window, whose attempts are on average only half a tick old.
 func (p *page) tick(d decay) {
 	switch {
 	case p.dirty.Swap(false):
@@ -73,7 +67,6 @@ func (p *page) tick(d decay) {
 	}
 }
 
-// fold decays the counts, and moves the window into them.
 func (p *page) fold(d decay) {
 	for i := range p.window {
 		won, lost := p.window[i].take()
@@ -91,7 +84,6 @@ func (p *page) decayOnly(d decay) {
 	p.forget()
 }
 
-// forget clears the counts that have decayed to almost nothing, and updates warm.
 func (p *page) forget() {
 	p.warm = false
 	for i := range p.won {
@@ -104,8 +96,6 @@ func (p *page) forget() {
 	}
 }
 
-// idle reports whether the page has no attempts and no viewers.
 func (p *page) idle() bool { return !p.warm && p.viewerSum == 0 && !p.dirty.Load() }
 
-// score returns the heat of seat i: its decayed attempts plus its viewers.
 func (p *page) score(i int) float32 { return p.won[i] + p.lost[i] + viewerWeight*float32(p.viewers[i]) }

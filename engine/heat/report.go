@@ -5,10 +5,6 @@ import (
 	"slices"
 )
 
-// This file builds reports from an event's Map. An "attempt" is a claim for a seat, which has won or lost, and a "viewer" is a person
-// who is looking at seats. Counts of attempts decay over time. A chance is the share of attempts that won, smoothed towards a "prior":
-// a seat's prior is its section's share, and a section's prior is the event's.
-
 // Report is an event's heat, ready for JSON once the caller has filled in the names. Counts
 // are decayed and rounded to two decimals. Chances are 0…1, rounded to six decimals.
 type Report struct {
@@ -43,7 +39,7 @@ type SeatReport struct {
 	Chance   float64 `json:"chance"`   // the probability that one more buyer gets this seat: 0…1
 }
 
-// reading is a copy of the counts that a report needs, all as of one moment.
+// reading is a copy of counts as of one moment.
 type reading struct {
 	total          sum
 	viewers        int
@@ -58,7 +54,7 @@ type seatReading struct {
 	viewers int32
 }
 
-// read copies the counts that a report needs. It calls pick, which selects the seats, with mu held.
+// read calls pick, which selects the seats, with mu held.
 func (m *Map) read(pick func() []uint32) reading {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -138,10 +134,8 @@ func (m *Map) seatReports(r reading, available func(uint32) bool) []SeatReport {
 	return out
 }
 
-// eventRate returns the share of the event's attempts that won. Its prior is 1: an event without attempts has rejected nobody.
 func (r *reading) eventRate() float64 { return winRate(r.total, 1) }
 
-// sectionRate returns the share of a section's attempts that won, with the event's share as prior.
 func (r *reading) sectionRate(i int) float64 { return winRate(r.sections[i], r.eventRate()) }
 
 func (r *reading) section(i, free int) SectionReport {
@@ -155,7 +149,6 @@ func (r *reading) section(i, free int) SectionReport {
 	}
 }
 
-// free counts a section's available seats.
 func (m *Map) free(section int, available func(uint32) bool) int {
 	n := 0
 	for s, to := m.shape.span(section); s < to; s++ {

@@ -7,15 +7,12 @@ import (
 )
 
 const (
-	// sampleFrom is the rate, in claims per second of an event, from which only a sample is counted.
-	sampleFrom = 4096
-	// maxSampleShift limits the sampling: at least one in 2^maxSampleShift claims is counted.
+	// sampleFrom is in claims per second of an event.
+	sampleFrom     = 4096
 	maxSampleShift = 3
 )
 
-// weight returns the sampling weight of the current claim. It is 1 while an event has few claims. Otherwise most claims
-// get 0 and the sampled ones make up for them, so that sums stay unbiased. Under load, cores contend for the same
-// counters, and a sample is precise enough.
+// weight returns how many claims the current one stands for, or 0 if sampling skips it.
 func (m *Map) weight() uint32 {
 	shift := m.sampleShift.Load()
 	if shift == 0 {
@@ -27,9 +24,8 @@ func (m *Map) weight() uint32 {
 	return 1 << shift
 }
 
-// setSampling sets how the claims until the next tick are sampled.
 func (m *Map) setSampling(claims float64, elapsed time.Duration) {
 	rate := claims / max(elapsed, minInterval).Seconds()
-	shift := bits.Len64(uint64(rate / sampleFrom)) // 0 below sampleFrom, and one more for each doubling of the rate
+	shift := bits.Len64(uint64(rate / sampleFrom))
 	m.sampleShift.Store(uint32(min(shift, m.maxShift)))
 }

@@ -37,7 +37,7 @@ func (s *Shape) Seats() int { return s.seats }
 // Sections returns the number of sections.
 func (s *Shape) Sections() int { return len(s.starts) }
 
-// span returns the seats of a section, from ≤ seat < to.
+// span returns the range from ≤ seat < to.
 func (s *Shape) span(section int) (from, to int) {
 	if section+1 < len(s.starts) {
 		return int(s.starts[section]), int(s.starts[section+1])
@@ -45,8 +45,7 @@ func (s *Shape) span(section int) (from, to int) {
 	return int(s.starts[section]), s.seats
 }
 
-// section returns the section of a seat. This is the last one that starts at the seat or
-// before it, because empty sections may start there too.
+// section returns the last section that starts at or before the seat, because empty sections may start there too.
 func (s *Shape) section(seat uint32) int {
 	return sort.Search(len(s.starts), func(i int) bool { return s.starts[i] > seat }) - 1
 }

@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// This file finds an event's hottest seats. A seat's score is its recent claims, which decay over time, plus the people who are
-// looking at it. The scores are kept in pages of 256 seats, and a page is "warm" if it has recent claims.
-
 // Hottest returns the n seats with the highest scores above 0, the hottest first.
 func (m *Map) Hottest(n int) []Ranked {
 	m.mu.Lock()
@@ -21,19 +18,17 @@ type Ranked struct {
 	Score float32 // decayed attempts plus viewers
 }
 
-// byScore orders the hottest seats first, breaking ties by the lower number.
 func byScore(a, b Ranked) int {
 	return cmp.Or(cmp.Compare(b.Score, a.Score), cmp.Compare(a.Seat, b.Seat))
 }
 
-// top keeps the n hottest of the seats added to it, which must come in ascending order. It
-// collects twice as many before it sorts and cuts. So a seat costs O(log n) at most, and
-// most seats cost one comparison.
+// top keeps the n hottest seats, which must be added in ascending order. It collects 2n before it sorts and cuts, so most seats
+// cost one comparison and none more than O(log n).
 type top struct {
 	n      int
 	list   []Ranked
-	full   bool    // cut has dropped seats, so lowest is set
-	lowest float32 // when full: the lowest score kept; a later seat with this score has a higher number and ranks lower
+	full   bool
+	lowest float32 // a later seat with this score ranks lower
 }
 
 func (t *top) add(r Ranked) {
@@ -47,7 +42,6 @@ func (t *top) add(r Ranked) {
 	}
 }
 
-// cut sorts the list, and drops all but the n hottest seats.
 func (t *top) cut() {
 	slices.SortFunc(t.list, byScore)
 	if len(t.list) > t.n {
@@ -57,7 +51,6 @@ func (t *top) cut() {
 	}
 }
 
-// result returns the n hottest seats in order.
 func (t *top) result() []Ranked {
 	t.cut()
 	return t.list
@@ -70,7 +63,7 @@ func (m *Map) hottest(n int) []Ranked {
 		if p == nil {
 			continue
 		}
-		if !p.warm && p.viewerSum == 0 { // all its scores are 0
+		if !p.warm && p.viewerSum == 0 {
 			continue
 		}
 		for j := range p.won {

@@ -5,8 +5,8 @@
 //	go run ./engine/examples/member -id b -dir /tmp/b -listen 127.0.0.1:7002 -join 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 //	go run ./engine/examples/member -id c -dir /tmp/c -listen 127.0.0.1:7003 -join 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 //
-// Run each command in a terminal of its own. Each process tries to hold every seat and prints how many it got: together exactly
-// the 200 seats of the hall. It then keeps running, because the cluster needs its vote, until you press Ctrl-C or its input ends.
+// Run each command in its own terminal. Each process tries to hold every seat and prints how many it got, 200 in all. It then
+// keeps running, because the cluster needs its vote, until Ctrl-C or the end of its input.
 package main
 
 import (
@@ -34,7 +34,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	if err := run(ctx, *id, *dir, *listen, strings.Split(*join, ",")); err != nil {
-		log.Fatal(err) // run has closed the engine
+		log.Fatal(err)
 	}
 }
 
@@ -75,7 +75,7 @@ func run(ctx context.Context, id, dir, listen string, join []string) (err error)
 
 	input := make(chan struct{})
 	go func() {
-		_, _ = io.Copy(io.Discard, os.Stdin) // returns when the input ends
+		_, _ = io.Copy(io.Discard, os.Stdin)
 		close(input)
 	}()
 	select {
@@ -88,8 +88,7 @@ func run(ctx context.Context, id, dir, listen string, join []string) (err error)
 	}
 }
 
-// putOnSale stores the chart and creates an event. All three processes call it. They use the same idempotency key, so they get
-// the same event.
+// putOnSale gives all three processes the same event, because they use the same idempotency key.
 func putOnSale(ctx context.Context, e *engine.Engine) (string, error) {
 	if _, _, err := e.PutChart(ctx, "hall", hall()); err != nil {
 		return "", err
