@@ -60,7 +60,7 @@ type Challenge struct {
 	ExpiresAt time.Time `json:"expires_at"`
 }
 
-// LinkToken is the buyer token for a mailed link. It has a BookingID, or the EntryID of an entry on a waiting list.
+// LinkToken is the buyer token for a mailed link. It has a BookingID, the EntryID of an entry on a waiting list, a Ticket or a Renewal.
 type LinkToken struct {
 	Token     string    `json:"token"`
 	ExpiresAt time.Time `json:"expires_at"`
