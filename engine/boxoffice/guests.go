@@ -28,8 +28,8 @@ import (
 const guestTokenLife = time.Hour
 
 // GuestToken issues a buyer token for the event's venue. It writes to the log only to create the cluster's secret. A returning
-// guest always gets one, to read their orders: the event's settings are checked again at purchase. It does not limit wrong codes;
-// package transport does.
+// guest always gets a token, to read their orders: the event's settings are checked again at purchase. It does not limit wrong
+// codes; package transport does.
 //
 // Errors: engine.ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid,
 // access.ErrUnauthenticated for an invalid refresh token, *engine.InvalidError, read errors.
