@@ -9,5 +9,8 @@
 // Drivers have no goroutines of their own. A few shared goroutines, the "runners", make the calls, and more are started while
 // calls block. The group's "recorder" writes the responses of many drivers to the log in one batch.
 //
+// A running driver needs one of its provider's slots and, if the provider has rate limits, a turn for each call. A charge is
+// Usher's key for one attempt to pay a hold. An alarm tells operators that money and seats may disagree.
+//
 // Start reading at worker.go, then driver.go.
 package checkout

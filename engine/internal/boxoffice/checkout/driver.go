@@ -19,66 +19,57 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file runs one checkout, which is the sequence of calls to a payment provider that turns a hold into a paid booking, or refunds
-// it. A driver repeats three steps: it reads the checkout from the replicated state, makes the call that package saga chooses, and has
-// the response written to the log. An "alarm" tells operators that money and seats may disagree.
-//
-// Each Raft group has a worker, which owns the group's drivers. A provider has a limited number of "slots" for running drivers and, if
-// it has rate limits, each call also needs a "turn". A checkout is "paying" while its buyer waits for the result, and has "lapsed" if
-// its hold expired first. run is the driver's loop, and step makes one call.
-
 // driver makes the provider calls for one checkout. It has no goroutine, and is always in exactly one of four states: queued for one
 // of its provider's slots, running on a runner goroutine, with the recorder while its response is written to the log, or resting in
 // its worker's heap until its next call is due.
 type driver struct {
 	w      *worker
-	number uint32 // the checkout's number in its group
-	event  uint32 // the event's number in the group
-	method string // the payment method, which selects the provider
-	began  int64  // when the checkout began, in unix ms of the log's time
+	number uint32
+	event  uint32
+	method string
+	began  int64 // unix ms of the log's time
 
 	// The runner or the recorder that has the driver owns these fields. The worker's mu guards them
 	// while it rests.
-	mem    saga.Memory     // what the driver has learnt beyond the log, and when its next call is due
-	report *report         // the response to record, reused for each call; nil while the driver rests, to save memory
-	names  names           // the public ids of the event and the hold; empty until findNames has succeeded
-	alarms map[string]bool // texts that alarm has already reported
-	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
+	mem    saga.Memory
+	report *report // reused for each call; nil while the driver rests, to save memory
+	names  names   // empty until findNames has succeeded
+	alarms map[string]bool
+	paying bool // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
 
 	disputed *payment.Charge // the provider has mentioned a dispute that the log may lack
 	synced   bool            // the payment's disputes have been asked for
 
-	// These fields are used only for providers with rate limits. A turn is the permission for one call.
+	// Only for providers with rate limits.
 	turn      turns.Turn
 	turnFor   string // the call that turn allows; empty if the driver has no turn
 	inherited bool   // the payment began under another leader, and has not been looked up here
 	updated   bool   // the provider has reported an update that no lookup has seen yet
 	watched   string // the driver's key in pendingPayments; empty if it is not listed there
 
-	// forBuyer says which kind of slot the driver has: one for a waiting buyer, or one for background work. Changing it requires the
-	// service's mu. It is changed either while the driver is queued, or by the runner that is running the driver.
+	// forBuyer says whether the driver's slot is for a waiting buyer or for background work. It changes under the service's mu,
+	// either while the driver is queued or by its runner.
 	forBuyer bool
 
-	// Other goroutines communicate with the driver through the remaining fields, which the worker's mu guards.
-	heapIndex int     // index in the worker's resting heap; -1 while the driver works or is queued
+	// The worker's mu guards the remaining fields, which other goroutines use.
+	heapIndex int     // in the worker's resting heap, or notResting
 	changed   bool    // the checkout has changed since it was read
 	uncertain bool    // this process lost leadership and regained it
 	update    *update // set if the provider has reported an update since the checkout was read
 	cancelled bool    // the buyer has given the payment up
-	// polls is true while the driver waits for a low-priority turn to poll its payment. If the provider reports an update meanwhile,
-	// the worker calls cancel, and the driver queues again with a higher priority.
+	// polls is true while the driver waits for a low-priority turn to poll its payment. An update then cancels the wait.
 	polls   bool
 	asked   shard.CheckoutState // the checkout's state when the current call or wait began
 	cancel  context.CancelFunc  // ends the call in progress, if there is one
 	buyer   json.RawMessage     // what the provider wants from the buyer, while it waits for the buyer
-	problem string              // the last alarm
+	problem string
 
 	refundInFlight bool // the refund was made, and has not arrived
 	redirected     bool // the buyer is paying on another site
 }
 
-// run works until there is a response to record, or nothing more to do for now. The driver keeps its slot in the providerQueue
-// while its response is recorded.
+// run works until there is a response to record, or nothing more to do for now. The driver keeps its slot while its response is
+// recorded.
 func (d *driver) run() {
 	if d.report != nil {
 		d.afterRecord()
@@ -91,10 +82,9 @@ func (d *driver) run() {
 			d.report = new(report)
 		}
 
-		// Read the checkout, and stop if it needs no more calls.
 		if !d.read(&d.report.before) {
 			d.endTurn()
-			d.watch(nil) // leave the list of pending payments
+			d.watch(nil)
 			stopped = d.end()
 			continue
 		}
@@ -105,7 +95,6 @@ func (d *driver) run() {
 			return
 		}
 
-		// Make one call. Then hand its response to the recorder, rest, or go round again.
 		var more bool
 		d.w.runners.mayBlock(func() { more = d.step(&d.report.before) })
 		switch {
@@ -121,7 +110,7 @@ func (d *driver) run() {
 	d.w.s.finished(d)
 }
 
-// requeue frees the driver's slot for another driver, and queues this driver again. The caller must not use it any more.
+// requeue gives up the driver's slot. The caller must not use the driver any more.
 func (d *driver) requeue() {
 	d.endTurn()
 	d.watch(nil)
@@ -130,13 +119,11 @@ func (d *driver) requeue() {
 	d.w.s.begin(d)
 }
 
-// read writes the present state of the checkout to info. busy is false if this process has nothing to do
-// for it.
+// read refreshes info. busy is false if this process has nothing to do for the checkout.
 func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	w := d.w
 	w.mu.Lock()
 
-	// Take over what other goroutines have left for the driver.
 	d.changed = false
 	if d.uncertain {
 		d.uncertain = false
@@ -151,7 +138,6 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	}
 	w.mu.Unlock()
 
-	// Read the checkout, unless another process now drives it.
 	if !d.mayWork() {
 		return false
 	}
@@ -160,13 +146,11 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	return err == nil && busy && info.Busy()
 }
 
-// mayWork reports whether this process leads the group and the engine is not being closed.
 func (d *driver) mayWork() bool {
 	return d.w.s.ctx.Err() == nil && d.w.s.Replicas.Leader(d.w.group) != nil
 }
 
-// end removes the driver from its worker. It returns false if the checkout has changed again, so
-// that the driver must go on.
+// end removes the driver from its worker, unless the checkout has changed again.
 func (d *driver) end() bool {
 	w := d.w
 	w.mu.Lock()
@@ -196,18 +180,15 @@ func (d *driver) rest() bool {
 // step makes the next call, or waits for its turn. It returns false if there is nothing to do
 // before mem.At. It sets report.due if the response must be recorded.
 func (d *driver) step(info *shard.CheckoutInfo) bool {
-	// Choose the next call, and wait until the rate limits allow it.
 	if !d.findNames(info) {
 		d.mem.Later(d.now())
 		return false
 	}
-	// While the payment is undecided, watch registers it as pending. Usher polls the provider's recent webhooks for such payments.
 	d.watch(info)
 	step := saga.Next(d.names.Hold, info, &d.mem, d.now())
 	if step.Ask == saga.None {
 		return false
 	}
-	// The retry of a refused refund gives way to the other calls that wait for a turn.
 	if d.givesWay(info, step.Ask) {
 		d.mem.Postpone(d.now())
 		return false
@@ -216,7 +197,6 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		return true // the wait took time, so the checkout must be read again
 	}
 
-	// Call the provider.
 	answer, asked := d.ask(info, step)
 	d.endTurn()
 	if !asked {
@@ -237,7 +217,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	return true
 }
 
-// judge decides what the provider's response to a call means. It raises the alarms, and sets report.due if the log must be told.
+// judge raises the alarms for a response, and sets report.due if the log must be told.
 func (d *driver) judge(info *shard.CheckoutInfo, step saga.Step, answer saga.Answer) {
 	verdict := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
 	d.publish()
@@ -248,17 +228,16 @@ func (d *driver) judge(info *shard.CheckoutInfo, step saga.Step, answer saga.Ans
 		d.alarm(info, verdict.Alarm, verdict.Why)
 	}
 
-	if verdict.Settled { // the response must be written to the log
+	if verdict.Settled {
 		if d.names.KeepsHold {
-			saga.KeepHold(&verdict.Settle) // the hold survives a declined payment
+			saga.KeepHold(&verdict.Settle)
 		}
 		d.report.settle = verdict.Settle
-		d.report.due = d.reserveIfLate(info, &d.report.settle) // if the hold has expired, this tries to get its seats back
+		d.report.due = d.reserveIfLate(info, &d.report.settle)
 		return
 	}
 
-	// The response does not change the checkout's state. However, the log also records whether the provider is refusing a refund, and
-	// that flag may need an update.
+	// The state stays the same, but the log also records whether the provider is refusing a refund.
 	if report, due := saga.RefundReport(info, &d.mem); due {
 		d.report.settle = report
 		d.report.due = true
@@ -275,13 +254,11 @@ func (d *driver) syncDisputes() {
 	d.synced = true
 }
 
-// now returns the clocks that package saga needs, and a random number for the jitter of its backoffs.
 func (d *driver) now() saga.Times {
 	s := d.w.s
 	return saga.Times{Log: s.Replicas.Reader(d.w.group).Now(), Run: s.Jobs.Now(), Jitter: rand.Float64()}
 }
 
-// findNames looks up the ids of the event and the hold, once. It returns false if that fails.
 func (d *driver) findNames(info *shard.CheckoutInfo) bool {
 	if d.names != (names{}) {
 		return true
@@ -295,7 +272,7 @@ func (d *driver) findNames(info *shard.CheckoutInfo) bool {
 	return true
 }
 
-// ask makes the call to the provider. asked is false if the provider is not configured.
+// ask reports false if the provider is not configured.
 func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, asked bool) {
 	s := d.w.s
 	p, ok := s.Providers[info.Method]
@@ -307,7 +284,7 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	defer ctx.cancel()
 	d.noteCall(info.State, ctx.cancel)
 	a.Payment, a.Err = s.callProvider(d.withCause(ctx, info), info.Method, p, step)
-	d.noteCall(0, nil)                                       // no call is in progress any more
+	d.noteCall(0, nil)
 	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
 		d.w.noteProblem(info.Number, crash.Error(), nil)
 	} else if a.Err != nil && !errors.Is(ctx.Err(), context.Canceled) {
@@ -316,8 +293,7 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	return a, true
 }
 
-// logFailedCall logs a call without a clear response. Such a failure usually affects every checkout of the provider, so
-// it is logged only once in failedCallLogEvery.
+// logFailedCall is rate-limited, because a failure usually affects every checkout of the provider.
 func (s *Service) logFailedCall(method, call string, err error) {
 	if errors.Is(err, payment.ErrRejected) || errors.Is(err, payment.ErrUnknownPayment) || !s.mayLogFailedCall(method) {
 		return
@@ -325,8 +301,7 @@ func (s *Service) logFailedCall(method, call string, err error) {
 	s.Logger.Warn("usher: checkout: a call to a payment provider failed; retrying", "method", method, "call", call, "err", err)
 }
 
-// noteCall stores the function that cancels the call in progress, and the checkout's state when the call began. The worker cancels the
-// call if the checkout leaves that state.
+// noteCall lets the worker cancel the call in progress if the checkout leaves the state asked.
 func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) {
 	d.w.mu.Lock()
 	defer d.w.mu.Unlock()
@@ -335,7 +310,6 @@ func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) 
 	d.polls = false
 }
 
-// callProvider makes a step's call to the provider of a method, and counts it.
 func (s *Service) callProvider(ctx context.Context, method string, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
 	if s.Replicas.Tracer != nil {
 		var span trace.Span
@@ -358,9 +332,8 @@ func (s *Service) callProvider(ctx context.Context, method string, p payment.Pro
 	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
 }
 
-// publish copies what the driver has learnt from the provider to the fields that other goroutines may read. If the provider wants
-// something from the buyer, it asks the worker to tell the waiting API calls. The worker reads the checkout again first, because the
-// provider's response may be out of date.
+// publish copies what the driver has learnt to the fields that other goroutines may read. The worker reads the checkout again
+// before it informs waiters, because the provider's response may be out of date.
 func (d *driver) publish() {
 	w := d.w
 	w.mu.Lock()

@@ -10,12 +10,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A driver makes the calls to the payment provider for one checkout. This file holds what the driver does just before and after a
-// provider's response is written to the Raft log. The driver's "report" holds the checkout as it was before the call, the shard.Settle
-// command with the response, and the log's result. An "alarm" tells operators that money and seats may disagree.
-
-// reserveIfLate handles a late payment: if the checkout has expired, Config.ReserveAgain tries to get its seats back. It returns
-// false if the response cannot be recorded yet. The provider is then asked again.
+// reserveIfLate tries to get the seats of an expired checkout back. It returns false if the response cannot be recorded yet, and
+// the provider is then asked again.
 func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) bool {
 	if info.State != shard.CheckoutLapsed {
 		return true
@@ -33,18 +29,17 @@ func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) b
 	return err == nil
 }
 
-// writeContext returns the context for a write that follows from a provider's response. Closing the engine does not cancel it.
+// writeContext is for a write that follows from a provider's response. Closing the engine does not cancel it.
 func (s *Service) writeContext() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(s.ctx), replicas.ElectionWait)
 }
 
-// afterRecord handles the log's result for the report.
 func (d *driver) afterRecord() {
 	r := d.report
 	r.due = false
 	switch {
 	case r.err != nil:
-		d.report = nil // the write has failed, and the log's proposer may still read the report, so it cannot be reused
+		d.report = nil // the log's proposer may still read the report, so it cannot be reused
 	case errors.Is(r.res.Err, shard.ErrOtherPayment):
 		d.alarm(&r.before, otherPaymentAlarm, fmt.Errorf("it reports %q", r.settle.Payment))
 	case r.res.Err != nil:
@@ -54,7 +49,6 @@ func (d *driver) afterRecord() {
 	}
 }
 
-// afterStep counts and logs a checkout's new state. For a multi-event hold, it tells the groups of the other events.
 func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *shard.Result) {
 	s := d.w.s
 	s.countStep(res.Checkout)
@@ -62,14 +56,12 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
-		// An event can let buyers keep their hold after a declined payment. The decline is then recorded as a failure, and KeptHold
-		// tells it from a real failure.
+		// If buyers keep their hold after a decline, the decline is recorded as a failure.
 		wasDeclined := saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)})
-		if !d.mem.Cancelled && !wasDeclined { // a cancelled or declined payment is no fault
+		if !d.mem.Cancelled && !wasDeclined {
 			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
 		}
 	}
-	// Only a multi-event hold has Parts. mayBlock lets other drivers run while this driver waits for the other Raft groups.
 	if len(info.Parts) == 0 || s.ctx.Err() != nil {
 		return
 	}
@@ -84,8 +76,7 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 	})
 }
 
-// whyRefused returns why the provider refused the last call. The text is technical, and only for
-// operators.
+// whyRefused returns a technical text, only for operators.
 func (d *driver) whyRefused() error {
 	if d.mem.Refused == "" {
 		return nil
@@ -93,11 +84,9 @@ func (d *driver) whyRefused() error {
 	return errors.New(d.mem.Refused)
 }
 
-// otherPaymentAlarm is the alarm for a provider that names another payment for a checkout than the log
-// does.
 const otherPaymentAlarm = "the provider reports a different payment than before"
 
-// alarm raises an alarm for the checkout, unless the driver has already raised one with this text.
+// alarm raises each text only once.
 func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {
 	if d.alarms[what] {
 		return

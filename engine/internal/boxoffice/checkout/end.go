@@ -12,15 +12,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lets an operator end a payment that is stuck at its provider. A payment's id consists of its "charge", which names the
-// hold and the attempt to pay it, and the amount refunded so far, which tells its partial refunds apart.
-
-// EndRequest names the payment to end, the operator who ends it, and the reason. It has the same fields as engine.EndPaymentRequest.
+// EndRequest has the same fields as engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
 
-// End lets an operator resolve a stuck payment without its provider. It ends the checkout if that is still open. A refund can also fail
-// after the provider has accepted it. End marks such a refund as handled. If the checkout's record is gone, the result's State is
-// empty.
+// End lets an operator resolve a stuck payment without its provider: it ends an open checkout, and marks a refund that failed
+// late as handled. If the checkout's record is gone, the result's State is empty.
 func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) {
 	if err := cmp.Or(input.CheckText("by", request.By), input.CheckReason(request.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err
@@ -30,7 +26,6 @@ func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) 
 		return Payment{}, inventory.ErrUnknownHold
 	}
 
-	// The id may name an open checkout, a failed refund, or both, so try to end each.
 	ended, err := s.endOpen(ctx, &request, charge, refunded)
 	holdIsUnknown := errors.Is(err, inventory.ErrUnknownHold)
 	if err != nil && !holdIsUnknown {
@@ -48,9 +43,7 @@ func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) 
 	return ended, err
 }
 
-// endOpen ends the payment's checkout, if the log still has it open.
 func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, refunded int64) (Payment, error) {
-	// Find the checkout. Its Number is 0 if this replica has no record of it.
 	ref, checkout, err := s.findCharge(ctx, charge)
 	if err == nil && checkout.Number == 0 { // completed long ago, or not on this replica yet
 		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err == nil {
@@ -67,7 +60,7 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ref
 		return ended, nil
 	}
 
-	// Ask the log to end the checkout. It refuses with ErrMoneyWanted while the payment is still needed, or is disputed.
+	// The log refuses while the payment is still needed, or is disputed.
 	res, err := s.Replicas.Commit(ctx, ref.Group, &shard.EndPayment{Checkout: checkout.Number, Step: refunded, By: []byte(r.By), Reason: []byte(r.Reason)})
 	switch {
 	case errors.Is(err, shard.ErrUnknownCheckout):
@@ -85,7 +78,6 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ref
 	return ended, replicas.Applied(s.Replicas.AwaitWrites(ctx, ref.Group))
 }
 
-// remedyByState says what must happen before a payment in this state can be ended.
 var remedyByState = map[shard.CheckoutState]string{
 	shard.CheckoutPaying: "the hold is being paid; release it, or wait until it ends",
 	shard.CheckoutBooked: "its seats are booked, and the payment will be captured; cancel the booking first",

@@ -17,27 +17,20 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A refund can fail days after the payment provider accepted it. By then the checkout is complete, and its record may be gone, so only
-// the provider remembers such a refund. This file asks the providers for these refunds, raises an alarm for each, and lets an operator
-// mark it as handled. The leader of group 1, the first Raft group with events, polls for the whole cluster.
-//
-// A "charge" is Usher's key for one attempt to pay a hold. Providers are identified by their payment method, and a call waits for a
-// "turn" to stay within the provider's rate limits.
+// A refund can fail days after the provider accepted it. By then the checkout's record may be gone, so only the provider
+// remembers the refund. The leader of group 1 polls for these refunds for the whole cluster.
 
 const (
-	// failedEvery is how often the leader of group 1 asks the providers for refunds that failed late. A
-	// provider webhook reports one at once.
 	failedEvery = 10 * time.Minute
 	// failedFresh is how long the providers' last response is used without asking again.
 	failedFresh = 10 * time.Second
 
-	// failedTimeout is how long a list of open payments waits for the providers.
 	failedTimeout = 5 * time.Second
 
 	refundFailedLate = "a refund failed after the provider had accepted it, and the buyer has not received the money"
 )
 
-// FailedRefund is a refund that failed late, with its payment. It has the same fields as engine.FailedRefund.
+// FailedRefund has the same fields as engine.FailedRefund.
 type FailedRefund struct {
 	Payment
 	RefundID, Reason string
@@ -48,21 +41,21 @@ type FailedRefund struct {
 // FailedRefunds asks the providers for refunds that failed late, and caches their last response.
 type FailedRefunds struct {
 	s        *Service
-	watchers map[string]payment.RefundWatcher // the providers that can list failed refunds, by method
+	watchers map[string]payment.RefundWatcher // by method
 
-	queryLock chan struct{} // a lock with a timeout: full while a call asks the providers, which can take long
+	queryLock chan struct{} // a lock with a timeout, held while the providers are asked
 
-	mu         sync.Mutex      // not held while a provider is asked, since metrics need it
-	freshUntil time.Duration   // when the providers' last response expires, by the jobs' clock
-	outdated   bool            // something has changed since the last response: ask again
-	found      []FailedRefund  // the refunds in the last response
-	err        error           // the errors of the providers that did not respond to it
-	alarmed    map[string]bool // refunds that have raised an alarm here, by id
-	lastCount  int             // for metrics: how many refunds this node found last time
+	mu         sync.Mutex    // not held while a provider is asked, since metrics need it
+	freshUntil time.Duration // by the jobs' clock
+	outdated   bool
+	found      []FailedRefund
+	err        error // of the providers that did not respond
+	alarmed    map[string]bool
+	lastCount  int
 }
 
-// Watch starts the job that polls for failed refunds while this process leads group 1. Its schedule does not depend on
-// terms of leadership, so frequent elections neither starve it nor clear its metric.
+// Watch starts the polling job. Its schedule does not depend on terms of leadership, so frequent elections neither starve it nor
+// clear its metric.
 func (f *FailedRefunds) Watch(r *jobs.Runner) {
 	if len(f.watchers) == 0 {
 		return
@@ -74,7 +67,6 @@ func (f *FailedRefunds) Watch(r *jobs.Runner) {
 	})
 }
 
-// Poll raises an alarm for each refund that failed late.
 func (f *FailedRefunds) Poll(ctx context.Context) {
 	if f.s.Replicas.Leader(1) == nil || f.s.Catalog.Ready() != nil {
 		f.count(0)
@@ -90,29 +82,26 @@ func (f *FailedRefunds) Poll(ctx context.Context) {
 	f.count(len(found))
 }
 
-// count stores the number of failed refunds for the metric.
 func (f *FailedRefunds) count(n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.lastCount = n
 }
 
-// last returns how many failed refunds this node found last time; 0 on nodes that do not poll.
+// last is 0 on nodes that do not poll.
 func (f *FailedRefunds) last() float64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return float64(f.lastCount)
 }
 
-// Recent returns the refunds that failed late, and waits at most failedTimeout for the providers.
 func (f *FailedRefunds) Recent(ctx context.Context) ([]FailedRefund, error) {
 	ctx, cancel := context.WithTimeout(ctx, failedTimeout)
 	defer cancel()
 	return f.list(ctx)
 }
 
-// list asks the providers, unless their last response is recent. If one of them fails, it returns the refunds
-// of the others with the error.
+// list asks the providers, unless their last response is fresh. If one fails, it returns the refunds of the others with the error.
 func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
 	select {
 	case f.queryLock <- struct{}{}:
@@ -141,8 +130,7 @@ func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
 	return found, err
 }
 
-// cached returns the providers' last response. If fresh is false, the caller must ask them now. It clears outdated, so that an
-// invalidation during the caller's query is not lost.
+// cached clears outdated, so that an invalidation during the caller's query is not lost.
 func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -159,7 +147,6 @@ func (f *FailedRefunds) cache(found []FailedRefund, err error) {
 	f.err = err
 }
 
-// ofProvider returns the failed refunds of one provider, without those that a checkout still retries.
 func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []FailedRefund, err error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -181,8 +168,7 @@ func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []
 	return found, err
 }
 
-// convert converts a provider's failed refund. late is false if the payment is not of this shop, or if its
-// checkout is still open and retries the refund itself.
+// convert reports late as false if the payment is not of this shop, or if its checkout is still open and retries the refund itself.
 func (f *FailedRefunds) convert(ctx context.Context, method string, reported *payment.FailedRefund) (out FailedRefund, late bool, err error) {
 	ref, hold, _, err := f.s.holdOfCharge(ctx, reported.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
@@ -191,19 +177,16 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 		return out, false, err
 	}
 
-	// Look for the payment's checkout.
 	checkout := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: hold, Method: method} // used if the checkout's record is gone
 	if _, known, err := f.s.findCharge(ctx, reported.Charge); err == nil {
 		checkout = known
 	} else if !errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, err
 	}
-	// A busy checkout still calls its provider, and so retries the refund itself.
 	if checkout.Busy() {
 		return out, false, nil
 	}
 
-	// Describe the refund. If the payment is disputed, warn staff not to refund it another way.
 	out = FailedRefund{Payment: Describe(ref, checkout), RefundID: reported.Refund, Amount: &reported.Amount, Reason: reported.Reason, FailedAt: reported.At}
 	out.CheckoutID = reported.Charge
 	out.PaymentID = reported.PaymentID
@@ -217,8 +200,7 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 		return out, false, err
 	}
 
-	// A payment can have several partial refunds. To tell them apart, the CheckoutID of each ends with step, the amount that was
-	// refunded before it. Operators pass that id to End.
+	// The amount that was refunded before tells a payment's partial refunds apart.
 	if step, ok := saga.ParseRefundKey(reported.Call); ok {
 		const tryInCharge = 0 // the charge already names the attempt
 		out.CheckoutID = checkoutID(reported.Charge, tryInCharge, step)
@@ -226,7 +208,6 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	return out, true, nil
 }
 
-// alarm raises one alarm for each refund that failed late.
 func (f *FailedRefunds) alarm(r *FailedRefund) {
 	if !f.isFirstAlarm(r.RefundID) {
 		return
@@ -236,7 +217,6 @@ func (f *FailedRefunds) alarm(r *FailedRefund) {
 		"payment", r.PaymentID, "refund", r.RefundID, "amount", r.Amount.String(), "reason", r.Reason)
 }
 
-// isFirstAlarm returns true only the first time for each refund.
 func (f *FailedRefunds) isFirstAlarm(refund string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -250,15 +230,13 @@ func (f *FailedRefunds) isFirstAlarm(refund string) bool {
 	return true
 }
 
-// invalidate makes the next call of list ask the providers, even if their last response is recent.
 func (f *FailedRefunds) invalidate() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.outdated = true
 }
 
-// end marks the failed refunds of the checkout r.CheckoutID as resolved, because an operator has refunded the buyer in another way. The
-// provider stores that mark, through its method SeeTo. seen is the refund's payment, or nil if the checkout has no failed refund.
+// end marks a checkout's failed refunds as resolved. The provider stores that mark. seen is nil if there are none.
 func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, err error) {
 	if len(f.watchers) == 0 {
 		return nil, nil
@@ -267,8 +245,7 @@ func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, 
 	defer cancel()
 	f.invalidate()
 	found, err := f.list(ctx)
-	// If a provider does not respond, go on with the refunds of the others. The caller has already ended the checkout, if it was open.
-	// A refund that is missed here stays in the list of failed refunds, so the operator can try again.
+	// Go on without a provider that does not respond. A refund that is missed stays listed, so the operator can try again.
 	if err != nil {
 		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
 	}

@@ -13,10 +13,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists, for operators, the checkouts that wait for their payment provider, and the payments that operators have ended. Each
-// Raft group has its own list, and page merges them by time.
-
-// PaymentQuery asks for up to Limit entries after a cursor. The caller must have validated Limit.
+// PaymentQuery asks for a page. The caller must have validated Limit.
 type PaymentQuery struct {
 	After string
 	Limit int
@@ -43,21 +40,18 @@ func (s *Service) ListEnded(ctx context.Context, q PaymentQuery) (found []Paymen
 		})
 }
 
-// Open is an open checkout, with the time since when it has waited.
 type Open struct {
 	shard.CheckoutInfo
 	Since int64 // unix ms
 }
 
-// Cursor returns the position of the checkout in the list of its group.
 func (c *Open) Cursor() shard.Cursor { return shard.Cursor{At: c.Since, Number: c.Number} }
 
-// LongestWaiting returns up to limit of a group's open checkouts after a position; those that have waited longest come first. It
-// scans all open checkouts, and releases the group's lock after every atOnce of them.
+// LongestWaiting scans all open checkouts of a group, and releases the group's lock after every atOnce of them.
 func LongestWaiting(g *raftfsm.Group, after shard.Cursor, limit, atOnce int) (found []Open, err error) {
-	last := uint32(0) // the number of the last checkout that was scanned
+	last := uint32(0)
 	scanned := atOnce
-	for scanned == atOnce && err == nil { // a shorter batch is the last one
+	for scanned == atOnce && err == nil {
 		scanned = 0
 		err = g.View(func(st *shard.State) {
 			for info := range st.OpenCheckouts(last) {
@@ -89,9 +83,8 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.group, q.group), cmp.Compare(p.Number, q.Number))
 }
 
-// page returns one page of a list over all Raft groups, and the cursor of the next page. list names the list in its cursors. read
-// returns the entries of one group after a position, and locate returns an entry's event number and its position in the group.
-// incomplete is true if a halted group was left out.
+// page merges the lists of all groups by time. read returns one group's entries after a position, and locate returns an entry's
+// event number and position. incomplete means that a halted group was left out.
 func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	read func(*raftfsm.Group, shard.Cursor, int) ([]T, error), locate func(*T) (uint32, shard.Cursor),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
@@ -106,7 +99,6 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		after.Cursor = shard.Cursor{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
 	}
 
-	// Read enough entries from each group to fill the page, and one more.
 	incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		from := after.Cursor
 		switch { // entries with the cursor's time are ordered by group
@@ -126,7 +118,6 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		return nil, "", false, err
 	}
 
-	// Merge the entries, cut off the page, and look up its events.
 	slices.SortFunc(found, func(a, b PaymentEntry[T]) int { return a.compare(&b) })
 	if len(found) > q.Limit {
 		found = found[:q.Limit]

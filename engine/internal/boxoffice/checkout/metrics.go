@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// metrics counts the steps of the checkouts that this process drove, and the calls to providers.
 type metrics struct {
 	checkouts *prometheus.CounterVec
 	calls     *prometheus.CounterVec
@@ -27,7 +26,7 @@ var stateNames = [...]string{
 	shard.CheckoutRefunded: "refunded", shard.CheckoutUncollected: "uncollected",
 }
 
-// Register creates the metrics and registers them with add. Call it before Open.
+// Register must be called before Open.
 func (s *Service) Register(add func(...prometheus.Collector) error) error {
 	m := &s.metrics
 	m.checkouts = prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -82,7 +81,7 @@ func (s *Service) oldest() (oldest int64) {
 		since := w.oldest
 		w.mu.Unlock()
 		if since == 0 {
-			continue // no checkout of this group waits
+			continue
 		}
 		if oldest == 0 || since < oldest {
 			oldest = since
@@ -91,18 +90,15 @@ func (s *Service) oldest() (oldest int64) {
 	return oldest
 }
 
-// countStep counts a checkout's change to the state to.
 func (s *Service) countStep(to shard.CheckoutState) {
 	s.metrics.checkouts.WithLabelValues(stateNames[to]).Inc()
 }
 
-// countCall counts a call to a provider, and its duration.
 func (m *metrics) countCall(ask saga.Ask, began time.Time, p *payment.Payment, err *error) {
 	m.calls.WithLabelValues(ask.String(), outcomeOf(p, *err)).Inc()
 	m.seconds.WithLabelValues(ask.String()).Observe(time.Since(began).Seconds())
 }
 
-// outcomeOf names the result of a call to a provider, for metrics and traces.
 func outcomeOf(p *payment.Payment, err error) string {
 	switch {
 	case err == nil:

@@ -16,16 +16,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates a payment before its checkout begins, and converts between checkouts and their public ids. A "prepaid" payment
-// only records money that the shop has collected itself, such as cash. A "charge" is the key that names a hold and one attempt to pay
-// it.
-//
-// A provider of prepaid payments implements payment.Believer, since it believes what the caller says.
-
-// Payment identifies a checkout for operators. It has the same fields as engine.Payment.
+// Payment has the same fields as engine.Payment.
 type Payment struct{ CheckoutID, EventID, HoldID, BookingID, State, Method, PaymentID string }
 
-// Check rejects an unknown payment method, and options that its provider does not understand.
 func (s *Service) Check(method string, options json.RawMessage) error {
 	p, ok := s.Providers[method]
 	if !ok {
@@ -43,12 +36,11 @@ func (s *Service) Check(method string, options json.RawMessage) error {
 	return nil
 }
 
-// Prepaid reports whether a payment is valid, and says that its money has already been taken, as with the method "external".
+// Prepaid reports whether a payment is valid, and only records money that the shop has collected itself, such as cash.
 func (s *Service) Prepaid(method string, options json.RawMessage) bool {
 	return s.TrustsCaller(method) && s.Check(method, options) == nil
 }
 
-// TrustsCaller reports whether a method is for prepaid payments.
 func (s *Service) TrustsCaller(method string) bool {
 	_, trusts := s.Providers[method].(payment.Believer)
 	return trusts
@@ -61,7 +53,7 @@ type Receipt struct {
 	method    string
 }
 
-// Receipt returns the receipt of a prepaid payment. It is zero for other payments.
+// Receipt is zero for a payment that is not prepaid.
 func (s *Service) Receipt(method string, options json.RawMessage) Receipt {
 	if !s.Prepaid(method, options) {
 		return Receipt{}
@@ -69,7 +61,6 @@ func (s *Service) Receipt(method string, options json.RawMessage) Receipt {
 	return readReceipt(method, options)
 }
 
-// readReceipt decodes a receipt from a payment's options. It returns the zero receipt if they are not valid JSON.
 func readReceipt(method string, options json.RawMessage) Receipt {
 	r := Receipt{method: method}
 	if json.Unmarshal(options, &r) != nil {
@@ -78,7 +69,7 @@ func readReceipt(method string, options json.RawMessage) Receipt {
 	return r
 }
 
-// Matches reports whether the receipt is that of a recorded payment. A receipt without a reference matches none.
+// Matches reports whether the receipt is that of a recorded payment. One without a reference matches none.
 func (r *Receipt) Matches(method, paymentID string, amount payment.Money) bool {
 	if !r.Names(method, paymentID) {
 		return false
@@ -93,13 +84,11 @@ func (r *Receipt) IsPaying(c *shard.CheckoutInfo) bool {
 	return undecided && r.Names(c.Method, readReceipt(c.Method, c.Options).Reference)
 }
 
-// Names reports whether the receipt has the method and the id of a recorded payment, whatever its amount.
 func (r *Receipt) Names(method, paymentID string) bool {
 	return r.Reference != "" && r.Reference == paymentID && r.method == method
 }
 
-// badPayment turns a provider's rejection of the payment object into an *InvalidError, with the field if the
-// provider names one. A panic of the provider stays a separate error.
+// badPayment turns a provider's rejection into an *InvalidError. A panic stays a separate error.
 func badPayment(err error) error {
 	var crash *guard.Panic
 	var option *payment.OptionError
@@ -114,8 +103,7 @@ func badPayment(err error) error {
 	return input.Invalid("payment."+option.Field, "%s", option.Problem)
 }
 
-// checkMethod returns an error if the log would not accept a payment method's name. Config.Payments may contain such names, but nobody
-// can pay with them.
+// checkMethod rejects a name that the log would not accept. Config.Payments may have such names, but nobody can pay with them.
 func checkMethod(name string) error {
 	if name == "" || len(name) > shard.MaxMethodLen || strings.Contains(name, ":") {
 		return input.Invalid("payment.method", "%q is not 1 to %d bytes without a colon", name, shard.MaxMethodLen)
@@ -123,7 +111,6 @@ func checkMethod(name string) error {
 	return nil
 }
 
-// Describe returns a checkout as operators see it.
 func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
 	hold := ref.HoldID(c.Hold)
 	p := Payment{
@@ -136,8 +123,7 @@ func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
 	return p
 }
 
-// checkoutID returns a checkout's public id: its charge key, followed by the amount refunded so far, if any. Each partial refund
-// therefore has an id of its own.
+// checkoutID ends with the amount refunded so far, so that each partial refund has an id of its own.
 func checkoutID(hold string, try uint32, returned int64) string {
 	id := saga.ChargeKey(hold, try)
 	if returned > 0 {
@@ -146,7 +132,6 @@ func checkoutID(hold string, try uint32, returned int64) string {
 	return id
 }
 
-// parseCheckoutID splits a checkout's public id into its charge key and the amount refunded so far.
 func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
 	charge, amount, hasRefunds := strings.Cut(id, ":")
 	if !hasRefunds {
@@ -156,12 +141,11 @@ func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
 	return charge, returned, err == nil && returned > 0
 }
 
-// raiseAlarm tells operators that payments and bookings may be inconsistent.
 func (s *Service) raiseAlarm(ref *catalog.Event, c *shard.CheckoutInfo, what string, err error) {
 	s.alarm(ref.Group, names{Event: ref.ID, Hold: ref.HoldID(c.Hold)}, c, what, err)
 }
 
-// holdOfCharge returns the hold that a charge pays for, and the number of the attempt. Error: ErrUnknownHold.
+// holdOfCharge returns ErrUnknownHold if the charge names no hold.
 func (s *Service) holdOfCharge(ctx context.Context, charge string) (ref *catalog.Event, hold, try uint32, err error) {
 	id, try, ok := saga.ParseChargeKey(charge)
 	if !ok {
@@ -187,7 +171,7 @@ func (s *Service) findCharge(ctx context.Context, charge string) (*catalog.Event
 				return
 			}
 			if h, _ := st.Event(ref.No).HoldInfo(hold); h.State == inventory.HoldBooked {
-				info = st.CheckoutOfBooking(ref.No, h.Booking) // the checkout's record is gone
+				info = st.CheckoutOfBooking(ref.No, h.Booking)
 				found = true
 			}
 		}); err != nil {

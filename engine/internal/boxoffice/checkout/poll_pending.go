@@ -13,16 +13,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file finds out when buyers complete their payments, even if the provider's webhooks do not arrive. Looking up each pending
-// payment would exceed the provider's rate limit. Instead, one request lists the provider's recent webhooks, called "notices", and
-// each notice wakes the driver of the checkout that it is about.
-//
-// A driver makes the provider calls of one checkout. A "charge" is Usher's key for one attempt to pay a hold. Below, a "list" is one
-// request for the recent notices.
+// Buyers complete payments even when the provider's webhooks do not arrive, and looking up each pending payment would exceed its
+// rate limit. So one request lists the provider's recent webhooks (notices), and each wakes the driver of its checkout.
 
 const (
-	// A provider's list of recent webhooks (notices) is polled every listMin at first. The interval grows with the age of the newest
-	// pending payment, up to listMax, because providers limit the reads per payment, and some buyers never return.
+	// The interval between lists grows with the age of the newest pending payment, because providers limit the reads per payment,
+	// and some buyers never return.
 	listMin = 500 * time.Millisecond
 	listMax = 10 * time.Second
 	// listOverlap allows for the provider's clock, and for notices that appear in its list late.
@@ -31,8 +27,7 @@ const (
 	listBack = time.Minute
 )
 
-// pendingPayments tracks the payments of one provider that wait for their buyers. While there are any, it polls the provider's list of
-// recent notices.
+// pendingPayments tracks the payments of one provider that wait for their buyers.
 type pendingPayments struct {
 	s      *Service
 	method string
@@ -40,14 +35,12 @@ type pendingPayments struct {
 
 	mu       sync.Mutex // may be taken while a worker's mu is held
 	byCharge map[string]*pendingPayment
-	// running is true while the goroutine run exists. It stays true if run finds that the provider cannot list notices, so that run is
-	// not started again.
+	// running stays true if run finds that the provider cannot list notices, so that run is not started again.
 	running bool
 	newest  time.Duration // when the last payment was added, by the jobs' clock
 	since   time.Time     // where the next list begins; zero until a payment is added
 }
 
-// pendingPayment is a payment that waits for its buyer.
 type pendingPayment struct {
 	d    *driver
 	seen []string // the ids of its notices, since lists overlap
@@ -55,7 +48,7 @@ type pendingPayment struct {
 
 // watch keeps the driver among its provider's pending payments while the outcome of its payment is open. A nil info removes it.
 func (d *driver) watch(info *shard.CheckoutInfo) {
-	isUndecided := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt // Doubt: the outcome of the last call is unknown
+	isUndecided := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt
 	isWatched := d.watched != ""
 	if isUndecided == isWatched {
 		return
@@ -65,7 +58,7 @@ func (d *driver) watch(info *shard.CheckoutInfo) {
 	case isUndecided:
 		d.watched = saga.ChargeKey(d.names.Hold, info.Try)
 		var unseen time.Duration
-		if d.inherited { // the payment began under another leader
+		if d.inherited {
 			unseen = time.Duration(d.now().Log-info.Began) * time.Millisecond
 		}
 		p.add(d, unseen)
@@ -75,8 +68,7 @@ func (d *driver) watch(info *shard.CheckoutInfo) {
 	}
 }
 
-// add adds a driver. If the payment began under another leader, this node may have missed notices about it. unseen is then the
-// payment's age, and the next list reaches back that far.
+// add makes the next list reach back by unseen, the age of a payment that began under another leader.
 func (p *pendingPayments) add(d *driver, unseen time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -102,7 +94,6 @@ func (p *pendingPayments) remove(d *driver) {
 	delete(p.byCharge, d.watched)
 }
 
-// run lists notices until no payment is pending.
 func (p *pendingPayments) run() {
 	var lastListAt, quietUntil time.Duration
 	for p.s.Jobs.Sleep(p.s.ctx, listMin) {
@@ -125,7 +116,7 @@ func (p *pendingPayments) run() {
 	}
 }
 
-// interval returns the present time between two lists. If more is false, run must return.
+// interval returns the time between two lists. If more is false, run must return.
 func (p *pendingPayments) interval(now time.Duration) (d time.Duration, more bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -133,11 +124,10 @@ func (p *pendingPayments) interval(now time.Duration) (d time.Duration, more boo
 	if !p.running {
 		p.since = time.Time{}
 	}
-	const ageToInterval = 60 // the interval grows by a second for each minute of the newest payment's age
+	const ageToInterval = 60
 	return min((now-p.newest)/ageToInterval, listMax), p.running
 }
 
-// list passes the provider's new notices to their drivers.
 func (p *pendingPayments) list() error {
 	ctx, cancel := context.WithTimeout(p.s.ctx, callTimeout)
 	defer cancel()
@@ -146,7 +136,7 @@ func (p *pendingPayments) list() error {
 		return err
 	}
 
-	// Ask for the notices since the previous list. After a failure, the next list must cover the same period again.
+	// After a failure, the next list must cover the same period again.
 	p.mu.Lock()
 	now := p.s.Wall()
 	since := p.since
@@ -162,7 +152,6 @@ func (p *pendingPayments) list() error {
 		return err
 	}
 
-	// Tell each driver to look its payment up.
 	for i := range notices {
 		if d := p.driverFor(&notices[i]); d != nil {
 			d.w.respond(leaderRequest{Checkout: d.number, Look: true, PaymentID: notices[i].Payment.ID})
@@ -171,7 +160,6 @@ func (p *pendingPayments) list() error {
 	return nil
 }
 
-// driverFor returns the driver for which a notice is new, or nil.
 func (p *pendingPayments) driverFor(n *payment.Notice) *driver {
 	p.mu.Lock()
 	defer p.mu.Unlock()

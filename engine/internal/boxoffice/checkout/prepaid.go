@@ -38,5 +38,4 @@ func (s *Service) ConfirmAhead(ctx context.Context, ref *catalog.Event, c *boxof
 	return true
 }
 
-// CountConfirmed counts a checkout that a command of ConfirmAhead has completed.
 func (s *Service) CountConfirmed() { s.countStep(shard.CheckoutCaptured) }

@@ -8,21 +8,17 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file measures how long buyers wait for their payment provider, for the automatic pace of waiting rooms. A wait begins with
-// the payment, and again when the provider reports that the buyer has acted. It ends with the provider's next clear response. So it
-// includes queues, rate limits and retries, but not the buyer's time at the bank.
-//
-// The pace of a waiting room is the rate at which it admits buyers. Each Raft group has a worker, which keeps the waits by checkout
-// number, and a "driver" for each unfinished checkout.
+// The automatic pace of waiting rooms needs to know how long buyers wait for their provider. A wait begins with the payment, and
+// again when the provider reports that the buyer has acted. It ends with the provider's next clear response. So it includes
+// queues, rate limits and retries, but not the buyer's time at the bank.
 
-// providerWait is a wait that has not ended.
 type providerWait struct {
 	event   uint32
 	slowAt  time.Duration // when it counts as slow, on the clock of Service.Jobs
-	counted bool          // it has already been counted as slow
+	counted bool
 }
 
-// beginWait notes that a driver's buyer waits for the provider. The caller holds mu.
+// beginWait requires mu.
 func (w *worker) beginWait(d *driver) {
 	if _, waits := w.waits[d.number]; !waits {
 		w.waits[d.number] = providerWait{event: d.event, slowAt: w.s.Jobs.Now() + pace.SlowPayment}
@@ -43,7 +39,7 @@ func (w *worker) noteResponse(checkout uint32, err error) {
 	delete(w.waits, checkout)
 }
 
-// countWait counts a wait for its event. The caller holds mu.
+// countWait requires mu.
 func (w *worker) countWait(wait providerWait, now time.Duration) {
 	counts := w.waitCounts[wait.event]
 	counts.Requests++

@@ -17,17 +17,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file compares a payment provider's list of payments with Usher's checkouts, as an operator must after restoring a backup. It
-// reports two kinds of mismatch: money without a booking, and refunds that Usher does not know of.
-
-// Reconcile compares one page of one provider's payments with the checkouts. A cursor is the method, a colon, and the
-// provider's own cursor.
+// Reconcile compares one page of one provider's payments with the checkouts, as an operator must after a restore. A cursor is the
+// method, a colon, and the provider's own cursor.
 func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
 	if q.Since.IsZero() {
 		return ledger.MismatchPage{}, input.Invalid("since", "is required")
 	}
 
-	// Skip the providers before the cursor.
 	methods := slices.DeleteFunc(input.SortedKeys(s.Providers), func(m string) bool { return checkMethod(m) != nil })
 	method, after, _ := strings.Cut(q.After, ":")
 	if q.After != "" {
@@ -38,7 +34,6 @@ func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger
 		methods = methods[i:]
 	}
 
-	// Compare one page of the first provider that can list its payments.
 	page := ledger.MismatchPage{Items: []ledger.Mismatch{}}
 	for i, method := range methods {
 		listed, next, err := s.listPayments(ctx, method, &q, after)
@@ -71,8 +66,7 @@ func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger
 	return page, nil
 }
 
-// listPayments returns one page of a provider's payments, and the provider's cursor for the next. The error is errors.ErrUnsupported
-// if the provider cannot list payments.
+// listPayments returns errors.ErrUnsupported if the provider cannot list payments.
 func (s *Service) listPayments(ctx context.Context, method string, q *ledger.MismatchQuery, after string) ([]payment.Listed, string, error) {
 	lister, ok := s.Providers[method].(payment.Lister)
 	if !ok {
@@ -105,13 +99,11 @@ func (s *Service) compare(ctx context.Context, method string, listed *payment.Li
 	if err != nil {
 		return nil, err
 	}
-	// ref is the checkout's event, and is nil if Usher knows no checkout for the payment.
 	samePayment := ref != nil && isPaymentOf(checkout, listed.ID)
 	switch {
 	case samePayment && needsNoComparison(checkout):
 		return nil, nil
 	case samePayment && hasCapturedMoney(checkout):
-		// The payment has a booking. Compare the provider's refunds with the refunds that Usher has made or is making.
 		mismatch.Kind = ledger.UnknownRefund
 		mismatch.Difference.Amount = listed.Refunded - checkout.Returned - checkout.Refunding
 		mismatch.BookingID = Describe(ref, checkout).BookingID
@@ -131,18 +123,15 @@ func (s *Service) compare(ctx context.Context, method string, listed *payment.Li
 	return mismatch, nil
 }
 
-// isPaymentOf reports whether a payment belongs to a checkout. A checkout that has no payment id yet matches any payment.
 func isPaymentOf(c *shard.CheckoutInfo, paymentID string) bool {
 	return c.Payment == paymentID || c.Payment == ""
 }
 
-// needsNoComparison reports whether a checkout is fully refunded, or is still in progress with something other than a refund.
 func needsNoComparison(c *shard.CheckoutInfo) bool {
 	isInProgress := c.Busy() && c.State != shard.CheckoutRefunding
 	return isInProgress || c.State == shard.CheckoutRefunded
 }
 
-// hasCapturedMoney reports whether a checkout's money was captured, and has not all been refunded yet.
 func hasCapturedMoney(c *shard.CheckoutInfo) bool {
 	return c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding
 }

@@ -10,21 +10,17 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file writes the responses of payment providers to a group's Raft log. Each checkout has a "driver", which calls the provider
-// and then hands itself to the recorder with a report. The recorder proposes many reports at once, and gives each driver back to the
-// runner goroutines with its result.
-
 // batchesInFlight limits a recorder's batches. Reports that arrive meanwhile share the next one.
 const batchesInFlight = 3
 
-// report is a provider's response that is to be written to the log, with the checkout that it is about.
+// report is a provider's response that is to be written to the log.
 type report struct {
 	before shard.CheckoutInfo // as it was when the provider was called
-	settle shard.Settle       // the command that records the response
-	due    bool               // settle must be recorded, or its result handled
+	settle shard.Settle
+	due    bool // settle must be recorded, or its result handled
 
-	res shard.Result // the log's result for settle
-	err error        // if not nil, the report may not be in the log
+	res shard.Result
+	err error // if not nil, the report may not be in the log
 }
 
 // recorder writes the reports of a group's drivers to the log, in batches. A driver does not run until its report has a
@@ -35,7 +31,7 @@ type recorder struct {
 	mu       sync.Mutex
 	pending  []*driver
 	newest   time.Time // when the last of pending was added
-	inFlight int       // how many goroutines are writing batches; len(pending) > 0 implies inFlight > 0
+	inFlight int       // goroutines that write batches; len(pending) > 0 implies inFlight > 0
 }
 
 // add records a driver's report, even while the engine is being closed, and then runs the driver again. The caller must not
@@ -56,7 +52,7 @@ func (r *recorder) add(d *driver) {
 	}
 }
 
-// take returns the next batch, and when its last report was added. If the batch is empty, the calling goroutine must end.
+// take returns the next batch. If that is empty, the calling goroutine must end.
 func (r *recorder) take() (batch []*driver, newest time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -68,7 +64,7 @@ func (r *recorder) take() (batch []*driver, newest time.Time) {
 	return batch, r.newest
 }
 
-// record proposes the reports of a batch of drivers, waits until this process has applied them, and stores each result in its report.
+// record waits until this process has applied the batch.
 func (r *recorder) record(batch []*driver, deadline time.Time) {
 	s, group := r.w.s, r.w.group
 	ctx, cancel := context.WithDeadline(context.WithoutCancel(s.ctx), deadline)
@@ -91,7 +87,7 @@ func (r *recorder) record(batch []*driver, deadline time.Time) {
 
 // Record writes a provider's response to the log, and waits until this process shows the result. It is idempotent.
 func (s *Service) Record(ctx context.Context, group int, settle *shard.Settle) (shard.Result, error) {
-	const retryable = true // the command is idempotent
+	const retryable = true
 	res, err := s.Replicas.Propose(ctx, group, settleRequest(settle), retryable)
 	if err == nil {
 		err = s.Replicas.AwaitWrites(ctx, group)

@@ -6,19 +6,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// runners are the goroutines that run a group's drivers, each of which makes the provider calls of one checkout. A goroutine for each
-// driver would cost more than the driver's work, mostly to grow its stack. So a runner takes one ready driver after the other, and
-// another runner starts only when all are in calls that may block. A provider that responds at once needs a few runners, and a slow
-// provider gets one for each call.
+// runners run a group's drivers. A goroutine for each driver would cost more than the driver's work, mostly to grow its stack. So
+// a runner takes one driver after the other, and another starts only when all are in calls that may block.
 type runners struct {
 	jobs *jobs.Runner
 
 	mu    sync.Mutex
-	ready []*driver // oldest first
-	free  int       // runners that are not in mayBlock; len(ready) > 0 implies free > 0
+	ready []*driver
+	free  int // runners that are not in mayBlock; len(ready) > 0 implies free > 0
 }
 
-// add queues drivers for the runners.
 func (r *runners) add(drivers ...*driver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -10,15 +10,11 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file has two rules for money that staff handle themselves: who is recorded as the seller, and which payment methods the shop
-// collects and refunds without a provider. A provider for such a method implements payment.Believer.
-
 // ErrTillClosed is till.ErrClosed. Package till imports package engine, whose table of codes needs the error.
 var ErrTillClosed = errors.New("usher: the till has been closed meanwhile")
 
-// Seller returns the name to record for the person who takes a payment or pays out a refund. It is the name that the request has
-// stated, or else the name of the caller's API key. For a buyer, that is the key that signed the buyer's
-// token. field names the request's field in errors.
+// Seller returns the name to record for whoever takes a payment or pays out a refund: the stated one, or else that of the
+// caller's API key. For a buyer, that is the key that signed their token.
 func Seller(caller *access.Identity, field, stated string) (string, error) {
 	stated = input.NFC(strings.TrimSpace(stated))
 	switch {
@@ -27,7 +23,7 @@ func Seller(caller *access.Identity, field, stated string) (string, error) {
 	case stated != "":
 		return stated, nil
 	case caller == nil || caller.Name == "":
-		return "", nil // the caller is anonymous
+		return "", nil
 	case len(caller.Name) > shard.MaxJournalName:
 		return strings.ToValidUTF8(caller.Name[:shard.MaxJournalName], ""), nil
 	}

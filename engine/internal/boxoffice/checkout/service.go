@@ -19,28 +19,18 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file holds the Service, and divides the work on checkouts fairly. Each Raft group has a "worker", which gives each unfinished
-// checkout a "driver" to make its calls to the payment provider. A driver needs one of its provider's limited "slots" to run, and
-// checkouts with a waiting buyer get slots first.
-
 const (
-	// callTimeout is the timeout for one call to a provider.
 	callTimeout = 10 * time.Second
-	// defaultMaxActive bounds the checkouts of one provider that a process works on at the same time. The
-	// others wait. They are in the log, so waiting loses nothing.
-	defaultMaxActive = 4096
-	// failedCallLogEvery is the shortest interval between log entries about failed calls to one
-	// provider.
+	// defaultMaxActive is a provider's number of slots. Checkouts beyond it wait, which loses nothing, since they are in the log.
+	defaultMaxActive   = 4096
 	failedCallLogEvery = time.Minute
 )
 
-// names holds the ids of a checkout's event and hold, as providers and users see them.
 type names struct {
 	Event, Hold string
 	KeepsHold   bool // the hold stays held after a payment was declined
 }
 
-// Config holds what a Service needs.
 type Config struct {
 	Jobs      *jobs.Runner // ends when the engine is closed
 	Replicas  *replicas.Set
@@ -58,23 +48,21 @@ type Config struct {
 	ReserveAgain func(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle) error
 }
 
-// Service drives the checkouts of all groups, and serves the callers and operators who ask about them.
 type Service struct {
 	Config
 	Refunds *FailedRefunds
 
-	ctx   context.Context         // ends when the engine is closed
-	turns map[string]*turns.Turns // the rate limiter of each provider that has limits, by method
-	// pending holds the payments that wait for their buyers, by method. A provider has an entry only if it has rate limits and can list
-	// its recent webhooks.
+	ctx   context.Context
+	turns map[string]*turns.Turns // by method; only for providers with limits
+	// pending has an entry only for a method whose provider has rate limits and can list its recent webhooks.
 	pending map[string]*pendingPayments
 	metrics metrics
-	causes  causes // for tracing: see traces.go
+	causes  causes
 
 	mu        sync.Mutex
-	workers   []*worker                 // by group; nil for group 0, the directory
-	maxActive int                       // how many checkouts of one provider may be worked on at the same time
-	providers map[string]*providerQueue // by payment method
+	workers   []*worker // by group; nil for group 0, the directory
+	maxActive int
+	providers map[string]*providerQueue
 }
 
 // providerQueue holds the drivers of one provider. A provider that does not respond therefore delays only its own
@@ -96,7 +84,6 @@ func New(cfg Config) *Service {
 	}
 	s.Refunds = &FailedRefunds{s: s, watchers: make(map[string]payment.RefundWatcher), queryLock: make(chan struct{}, 1)}
 
-	// Find out which optional interfaces each provider implements.
 	for method, p := range cfg.Providers {
 		if watcher, ok := p.(payment.RefundWatcher); ok {
 			s.Refunds.watchers[method] = watcher
@@ -125,8 +112,8 @@ func (s *Service) Open() {
 		s.Jobs.Go(w.run)
 	}
 
-	// Wake a worker whenever this node gains or loses the leadership of its group. The worker itself outlives the term, because API
-	// calls wait for checkouts on followers too. Calls to providers also continue, and their responses are forwarded to the next leader.
+	// A worker outlives a term of leadership, because API calls wait for checkouts on followers too. Calls to providers also
+	// continue, and their responses are forwarded to the next leader.
 	s.Replicas.WhileLeading(s.Jobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		w := workers[g.No()]
 		w.sleep.Wake()
@@ -134,7 +121,7 @@ func (s *Service) Open() {
 	})
 }
 
-// providerQueueOf returns the queue of a method's provider. The caller holds mu.
+// providerQueueOf requires mu.
 func (s *Service) providerQueueOf(method string) *providerQueue {
 	q := s.providers[method]
 	if q == nil {
@@ -144,8 +131,6 @@ func (s *Service) providerQueueOf(method string) *providerQueue {
 	return q
 }
 
-// mayLogFailedCall reports whether to log a failed call to a provider now, at most once in
-// failedCallLogEvery.
 func (s *Service) mayLogFailedCall(method string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -158,7 +143,6 @@ func (s *Service) mayLogFailedCall(method string) bool {
 	return true
 }
 
-// begin starts a driver, or queues it until others are done.
 func (s *Service) begin(d *driver) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -167,7 +151,6 @@ func (s *Service) begin(d *driver) {
 	s.beginNext(q)
 }
 
-// finished notes that a driver has stopped working, and starts the next one.
 func (s *Service) finished(d *driver) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -203,8 +186,7 @@ func (s *Service) continueInBackground(d *driver) bool {
 	return admitted
 }
 
-// admitBackground counts one more driver for which no buyer waits. It returns false if those already have half of the slots.
-// The caller holds mu.
+// admitBackground takes a background slot if there is one. The caller holds mu.
 func (s *Service) admitBackground(q *providerQueue) bool {
 	if q.background >= (s.maxActive+1)/2 {
 		return false
@@ -213,15 +195,13 @@ func (s *Service) admitBackground(q *providerQueue) bool {
 	return true
 }
 
-// alarm tells operators that money and seats may not agree. It logs an error and increments a
-// metric. On the node that leads the group it also appears in the list of open payments.
+// alarm logs and counts an alarm. On the group's leader it also appears in the list of open payments.
 func (s *Service) alarm(group int, ids names, c *shard.CheckoutInfo, what string, err error) {
 	s.Alarms.Inc()
 	s.workers[group].noteProblem(c.Number, what, err)
 	s.Logger.Error("usher: checkout: "+what, logAttrs(ids, c, err)...)
 }
 
-// logAttrs returns the log attributes of a checkout.
 func logAttrs(ids names, c *shard.CheckoutInfo, err error) []any {
 	return []any{"event", ids.Event, "hold", ids.Hold, "method", c.Method, "payment", c.Payment, "err", err}
 }
@@ -242,7 +222,6 @@ func (s *Service) Problem(group int, number uint32) (what string, refundInFlight
 // front.
 type queuedDrivers []*driver
 
-// Len, Less and Swap implement heap.Interface.
 func (h queuedDrivers) Len() int { return len(h) }
 func (h queuedDrivers) Less(i, j int) bool {
 	if h[i].paying != h[j].paying {
@@ -255,10 +234,8 @@ func (h queuedDrivers) Less(i, j int) bool {
 }
 func (h queuedDrivers) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
 
-// Push implements heap.Interface.
 func (h *queuedDrivers) Push(x any) { *h = append(*h, x.(*driver)) }
 
-// Pop implements heap.Interface.
 func (h *queuedDrivers) Pop() any {
 	old := *h
 	d := old[len(old)-1]

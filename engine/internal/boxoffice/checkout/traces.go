@@ -16,25 +16,21 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file links the calls to payment providers to the traces of the API calls that caused them. A checkout's driver finds its work
-// in the log, which holds no trace ids. So the leader remembers which holds and bookings the commands of sampled API calls were about,
-// and the provider calls for those holds and bookings join their traces. All other provider calls, such as those after a failover,
-// start traces of their own.
+// The log holds no trace ids, so the leader remembers which holds and bookings the commands of sampled API calls were about, and
+// the provider calls for these join their traces. All other provider calls, such as those after a failover, start traces of their
+// own.
 
 const (
 	// causeLife is how long after a command a provider call counts as caused by it.
 	causeLife = time.Minute
-	// maxCauses is the size at which causes.newer replaces causes.older, which bounds their memory.
 	maxCauses = 1 << 14
 )
 
-// subject is a hold or a booking.
 type subject struct {
 	group                int
 	event, hold, booking uint32
 }
 
-// cause is the span of a sampled API call that has proposed a command about a subject.
 type cause struct {
 	span trace.SpanContext
 	at   time.Time
@@ -46,7 +42,7 @@ type causes struct {
 	newer, older map[subject]cause
 }
 
-// NoteCause remembers the span of a sampled call that proposes cmd. It is used as [telemetry.Tracer.OnPropose].
+// NoteCause is used as [telemetry.Tracer.OnPropose].
 func (s *Service) NoteCause(group int, cmd command.Command, span trace.SpanContext) {
 	about := subject{group: group}
 	switch c := cmd.(type) {
@@ -82,7 +78,7 @@ func (c *causes) put(about subject, why cause) {
 	c.newer[about] = why
 }
 
-// latest returns the span of the last call about any of the subjects. It is invalid if there was none within causeLife.
+// latest returns an invalid span if no subject had a call within causeLife.
 func (c *causes) latest(subjects ...subject) trace.SpanContext {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -97,7 +93,6 @@ func (c *causes) latest(subjects ...subject) trace.SpanContext {
 	return best.span
 }
 
-// withCause returns ctx with the span of the call that has caused the driver's next provider call, if there is one.
 func (d *driver) withCause(ctx context.Context, info *shard.CheckoutInfo) context.Context {
 	s, group := d.w.s, d.w.group
 	if s.Replicas.Tracer == nil {
@@ -111,12 +106,11 @@ func (d *driver) withCause(ctx context.Context, info *shard.CheckoutInfo) contex
 		subject{group: group, event: move.Event, booking: move.Booking}))
 }
 
-// startCall starts the span of a provider call.
 func (s *Service) startCall(ctx context.Context, method string, ask saga.Ask) (context.Context, trace.Span) {
 	return s.Replicas.Tracer.Start(ctx, "provider "+ask.String(), trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.payment.method", method)))
 }
 
-// endCall ends the span of a provider call. It omits the error's text, in which a provider may name the buyer.
+// endCall omits the error's text, in which a provider may name the buyer.
 func endCall(span trace.Span, p *payment.Payment, err *error) {
 	outcome := outcomeOf(p, *err)
 	span.SetAttributes(attribute.String("usher.payment.outcome", outcome))

@@ -14,17 +14,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lets an API call wait for a payment or a refund. The calls to the payment provider are made in the background, by the
-// leader of the event's group. The waiting call may be on any node: the group's worker sends it an Update when the checkout changes.
-//
-// A checkout is identified by its number in the event's Raft group. A provider may want the buyer to act first, for example to confirm
-// the payment at a bank. Only the leader learns that, so calls on other nodes poll for it.
-
 const (
 	// waitTimeout is how long a call waits for the provider. The checkout continues after that.
 	waitTimeout = 10 * time.Second
-	// firstPoll is when a call on a node that does not execute the checkout first asks what the provider wants the buyer
-	// to do. It asks again each time it has waited twice as long.
+	// firstPoll is when a call on a follower first asks what the provider wants the buyer to do, which only the leader learns.
+	// The wait doubles each time.
 	firstPoll = time.Second
 )
 
@@ -34,9 +28,9 @@ type Pending struct {
 	Cause error           // the call or the engine has ended
 }
 
-// Await waits for the outcome of a checkout, and returns its last update. pending is nil if the outcome is known, and otherwise says
-// why the wait has ended early. If done is not nil, the outcome counts as known when done returns true, whatever the checkout's state.
-// Await calls done at the start, and after each update or poll. If done returns true before any update has arrived, latest is zero.
+// Await waits, on any node, for the outcome of a checkout, and returns its last update. pending is nil if the outcome is known.
+// If done is not nil, it alone decides that, and is called at the start and after each update or poll. latest is zero if no
+// update has arrived.
 func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (latest Update, pending *Pending) {
 	ctx, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)
@@ -61,7 +55,7 @@ func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, 
 				return latest, &Pending{Next: next}
 			}
 			waited := time.Since(began)
-			poll = waiting.after(min(waited, waitTimeout-waited)) // double the time waited, up to waitTimeout
+			poll = waiting.after(min(waited, waitTimeout-waited))
 		case <-ctx.Done():
 			return latest, &Pending{Cause: ctx.Err()}
 		case <-s.Engine.Done():
@@ -87,7 +81,6 @@ func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number ui
 	ctx, cancel := context.WithTimeout(ctx, firstPoll)
 	defer cancel()
 
-	// Ask the leader, and fall back on the provider.
 	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: number}); err == nil && reply.Driven {
 		return reply.Buyer
 	}
@@ -118,8 +111,6 @@ func (s *Service) AwaitRefund(ctx context.Context, ref *catalog.Event, booking u
 	return nil
 }
 
-// awaitRefundOf waits until the provider has refunded one booking record, at most for waitTimeout. A slow
-// provider is not an error.
 func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, booking uint32) error {
 	var info inventory.BookingInfo
 	var checkout shard.CheckoutInfo
@@ -134,7 +125,6 @@ func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, booking
 		return nil
 	}
 
-	// Wait until the checkout needs no more calls, or a dispute holds the refund back.
 	_, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)
 	waiting := s.workers[ref.Group].wait(info.Checkout)

@@ -11,15 +11,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file delivers the state of checkouts to the API calls that wait for them. A call registers a waiter with the worker of its Raft
-// group. The worker's goroutine watches the replicated state, and puts each Update that ends a wait into the waiter's channel.
-
 // waiter is a call, on any node, that waits for the result of a checkout.
 type waiter struct {
 	w       *worker
 	number  uint32
 	updates chan Update // buffers only the newest update
-	timer   *time.Timer // reused by each call of after
+	timer   *time.Timer
 }
 
 // waiters is a pool, so that a wait need not allocate a channel and a timer.
@@ -29,7 +26,6 @@ var waiters = reuse.Pool{Pool: sync.Pool{New: func() any {
 	return a
 }}}
 
-// Update is the present state of a checkout.
 type Update struct {
 	Info  shard.CheckoutInfo
 	Gone  bool            // the checkout is done, and its record was deleted
@@ -59,7 +55,7 @@ func (a *waiter) leave() {
 	waiters.Put(a)
 }
 
-// after returns a channel that fires after d. It reuses the waiter's timer, and so cancels the previous call.
+// after reuses the waiter's timer, and so cancels the previous call.
 func (a *waiter) after(d time.Duration) <-chan time.Time {
 	a.timer.Reset(d)
 	return a.timer.C
@@ -77,7 +73,6 @@ func (a *waiter) put(u Update) {
 	}
 }
 
-// endsWait reports whether a waiting call can return with this update.
 func (u *Update) endsWait() bool {
 	switch u.Info.State {
 	case 0, shard.CheckoutPaying, shard.CheckoutLapsed: // the update has no checkout, or the payment is undecided
@@ -97,7 +92,6 @@ func (w *worker) remove(a *waiter) {
 	}
 }
 
-// takeToInform returns the checkouts whose waiters need the present state, and empties that list.
 func (w *worker) takeToInform() (numbers []uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -112,7 +106,6 @@ func (w *worker) hasWaiters(n uint32) bool {
 	return len(w.waiting[n]) > 0
 }
 
-// sendUpdates sends waiters the state of their checkouts.
 func (w *worker) sendUpdates(infos []shard.CheckoutInfo) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -126,7 +119,6 @@ func (w *worker) sendUpdates(infos []shard.CheckoutInfo) {
 	}
 }
 
-// sendGone tells waiters that their checkouts' records were deleted.
 func (w *worker) sendGone(gone []uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -137,7 +129,7 @@ func (w *worker) sendGone(gone []uint32) {
 	}
 }
 
-// updateOf returns the update for a checkout, with what its provider wants from the buyer. The caller holds mu.
+// updateOf requires mu.
 func (w *worker) updateOf(info *shard.CheckoutInfo) Update {
 	u := Update{Info: *info}
 	if d := w.drivers[info.Number]; d != nil && info.State == shard.CheckoutPaying {
@@ -146,7 +138,6 @@ func (w *worker) updateOf(info *shard.CheckoutInfo) Update {
 	return u
 }
 
-// checkoutsWithWaiters appends the numbers of all checkouts that have waiters.
 func (w *worker) checkoutsWithWaiters(buf []uint32) []uint32 {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -17,17 +17,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file handles the webhooks, or "notices", in which a payment provider reports that a payment has changed. A webhook is only a
-// hint: its payment is looked up at the provider, and that result is written to the log. A "charge" is Usher's key for one attempt to
-// pay a hold. A checkout's "driver" makes its calls on the group's leader, and a "turn" is the rate limiter's permission for one call.
-//
-// checkoutOf returns a checkout with its event, ref. A checkout whose Number is 0 is complete, and has been reconstructed from its
-// booking.
+// A provider webhook is only a hint: its payment is looked up at the provider, and that result is written to the log.
 
 // WebhookResult says whether a webhook was about a known payment, and whether it had been handled before.
 type WebhookResult struct{ Known, Repeated bool }
 
-// HandleWebhook verifies a provider's webhook, asks the provider for the payment's state, and records that in the log.
 func (s *Service) HandleWebhook(ctx context.Context, method string, header http.Header, body []byte) (WebhookResult, error) {
 	provider, ok := s.Providers[method].(payment.Notifier)
 	if !ok {
@@ -38,7 +32,6 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, header http.
 		return WebhookResult{}, err
 	}
 
-	// Disputes and failed refunds are handled separately.
 	if notice.Payment.Disputed && notice.Payment.Status == "" {
 		known, err := s.syncDisputes(ctx, method, notice.Payment.ID, notice.Charge)
 		return WebhookResult{Known: known}, err
@@ -50,21 +43,19 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, header http.
 	return s.handlePaymentChange(ctx, method, provider, notice)
 }
 
-// paymentChange is the handling of one verified webhook about the state of a payment.
 type paymentChange struct {
 	s      *Service
 	method string
 	notice *payment.Notice
-	key    inventory.Key // the idempotency key under which the log remembers the webhook
+	key    inventory.Key
 
-	// findCheckout sets these fields.
 	ref      *catalog.Event
 	checkout *shard.CheckoutInfo
 	result   WebhookResult // what to return if the handling ends before anything is recorded
 }
 
-// handlePaymentChange handles a verified webhook about the state of a payment. It looks the payment up at the provider, and records the
-// result. It skips both steps if the webhook reports nothing new, or if the checkout's driver does the lookup instead.
+// handlePaymentChange looks the payment up and records the result, unless the webhook reports nothing new, or the checkout's
+// driver does the lookup.
 func (s *Service) handlePaymentChange(ctx context.Context, method string, provider payment.Provider, notice payment.Notice) (WebhookResult, error) {
 	c := &paymentChange{s: s, method: method, notice: &notice, key: webhookKey(method, &notice)}
 	if done, err := c.findCheckout(ctx); done {
@@ -75,7 +66,6 @@ func (s *Service) handlePaymentChange(ctx context.Context, method string, provid
 		return c.result, nil
 	}
 
-	// Leave the lookup to the driver if possible.
 	delegated, err := s.leaveToDriver(ctx, c.ref, c.checkout, &notice.Payment)
 	if err != nil {
 		return c.result, err
@@ -86,7 +76,6 @@ func (s *Service) handlePaymentChange(ctx context.Context, method string, provid
 		}
 	}
 
-	// Wait for a turn to make the lookup here.
 	priority := turns.Background
 	if c.checkout.State == shard.CheckoutPaying {
 		priority = turns.Paid
@@ -110,8 +99,7 @@ func (s *Service) handlePaymentChange(ctx context.Context, method string, provid
 	return c.record(ctx, report)
 }
 
-// findCheckout reads the webhook's checkout. done is true after an error, if this shop does not have the payment, and if the webhook
-// has been handled before.
+// findCheckout is done after an error, if this shop does not have the payment, or if the webhook has been handled before.
 func (c *paymentChange) findCheckout(ctx context.Context) (done bool, err error) {
 	c.result = WebhookResult{}
 	c.ref, c.checkout, err = c.s.checkoutOf(ctx, c.method, c.notice.Charge)
@@ -127,7 +115,7 @@ func (c *paymentChange) findCheckout(ctx context.Context) (done bool, err error)
 	return err != nil || seen, err
 }
 
-// checkAgain reads the checkout again after a wait. done is true after an error, and if the webhook no longer needs a lookup here.
+// checkAgain is done after an error, or if the webhook no longer needs a lookup here.
 func (c *paymentChange) checkAgain(ctx context.Context) (done bool, err error) {
 	if done, err := c.findCheckout(ctx); done {
 		return true, err
@@ -135,10 +123,8 @@ func (c *paymentChange) checkAgain(ctx context.Context) (done bool, err error) {
 	return c.s.isExpected(ctx, c.ref, c.checkout, &c.notice.Payment), nil
 }
 
-// record writes the result of the lookup, report, to the log.
 func (c *paymentChange) record(ctx context.Context, report *shard.Settle) (WebhookResult, error) {
-	// A payment with the wrong amount must not buy the seats. In that case RefusedFirst returns a command that marks the payment as
-	// failed, which is recorded before the report.
+	// A payment with the wrong amount must not buy the seats, so it is first recorded as failed.
 	if refused := saga.RefusedFirst(c.checkout, report); refused != nil {
 		if _, err := c.s.Record(ctx, c.ref.Group, refused); err != nil {
 			return c.result, err
@@ -154,7 +140,6 @@ func (c *paymentChange) record(ctx context.Context, report *shard.Settle) (Webho
 	return c.s.webhookResult(c.ref, c.checkout, report, &res, err)
 }
 
-// handleRefundFailure handles a webhook that a refund has failed.
 func (s *Service) handleRefundFailure(ctx context.Context, method string, p payment.Provider, notice *payment.Notice) (WebhookResult, error) {
 	charge := notice.Charge
 	if charge == "" { // an operator made this refund at the provider, perhaps to replace a failed one
@@ -178,8 +163,7 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 	if err != nil || ref == nil {
 		return WebhookResult{}, err
 	}
-	// The checkout may still be open. Ask its driver to look the payment up now, which it would otherwise do only in two hours. If no
-	// driver can be reached, raise the alarm here.
+	// The checkout may still be open, and its driver would otherwise look the payment up only in two hours.
 	reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: checkout.Number, Look: true})
 	reachedDriver := err == nil && reply.Driven
 	if !reachedDriver && s.Refunds.isFirstAlarm(notice.RefundFailed.Refund) {
@@ -188,7 +172,7 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 	return WebhookResult{Known: true}, nil
 }
 
-// chargeOf asks the provider for the charge of a payment. It is empty if the provider does not know it.
+// chargeOf returns "" if the provider does not know the payment.
 func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provider, paymentID string) (string, error) {
 	turn, err := s.awaitTurn(ctx, method, saga.Lookup.String(), turns.Background)
 	if err != nil {
@@ -204,8 +188,7 @@ func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provide
 	return got.Charge, nil
 }
 
-// alarmIfSumsDiffer raises an alarm if a webhook has another amount than was booked: the seats are sold, but
-// the provider took another sum. Old sales are not compared, because their checkouts are forgotten.
+// alarmIfSumsDiffer does not compare old sales, because their checkouts are forgotten.
 func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
 	due := billing.Money(c.Amount, c.Currency)
 	isPaidBooking := c.Number != 0 && c.Booking != 0 && due != nil
@@ -243,9 +226,8 @@ func (s *Service) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shar
 	}
 }
 
-// isExpected reports whether a webhook needs no lookup here. Providers send several webhooks for each sale and refund, and most repeat
-// what the log has. If a webhook only confirms a capture or a refund that is in progress, isExpected asks the checkout's driver to
-// look the payment up, and returns true if there is a driver.
+// isExpected reports whether a webhook needs no lookup here. Providers send several for each sale and refund, and most repeat
+// what the log has. For a capture or a refund in progress, it asks the driver to do the lookup.
 func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
 	if s.hasLimits(c.Method) && isRedundant(c, reported) {
 		return true
@@ -258,10 +240,10 @@ func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.C
 	case c.Number == 0:
 		return true // the payment was captured, and nothing is left to do
 	case isBooked && reported.Status == payment.Authorized:
-		return true // the log has the authorization
+		return true
 	case c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
-		return true // the log has the refund
-	case isBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding: // a capture or a refund is in progress
+		return true
+	case isBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
 		reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Look: true})
 		return err == nil && reply.Driven
 	}
@@ -283,14 +265,13 @@ func isRedundant(c *shard.CheckoutInfo, reported *payment.Payment) bool {
 	return false
 }
 
-// webhookKey returns the idempotency key under which the log remembers that it has handled a webhook.
 func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
 	k.Print = input.Fingerprint("payment notice", method, n.ID) // wording:keep, since it is hashed into the log
 	copy(k.Hash[:], k.Print[:])
 	return k
 }
 
-// checkoutOf returns the checkout of a charge. ref is nil if the charge does not belong to this shop.
+// checkoutOf returns a nil event if the charge does not belong to this shop.
 func (s *Service) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
 	ref, c, err := s.findCharge(ctx, charge)
 	isOfOtherProvider := err == nil && c.Method != method
@@ -300,7 +281,6 @@ func (s *Service) checkoutOf(ctx context.Context, method, charge string) (*catal
 	return ref, c, err
 }
 
-// isHandled reports whether the log already has a webhook.
 func (s *Service) isHandled(ref *catalog.Event, key inventory.Key) (seen bool, err error) {
 	g := s.Replicas.Reader(ref.Group)
 	err = g.View(func(st *shard.State) {
@@ -310,9 +290,8 @@ func (s *Service) isHandled(ref *catalog.Event, key inventory.Key) (seen bool, e
 	return seen, err
 }
 
-// lookUpPayment asks the provider for a payment's state, and returns the command that records it, or nil if there is nothing to
-// record. reported is the payment as the webhook describes it. If the log has no payment id for the checkout yet, or has a different
-// id, the webhook's payment is looked up, and the webhook's amount is recorded.
+// lookUpPayment returns the command that records a payment's state at the provider, or nil. If the log has no payment id for the
+// checkout, or another one, the webhook's payment is looked up, and the webhook's amount is recorded.
 func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (*shard.Settle, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -346,7 +325,6 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 	return &verdict.Settle, nil
 }
 
-// webhookResult returns the result of a webhook after its payment was recorded.
 func (s *Service) webhookResult(ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle, res *shard.Result, err error) (WebhookResult, error) {
 	switch {
 	case err != nil:

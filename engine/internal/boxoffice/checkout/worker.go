@@ -13,12 +13,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file follows the checkouts of one Raft group. A checkout is the sequence of calls to a payment provider for one hold, and is
-// "busy" while it needs another call. Whenever the group's state changes, the worker polls for the checkouts that changed. It informs
-// the API calls that wait for them ("waiters") and, on the leader, starts or wakes their "drivers", which make the calls.
-//
-// A driver "rests" in the worker's heap until its next call is due. A checkout is "paying" while its buyer waits for the result.
-
 const (
 	// scanEvery is how often a worker reads all open checkouts. This is a safety net: polls normally find every change.
 	scanEvery = 5 * time.Second
@@ -29,22 +23,21 @@ const (
 	scanAtOnce = 512
 )
 
-// worker handles the checkouts of one group. Its goroutine is run.
+// worker follows the checkouts of one group. It informs their waiters and, on the leader, starts or wakes their drivers.
 type worker struct {
 	s     *Service
 	group int
 	sleep *jobs.Waiter // woken for a new waiter, a resting driver, or a change of leadership
 
-	runners  runners  // the goroutines that run the drivers
-	recorder recorder // writes the providers' responses to the log
+	runners  runners
+	recorder recorder
 
 	mu       sync.Mutex
-	drivers  map[uint32]*driver   // by checkout number
-	resting  restingDrivers       // the drivers that wait for the time of their next call
+	drivers  map[uint32]*driver // by checkout number
+	resting  restingDrivers
 	waiting  map[uint32][]*waiter // by checkout
 	toInform []uint32             // checkouts whose waiters need the present state
 
-	// These fields measure how long buyers wait for their providers.
 	waits      map[uint32]providerWait // by checkout
 	waitCounts map[uint32]pace.Counts  // by event, since TakeWaits
 
@@ -54,9 +47,8 @@ type worker struct {
 	last pollState // used only by the worker's goroutine
 }
 
-// pollState is what a worker remembers between polls.
 type pollState struct {
-	leads   bool                      // this process leads the group
+	leads   bool
 	term    uint64                    // the Raft term in which it last led; 0 if it never has
 	first   bool                      // term is the first in which this process leads
 	since   int64                     // log time when this process began to lead
@@ -66,7 +58,6 @@ type pollState struct {
 	found
 }
 
-// found is the result of one poll.
 type found struct {
 	numbers []uint32             // of checkouts that have changed
 	changed []shard.CheckoutInfo // their present state, as far as it matters here
@@ -87,7 +78,6 @@ func newWorker(s *Service, group int) *worker {
 	return w
 }
 
-// run works until the engine is closed.
 func (w *worker) run() {
 	for w.s.ctx.Err() == nil {
 		changed := w.s.Replicas.Changes.Group(w.group) // before the poll, so that no change is missed
@@ -110,7 +100,6 @@ func (w *worker) nextDue() time.Duration {
 	return due
 }
 
-// poll does everything that is due.
 func (w *worker) poll() {
 	gained := w.checkLeadership()
 
@@ -127,7 +116,6 @@ func (w *worker) poll() {
 		return
 	}
 
-	// Tell the waiters and, on the leader, the drivers.
 	w.sendUpdates(state.changed)
 	w.sendUpdates(state.waited)
 	w.sendGone(state.gone)
@@ -141,7 +129,7 @@ func (w *worker) poll() {
 	w.resumeDue()
 }
 
-// checkLeadership updates whether this process leads the group. It returns true if a new term has begun.
+// checkLeadership reports whether a new term has begun.
 func (w *worker) checkLeadership() (gained bool) {
 	g := w.s.Replicas.Leader(w.group)
 	state := &w.last
@@ -163,12 +151,9 @@ func (w *worker) checkLeadership() (gained bool) {
 	return false
 }
 
-// read collects the changes since the last poll, and the states that waiters need.
 func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
 	state := &w.last
 
-	// Ask the state which checkouts have changed. On the first poll of a replica, or if the state cannot tell, changes have been
-	// missed.
 	since, known := state.seen[g]
 	count := s.ChangeCount()
 	state.numbers = state.numbers[:0]
@@ -178,7 +163,7 @@ func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
 	state.seen[g] = count
 	state.missed = !known
 
-	// Copy the checkouts that a driver or a waiter needs. After missed changes, all waiters need the present state.
+	// After missed changes, all waiters need the present state.
 	for _, n := range state.numbers {
 		if state.leads || w.hasWaiters(n) {
 			state.changed = w.collect(s, n, state.changed)
@@ -192,7 +177,6 @@ func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
 	}
 }
 
-// collect appends the state of checkout n to buf. If its record was deleted, it notes the checkout as gone instead.
 func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []shard.CheckoutInfo {
 	info, ok := s.Checkout(n)
 	switch {
@@ -205,22 +189,20 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 	return append(buf, info)
 }
 
-// scan gives a driver to each busy checkout, and stores for the metrics since when the oldest has waited. The next poll
-// finds whatever changes meanwhile.
+// scan gives a driver to each busy checkout, and updates oldest. The next poll finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
 	state := &w.last
 	atBank := w.atBank()
 	oldest := int64(0)
 	noteWait := func(s *shard.State, info *shard.CheckoutInfo) {
 		if atBank[info.Number] || info.Disputes.Open {
-			return // the provider owes no response
+			return
 		}
 		if since := s.OwedSince(info); oldest == 0 || since < oldest {
 			oldest = since
 		}
 	}
 
-	// Read the checkouts in batches. Each batch begins after the last checkout of the previous one.
 	for after := uint32(0); ; after = state.open[scanAtOnce-1].Number {
 		state.open = state.open[:0]
 		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
@@ -243,8 +225,7 @@ func (w *worker) scan(g *raftfsm.Group) {
 	w.oldest = oldest
 }
 
-// atBank returns the checkouts whose refunds were made but have not arrived, or whose buyers are on another site. Meanwhile the
-// provider owes no response.
+// atBank returns the checkouts for which the provider owes no response.
 func (w *worker) atBank() map[uint32]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -296,8 +277,7 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 	}
 }
 
-// startDriver creates and starts the driver of a checkout. beganHere says that the checkout began while this process led the group.
-// The caller holds mu.
+// startDriver requires mu. beganHere says that the checkout began while this process led the group.
 func (w *worker) startDriver(info *shard.CheckoutInfo, beganHere bool) {
 	d := &driver{
 		w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began,
@@ -318,7 +298,7 @@ func (w *worker) startDriver(info *shard.CheckoutInfo, beganHere bool) {
 	w.s.begin(d)
 }
 
-// notifyDriver tells a driver that its checkout has changed. The caller holds mu.
+// notifyDriver requires mu.
 func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
 	if info.State != shard.CheckoutPaying {
 		delete(w.waits, d.number)
@@ -335,7 +315,6 @@ func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
 	}
 }
 
-// update is a provider's report that a payment has changed.
 type update struct{ paymentID string }
 
 // noteUpdate makes a driver look its payment up as soon as it may. The caller holds mu.
@@ -353,13 +332,12 @@ func (w *worker) noteUpdate(d *driver, paymentID string) {
 	}
 }
 
-// resume starts a resting driver. The caller holds mu.
+// resume requires mu.
 func (w *worker) resume(d *driver) {
 	heap.Remove(&w.resting, d.heapIndex)
 	w.s.begin(d)
 }
 
-// resumeDue resumes the drivers whose next call is due.
 func (w *worker) resumeDue() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -368,7 +346,6 @@ func (w *worker) resumeDue() {
 	}
 }
 
-// noteProblem stores a checkout's last alarm while this process drives the checkout.
 func (w *worker) noteProblem(number uint32, what string, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -400,20 +377,18 @@ func (w *worker) markUncertain() {
 	defer w.mu.Unlock()
 	for _, d := range w.drivers {
 		if d.heapIndex != notResting {
-			d.mem.Doubt = true // the outcome of the last call is unknown
+			d.mem.Doubt = true
 		} else {
 			d.uncertain = true // a working driver owns its mem, and sets Doubt itself
 		}
 	}
 }
 
-// notResting is the heapIndex of a driver that works or is queued.
 const notResting = -1
 
 // restingDrivers is a heap, by the time of the next call.
 type restingDrivers []*driver
 
-// Len, Less and Swap implement heap.Interface.
 func (h restingDrivers) Len() int           { return len(h) }
 func (h restingDrivers) Less(i, j int) bool { return h[i].mem.At < h[j].mem.At }
 func (h restingDrivers) Swap(i, j int) {
@@ -422,14 +397,12 @@ func (h restingDrivers) Swap(i, j int) {
 	h[j].heapIndex = j
 }
 
-// Push implements heap.Interface.
 func (h *restingDrivers) Push(x any) {
 	d := x.(*driver)
 	d.heapIndex = len(*h)
 	*h = append(*h, d)
 }
 
-// Pop implements heap.Interface.
 func (h *restingDrivers) Pop() any {
 	old := *h
 	d := old[len(old)-1]
