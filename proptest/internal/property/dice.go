@@ -11,7 +11,6 @@ import (
 	"math/rand/v2"
 )
 
-// Dice is a source of random numbers.
 type Dice interface {
 	// Roll returns a number from 0 to n-1; n is at least 1.
 	Roll(n int) int
@@ -19,7 +18,6 @@ type Dice interface {
 
 type seeded struct{ *rand.Rand }
 
-// Seeded returns dice that give the same numbers for the same seed.
 func Seeded(seed uint64) Dice { return seeded{rand.New(rand.NewPCG(seed, 0x75736865))} }
 
 func (d seeded) Roll(n int) int { return d.IntN(n) }
@@ -36,13 +34,13 @@ func (d *FuzzDice) Roll(n int) int {
 	return v % n
 }
 
-// fuzzSteps is the highest number of steps in a run with a fuzzer's bytes. After each step the whole state is
-// compared, so a run of 1000 steps can take 20 seconds.
+// fuzzSteps bounds a fuzzer's run. Each step compares the whole state, so 1000 steps can take 20 seconds.
 const fuzzSteps = 300
 
-// Repeat calls step until it fails, all bytes are used, or step was called fuzzSteps times. Afterwards Roll
-// returns only zeros. To look for new inputs, add -fuzzminimizetime 1x to go test -fuzz. Otherwise Go spends
-// most of the time on shorter forms of the inputs that it has, and reports 0 executions a second.
+// Repeat calls step until it fails or the bytes or fuzzSteps run out. Afterwards Roll returns only zeros.
+//
+// To find new inputs, fuzz with -fuzzminimizetime 1x. Otherwise Go spends most of its time minimizing, and reports 0 executions a
+// second.
 func (d *FuzzDice) Repeat(step func() error) error {
 	for n := 0; len(d.Bytes) > 0 && n < fuzzSteps; n++ {
 		if err := step(); err != nil {
@@ -62,8 +60,6 @@ func (d *FuzzDice) next() int {
 	return int(v)
 }
 
-// OneIn returns true with a probability of 1/n.
 func OneIn(d Dice, n int) bool { return d.Roll(n) == n-1 }
 
-// Pick returns one of its arguments at random.
 func Pick[T any](d Dice, from ...T) T { return from[d.Roll(len(from))] }

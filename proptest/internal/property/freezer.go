@@ -8,10 +8,6 @@ import (
 	"io"
 )
 
-// A state machine writes a snapshot in two steps: it freezes its state, which yields a cheap copy, and writes that copy while commands
-// go on. This file tests that the later commands do not leak into the copy.
-
-// Snapshot returns the bytes of a frozen state.
 func Snapshot(frozen io.WriterTo) ([]byte, error) {
 	var b bytes.Buffer
 	n, err := frozen.WriteTo(&b)
@@ -21,10 +17,10 @@ func Snapshot(frozen io.WriterTo) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Freezer checks that a frozen state, the copy from which a snapshot is written, does not change while a [Run] goes on.
+// Freezer checks that later commands do not leak into a frozen state, the copy from which a snapshot is written.
 type Freezer struct {
-	frozen []io.WriterTo // the copies that Thaw will write
-	want   [][]byte      // the bytes that each copy must write
+	frozen []io.WriterTo
+	want   [][]byte
 }
 
 // Keep takes two frozen copies of one state. It writes the first now, and leaves the second for Thaw.

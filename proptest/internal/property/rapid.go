@@ -7,13 +7,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// This file runs property tests with the library rapid, which chooses the actions and the random numbers, and shrinks a failing run to a
-// short one.
-
-// rapidDice implements Dice with rapid.
 type rapidDice struct{ *rapid.T }
 
-// Rapid returns dice whose numbers come from rapid, which shrinks them after a failure.
 func Rapid(t *rapid.T) Dice { return rapidDice{t} }
 
 var generators sync.Map // *rapid.Generator[int] by n: creating one costs more than a draw

@@ -31,7 +31,6 @@ func Stepper(x Run) func() error {
 	}
 }
 
-// Play takes a number of steps, and then calls finish.
 func Play(steps int, step, finish func() error) error {
 	for i := range steps {
 		if err := step(); err != nil {
@@ -43,7 +42,6 @@ func Play(steps int, step, finish func() error) error {
 
 // Fuzz lets a fuzzer play runs that begin with open.
 func Fuzz[R Run](f *testing.F, open func(Dice) (R, error)) {
-	// Give the fuzzer some arbitrary inputs to start from.
 	for i := range 8 {
 		f.Add([]byte{byte(i), 3, 20, 0, 1, 2, byte(i * 7), 9, 1, 0, 4, 4, 11, 2, byte(i * 3), 7, 5, 1, 1, 0, 14, 2, 19, 1, 8, 1, 6})
 	}
@@ -65,11 +63,10 @@ func Fuzz[R Run](f *testing.F, open func(Dice) (R, error)) {
 // Tally counts how often each case has occurred, to show that a generator reaches it.
 type Tally map[string]int
 
-// Seeds calls play for consecutive seeds from [FirstSeed] on, and adds up the tallies. It plays few seeds, or many with the build tag
-// slow, unless USHER_PROPTEST_SEEDS gives the number.
+// Seeds calls play for consecutive seeds from [FirstSeed] on, as many as [Rounds] gives for USHER_PROPTEST_SEEDS.
 //
-// reach gives the minimum count for each case. The minimums are checked only if the number of seeds played is at least the argument many.
-// They are not checked if [SeedVariable] selects other seeds than the default ones, because other seeds may miss a rare case by chance.
+// reach is the minimum total for each case. It is checked only if at least many seeds were played, and only for the default
+// seeds, because others may miss a rare case by chance.
 func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, error)) {
 	t.Helper()
 	first := FirstSeed(t)
@@ -93,7 +90,6 @@ func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, e
 	t.Log(sum)
 }
 
-// Once returns a tally in which each case has occurred once.
 func Once(cases ...string) Tally {
 	tally := Tally{}
 	for _, what := range cases {

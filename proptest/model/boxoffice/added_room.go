@@ -14,34 +14,29 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file is the model for adding a waiting room to events ("nights") that are already on sale. One ChangeEvent command gives the room
-// to several nights, and must change all of them or none. The random steps are in added_room_steps.go.
-//
-// The run applies each command to two replicas, First and Second. Seen counts the cases that it has reached. Times are unix
-// milliseconds.
-
 const (
 	rushNights = 12  // the most that a Rush creates
 	rushSeats  = 400 // of each night; every claim takes another one
 )
 
-// Rush is one test run: two replicas of nights that go on sale without a waiting room and get one later, and the model of those nights.
+// Rush tests nights that get a waiting room during their sale. One ChangeEvent gives the room to several nights, and must change
+// all of them or none.
 type Rush struct {
 	property.Dice
 	*twins[*machine.Seats]
 	Seen property.Tally
 
 	now         int64
-	chart, plan [32]byte             // the hashes of the chart that all nights use, and of its seating plan
-	nights      []*rushNight         // by event, including deleted ones
-	rooms       map[string]*rushRoom // by id
-	changes     []*plannedChange     // each may reach the log at any time, and more than once
+	chart, plan [32]byte
+	nights      []*rushNight // by event, including deleted ones
+	rooms       map[string]*rushRoom
+	changes     []*plannedChange // each may reach the log at any time, and more than once
 	holds       []*rushHold
 }
 
-// rushNight is the model of one event.
+// rushNight is the model of one event. Its version is that of its settings.
 type rushNight struct {
-	no, version                uint32 // the event's number, and the version of its settings
+	no, version                uint32
 	title, roomText            string // its settings are these two texts, joined
 	onsale                     int64  // when its sale begins; 0 means at once
 	rules                      inventory.Rules
@@ -49,27 +44,24 @@ type rushNight struct {
 	booked, cancelled, deleted bool
 }
 
-// rushRoom is the model of a waiting room.
 type rushRoom struct {
 	id     string
 	config waitroom.Config
-	events []uint32 // in the order in which they have got the room, including deleted ones
+	events []uint32 // in the order in which they got the room, including deleted ones
 }
 
 // plannedChange is a command that a node has built, and that may be stale by the time it reaches the log.
 type plannedChange struct {
 	cmd     boxoffice.ChangeEvent
-	version uint32 // the version of the settings that the command returned when it first succeeded; 0 until then
+	version uint32 // the settings version that its first success returned; 0 until then
 }
 
-// rushHold is a successful claim, kept so that it can be retried and booked.
 type rushHold struct {
 	cmd    shard.Hold
 	number uint32
 	booked bool
 }
 
-// NewRush returns three nights without a waiting room.
 func NewRush(d property.Dice) (*Rush, error) {
 	r := &Rush{
 		Dice: d, twins: newTwins(machine.NewSeats(), machine.NewSeats), Seen: property.Tally{},
@@ -83,19 +75,14 @@ func NewRush(d property.Dice) (*Rush, error) {
 	return r, cmp.Or(err, r.createNight(), r.createNight(), r.createNight())
 }
 
-// meta returns the night's settings, with roomText as the section that describes its waiting room.
 func (n *rushNight) meta(roomText string) []byte { return []byte(n.title + roomText + ".") }
 
 func (r *Rush) liveNights() []*rushNight {
 	return slices.DeleteFunc(slices.Clone(r.nights), func(n *rushNight) bool { return n.deleted })
 }
 
-// predict returns the error with which a change must be rejected, and a label of that case for Seen. It returns "" and nil if the change
-// must succeed. It does not apply to the retry of a change that has succeeded.
-//
-// A change names one night in c.Event and the other nights in c.Room.Others, and RoomEvents lists them all in that order. c.Room.Open
-// holds the room's id and configuration. The change must name every night that has the room already, and IfVersion must be the present
-// version of each night's settings.
+// predict returns the error that must reject a change, or nil, and a label of the case for Seen. It does not apply to the retry
+// of a change that has succeeded.
 func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	events := c.RoomEvents()
 	open := waitroom.UnpackRoom(c.Room.Open)
@@ -128,8 +115,7 @@ func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	return "", nil
 }
 
-// noteChange updates the model after a change has succeeded. A room that already exists takes only two settings from the command: the
-// length of a buyer's session (Session), and whether the rate of admissions is automatic (Auto).
+// noteChange updates the model after a success. An existing room takes only Session and Auto from the command.
 func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
 	open := waitroom.UnpackRoom(c.Room.Open)
 	room, exists := r.rooms[open.ID]
@@ -152,13 +138,12 @@ func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
 		n.version++
 	}
 
-	// A room opens when the first of its nights goes on sale. Once the room is open, its opening time no longer changes.
+	// A room opens with the first of its nights' sales. Once it is open, that time is fixed.
 	if !exists || r.now < room.config.OpensAt {
 		room.config.OpensAt = slices.Min(r.salesOf(room))
 	}
 }
 
-// salesOf returns when the sales of a room's nights begin.
 func (r *Rush) salesOf(room *rushRoom) (starts []int64) {
 	for _, n := range r.liveNights() {
 		if n.room == room {
@@ -168,7 +153,6 @@ func (r *Rush) salesOf(room *rushRoom) (starts []int64) {
 	return starts
 }
 
-// Verify compares the settings and the room of each night with the model.
 func (r *Rush) Verify() error {
 	for _, n := range r.liveNights() {
 		if err := cmp.Or(n.compare(r.First), n.compare(r.Second)); err != nil {

@@ -11,16 +11,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These are the random steps of a Rush, which tests adding a waiting room to events ("nights") during their sale. Each step updates the
-// model, and checks that the replicas return the result that the model predicts.
-//
-// Expect applies a command, and fails unless it returns the given error, where nil means success. A night's settings (Meta) are
-// modelled as its title followed by a text about its room. Seen counts the cases that the run has reached.
-
 // rushTTL is how long a hold lasts, in ms. No run takes as long.
 const rushTTL = 3_600_000
 
-// Actions returns the steps for property.Repeat.
 func (r *Rush) Actions() map[string]func() error {
 	return map[string]func() error{
 		"create": r.createNight, "rename": r.renameNight, "end": r.endNight,
@@ -53,8 +46,8 @@ func (r *Rush) createNight() error {
 
 func (n *rushNight) id() string { return fmt.Sprintf("arena:2030-06-%02d", n.no+1) }
 
-// renameNight changes a night's title, which shifts the room's text within the settings. Sometimes it tries to switch Rules.Gated instead,
-// the rule that claims need an admission. That must be rejected, because the command brings no room.
+// renameNight changes a night's title, which shifts the room's text within the settings. Sometimes it switches Rules.Gated
+// instead, which must be rejected because the command brings no room.
 func (r *Rush) renameNight() error {
 	n := r.anyNight()
 	c := &boxoffice.ChangeEvent{Event: n.no, OnsaleAt: n.onsale, Rules: n.rules}
@@ -74,8 +67,7 @@ func (r *Rush) renameNight() error {
 	return err
 }
 
-// endNight now and then cancels or deletes a night. The first night is never ended, so that the chart stays in use and new nights can be
-// created with it.
+// endNight spares the first night, so that the chart stays in use for new nights.
 func (r *Rush) endNight() error {
 	n := r.anyNight()
 	if n.no == 0 || n.cancelled || property.OneIn(r.Dice, 2) {
@@ -89,7 +81,7 @@ func (r *Rush) endNight() error {
 	}
 	n.deleted = true
 
-	// A room ends with its last night. If it has other nights and is not open yet, it now opens with the earliest of their sales.
+	// A room ends with its last night. Otherwise, if it is not open yet, it opens with the earliest remaining sale.
 	switch starts := r.salesOf(n.room); {
 	case n.room == nil:
 	case len(starts) == 0:
@@ -101,8 +93,8 @@ func (r *Rush) endNight() error {
 	return err
 }
 
-// planChange builds a command that gives nights a waiting room, as a node would from the present state. sendChange applies the command
-// later, when it may be stale. A few of the commands are invalid from the start.
+// planChange builds a command from the present state, as a node would, for sendChange to apply later. A few commands are invalid
+// from the start.
 func (r *Rush) planChange() error {
 	n := r.anyNight()
 	open := r.randomRoom()
@@ -112,8 +104,7 @@ func (r *Rush) planChange() error {
 	}
 	room.Open = open.Pack()
 
-	// List the other nights that share the room, add some that have none, and rarely name any night at all. From and To delimit the room's
-	// text within each night's settings, which the command replaces.
+	// Name the nights that share the room, some that have none, and rarely any night at all.
 	rules := inventory.Rules{Gated: true, PerHolder: uint32(2 + r.Roll(3))}
 	for _, other := range r.liveNights() {
 		shares := other.room != nil && other.room.id == open.ID
@@ -141,7 +132,6 @@ func (r *Rush) randomRoom() waitroom.OpenRoom {
 	return waitroom.OpenRoom{ID: property.Pick(r.Dice, "series/a", "series/b"), Config: config, Secret: [32]byte{7}, Epoch: [16]byte{1}}
 }
 
-// sendChange lets one of the last changes reach the log.
 func (r *Rush) sendChange() error {
 	if len(r.changes) == 0 {
 		return nil
@@ -152,7 +142,7 @@ func (r *Rush) sendChange() error {
 	switch {
 	case n.deleted:
 		want = shard.ErrUnknownEvent
-	case planned.version != 0: // it has succeeded before, and must return the same result
+	case planned.version != 0: // a retry must return the same result
 		r.Seen["change retried"]++
 		want = nil
 	case want != nil:
@@ -168,8 +158,8 @@ func (r *Rush) sendChange() error {
 	return err
 }
 
-// claim asks for a free seat without an admission, which must fail if the night has a room. Keys counts the idempotency keys made so
-// far, and so gives each claim a seat of its own.
+// claim asks for a free seat without an admission, which must fail if the night has a room. Keys rises with each claim, and so
+// gives it a seat of its own.
 func (r *Rush) claim() error {
 	n := r.anyNight()
 	if n.cancelled || r.now < n.onsale || r.Keys >= rushSeats {

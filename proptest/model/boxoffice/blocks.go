@@ -12,33 +12,26 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file compares blocks and channels with their model. A block takes seats or standing places off sale, and a channel keeps them for
-// buyers who know its key. The model calls each single seat or standing place a "spot".
-//
-// A spot's code is a seat's number, or inventory.AreaCode(area, 1) for any one place of an area. A spot is "off" while it is blocked
-// or kept for a channel, and its label gives the channel, the reason and the end. Its owner is the hold or booking that has taken it.
-
 const (
 	blockSeats  = 6
 	blockAreas  = 2
 	blockPlaces = 6 // of each area, at first
 )
 
-// BlockHouse is one test run of blocks and channels: two replicas of one event, and a model.
+// BlockHouse tests blocks and channels on one event, which has the number 0.
 type BlockHouse struct {
 	property.Dice
 	*twins[*machine.Seats]
 	now int64 // unix ms
 
 	blockModel
-	Seen map[string]int // how often something has happened, to show that the test reaches it
+	Seen map[string]int
 }
 
-// NewBlockHouse returns a house in which everything is on general sale.
 func NewBlockHouse(d property.Dice) (*BlockHouse, error) {
 	h := &BlockHouse{Dice: d, twins: newTwins(machine.NewSeats(), machine.NewSeats), now: 1_800_000_000_000, Seen: map[string]int{}}
 	h.channels = map[string]bool{}
-	everything := []uint32{0, 1, 2, 3, 4, 5, inventory.AreaCode(0, blockPlaces), inventory.AreaCode(1, blockPlaces)} // the seats and both areas
+	everything := []uint32{0, 1, 2, 3, 4, 5, inventory.AreaCode(0, blockPlaces), inventory.AreaCode(1, blockPlaces)}
 	for _, code := range singleCodes(everything) {
 		h.spots = append(h.spots, &spot{code: code})
 	}
@@ -49,7 +42,7 @@ func NewBlockHouse(d property.Dice) (*BlockHouse, error) {
 	return h, err
 }
 
-// expect applies a command to both replicas. It must be rejected with want, or succeed if want is nil. done reports a success.
+// expect applies a command that must fail with want, or succeed if want is nil. done reports a success.
 func (h *BlockHouse) expect(want error, c command.Command) (out shard.Result, done bool, err error) {
 	if want != nil {
 		h.Seen[want.Error()]++
@@ -58,10 +51,9 @@ func (h *BlockHouse) expect(want error, c command.Command) (out shard.Result, do
 	return out, want == nil && err == nil, err
 }
 
-// event returns the event as the second replica has it. That replica is now and then restored from a snapshot.
+// event reads the second replica, which is now and then restored from a snapshot.
 func (h *BlockHouse) event() *inventory.Event { return h.Second.State.Event(0) }
 
-// Verify compares both replicas with the model.
 func (h *BlockHouse) Verify() error {
 	if err := errors.Join(h.Check(), h.Second.Check()); err != nil {
 		return err
@@ -94,7 +86,7 @@ func (h *BlockHouse) compareSeats() error {
 
 func (h *BlockHouse) compareAreas() error {
 	for area := range uint32(blockAreas) {
-		var want [4]uint32 // the number of places, by inventory.Status
+		var want [4]uint32 // by inventory.Status
 		for _, s := range h.where(func(s *spot) bool { return s.code == inventory.AreaCode(area, 1) }) {
 			want[s.status()]++
 		}
@@ -105,7 +97,6 @@ func (h *BlockHouse) compareAreas() error {
 	return nil
 }
 
-// compareLots compares the lots: the places of an area that are off general sale with the same channel, reason and end.
 func (h *BlockHouse) compareLots() error {
 	type key struct {
 		code  uint32

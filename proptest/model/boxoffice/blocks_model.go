@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of blocks and channels, which take seats and standing places off general sale. Usher only counts the places of an
-// area, but the model tracks each one as a "spot", just like a seat. A "code" is a seat's number, or an area's number and a count of
-// places packed into one integer.
-
-// spot is a seat, or one place of an area.
+// spot is a seat, or one place of an area. Usher only counts an area's places, but the model tracks each.
 type spot struct {
 	code  uint32          // the seat's number, or the area's code for one place
 	off   bool            // blocked or kept for a channel; stays set while the spot is held or booked
@@ -23,22 +19,20 @@ type spot struct {
 
 // blockOrder is a hold, or the booking that it has become.
 type blockOrder struct {
-	hold, booking uint32 // their numbers; booking is 0 until the hold is booked
+	hold, booking uint32 // booking is 0 until the hold is booked
 	expires       int64
 	spots         []*spot // the channel's spots come first, in the order in which they were taken
 	channel       string  // the channel whose key it was claimed with
 	ofChannel     int     // how many of the spots were taken from the channel
 }
 
-// blockModel is the expected state of the event.
 type blockModel struct {
 	spots    []*spot
 	orders   []*blockOrder
-	channels map[string]bool // the names of the channels that exist
-	ages     int             // the highest spot.age so far
+	channels map[string]bool
+	ages     int
 }
 
-// isPlace reports whether code stands for places in an area, rather than a seat.
 func isPlace(code uint32) bool {
 	_, _, inArea := inventory.SplitCode(code)
 	return inArea
@@ -64,13 +58,12 @@ func listOf(spots []*spot) (list []uint32) {
 	return list
 }
 
-// open puts the spot back on general sale.
 func (s *spot) open() {
 	s.off = false
 	s.label = inventory.Label{}
 }
 
-// isFreeFor reports whether a buyer with the key of this channel can take the spot. channel is empty for a buyer without a key.
+// isFreeFor takes an empty channel for a buyer without a key.
 func (s *spot) isFreeFor(channel string) bool {
 	if s.owner != nil {
 		return false
@@ -87,13 +80,12 @@ func (s *spot) end() int64 {
 	return cmp.Or(s.label.Until, math.MaxInt64-1)
 }
 
-// where returns the spots that match.
 func (m *blockModel) where(match func(*spot) bool) []*spot {
 	return slices.DeleteFunc(slices.Clone(m.spots), func(s *spot) bool { return !match(s) })
 }
 
-// find returns the spots that a claim for list would get. A buyer with a channel's key first gets that channel's spots, the earliest to
-// end first, and then spots on general sale. channel is empty for other buyers. find returns false if there are too few spots.
+// find returns the spots that a claim for list would get: the channel's first, the earliest to end first, and then those on
+// general sale.
 func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool) {
 	for _, code := range singleCodes(list) {
 		free := m.where(func(s *spot) bool {
@@ -107,7 +99,6 @@ func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool
 	return found, true
 }
 
-// take adds spots to the order.
 func (o *blockOrder) take(spots []*spot) {
 	for _, s := range spots {
 		s.owner = o
@@ -143,7 +134,7 @@ func (m *blockModel) remove(o *blockOrder) {
 	m.orders = slices.DeleteFunc(m.orders, func(other *blockOrder) bool { return other == o })
 }
 
-// takeOffSale takes spots off general sale. A place that joins others of its area under the same label gets their age.
+// takeOffSale gives a place the age of the others in its area that have the same label.
 func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 	for _, s := range spots {
 		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {
@@ -157,8 +148,7 @@ func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 	}
 }
 
-// release puts one spot back on general sale, and reports whether it found one. The spot must be free, have this code, and have a label
-// that match accepts. If several qualify, release picks the one that was taken off sale last.
+// release puts the most recently blocked of the matching free spots back on general sale, and reports whether there was one.
 func (m *blockModel) release(code uint32, match func(inventory.Label) bool) bool {
 	kept := m.where(func(s *spot) bool {
 		isOffAndFree := s.off && s.owner == nil
@@ -170,8 +160,6 @@ func (m *blockModel) release(code uint32, match func(inventory.Label) bool) bool
 	return len(kept) > 0
 }
 
-// expireDue ends the holds, blocks and allotments to channels whose time has come. It counts the cases in seen, to show that the test
-// reaches them.
 func (m *blockModel) expireDue(now int64, seen map[string]int) {
 	for _, o := range slices.Clone(m.orders) {
 		if o.booking == 0 && o.expires <= now {

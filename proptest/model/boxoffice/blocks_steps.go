@@ -10,15 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These are the random steps of a BlockHouse, which tests blocks and channels. Each step builds a command, predicts its error in want,
-// applies it to the replicas, and updates the model if it succeeds. A "spot" is one seat or one standing place in the model, and an
-// "order" is a hold or a booking.
-//
-// A list of seats holds "codes": a seat's number, or an area and a quantity packed by inventory.AreaCode. A spot is "off" while it is
-// blocked or kept for a channel, and its label gives the channel, the reason and the end. expect applies a command and checks its
-// error; its result done is true after a success. Seen counts the cases that the run has reached.
-
-// Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
+// Actions lists a step twice to make it twice as likely.
 func (h *BlockHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"block": h.block, "block too": h.block, "unblock": h.unblock, "end a channel": h.endChannel, "change chart": h.changeChart,
@@ -27,7 +19,6 @@ func (h *BlockHouse) Actions() map[string]func() error {
 	}
 }
 
-// randomSeats draws one seat, or one to three places of an area, or both. The first area is twice as likely as the second.
 func (h *BlockHouse) randomSeats() (seatsOf, placesOf []uint32) {
 	kind := h.Roll(5)
 	if kind < 3 {
@@ -49,7 +40,7 @@ func (h *BlockHouse) someLabel() inventory.Label {
 	return label
 }
 
-// channelKeyOf returns the hash of a channel's key. The test uses the channel's name, so that no channel gives the zero hash.
+// channelKeyOf uses the channel's name as its key's hash, so that the empty name gives the zero hash.
 func channelKeyOf(channel string) (hash [16]byte) {
 	copy(hash[:], channel)
 	return hash
@@ -59,7 +50,6 @@ func (h *BlockHouse) someSeatIsTaken(list []uint32) bool {
 	return slices.ContainsFunc(list, func(seat uint32) bool { return h.spots[seat].owner != nil })
 }
 
-// block blocks random seats and places, or allots them to a channel.
 func (h *BlockHouse) block() error {
 	c := &shard.Restrict{Label: h.someLabel(), Key: h.NewKey()}
 	c.Seats, c.Places = h.randomSeats()
@@ -81,7 +71,7 @@ func (h *BlockHouse) block() error {
 		return err
 	}
 
-	// Update the model. A seat that was already off sale gets the new label, but does not count as changed.
+	// A seat that was already off sale gets the new label, but does not count as changed.
 	changed := len(spots)
 	for _, seat := range c.Seats {
 		spots = append(spots, h.spots[seat])
@@ -94,7 +84,6 @@ func (h *BlockHouse) block() error {
 	return h.retry(c, &out, changed)
 }
 
-// unblock puts random seats and places back on general sale.
 func (h *BlockHouse) unblock() error {
 	c := &shard.Restrict{Unblock: true, Label: property.Pick(h.Dice, h.spots...).label, Key: h.NewKey()}
 	c.Seats, c.Places = h.randomSeats()
@@ -119,8 +108,7 @@ func (h *BlockHouse) unblock() error {
 	return h.retry(c, &out, changed)
 }
 
-// retry applies command c a second time. first is the result of the first time. Both results must report the same number of changed spots,
-// which is given in changed.
+// retry applies c again. Both results must report the given number of changed spots.
 func (h *BlockHouse) retry(c *shard.Restrict, first *shard.Result, changed int) error {
 	again, _, err := h.expect(nil, c)
 	countsMatch := first.Changed() == changed && again.Changed() == changed
@@ -130,7 +118,6 @@ func (h *BlockHouse) retry(c *shard.Restrict, first *shard.Result, changed int) 
 	return err
 }
 
-// someChannel returns a channel that exists, or "".
 func (h *BlockHouse) someChannel() string {
 	if name := property.Pick(h.Dice, "", "fans", "fans", "press"); h.channels[name] {
 		return name
@@ -152,8 +139,7 @@ func (h *BlockHouse) endChannel() error {
 	return err
 }
 
-// changeChart gives the first area another capacity. If the area shrinks, it loses places on general sale first, and then the places that
-// were most recently taken off sale.
+// changeChart resizes the first area. It loses places on general sale first, and then the most recently blocked.
 func (h *BlockHouse) changeChart() error {
 	place := inventory.AreaCode(0, 1)
 	capacity := 3 + h.Roll(5)
@@ -171,7 +157,6 @@ func (h *BlockHouse) changeChart() error {
 		return err
 	}
 
-	// Resize the model's area in the same way.
 	for len(h.where(inArea)) < capacity {
 		h.spots = append(h.spots, &spot{code: place})
 	}
@@ -185,7 +170,6 @@ func (h *BlockHouse) changeChart() error {
 	return nil
 }
 
-// claim holds random seats and places, with or without a channel's key.
 func (h *BlockHouse) claim() error {
 	o := &blockOrder{channel: h.someChannel(), expires: h.now + 5*minute}
 	list := slices.Concat(h.randomSeats())
@@ -210,13 +194,12 @@ func unavailableUnless(enough bool) error {
 	return inventory.ErrSeatsUnavailable
 }
 
-// The arguments of someOrder.
 const (
 	aHold    = false
 	aBooking = true
 )
 
-// someOrder returns a random booking if booked is true, and otherwise a random hold. It returns nil if there is none.
+// someOrder returns nil if there is none.
 func (h *BlockHouse) someOrder(booked bool) *blockOrder {
 	orders := slices.DeleteFunc(slices.Clone(h.orders), func(o *blockOrder) bool { return (o.booking != 0) != booked })
 	if len(orders) == 0 {
@@ -278,7 +261,7 @@ func (h *BlockHouse) move() error {
 	o.give(from)
 	o.take([]*spot{to})
 
-	// The command lists every ticket that the booking has after the move. The places of an area are numbered from 1.
+	// The command lists all tickets after the move. An area's places are numbered from 1.
 	for _, code := range listOf(o.spots) {
 		area, n, inArea := inventory.SplitCode(code)
 		if !inArea {
@@ -294,7 +277,6 @@ func (h *BlockHouse) move() error {
 	return err
 }
 
-// giveUp releases a hold, or cancels one seat or place of a booking.
 func (h *BlockHouse) giveUp() (err error) {
 	switch o := h.someOrder(h.Roll(3) > 0); {
 	case o == nil:
@@ -316,8 +298,8 @@ func (h *BlockHouse) giveUp() (err error) {
 	return err
 }
 
-// wait lets time pass. The second replica, which is now and then restored from a snapshot, acts as the leader: holds and blocks expire
-// only if that replica knows that they are due.
+// wait lets the second replica act as the leader: holds and blocks expire only if that replica, which may have been restored,
+// knows that they are due.
 func (h *BlockHouse) wait() (err error) {
 	h.now += int64(1+h.Roll(3)) * minute
 	h.expireDue(h.now, h.Seen)

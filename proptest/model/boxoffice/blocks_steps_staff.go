@@ -9,14 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These steps of a BlockHouse change an existing order, which is a hold or a booking. They check that the order takes its seats and
-// places ("spots") from the right source, a channel or the general sale, and returns them there.
-//
-// A spot's code is a seat's number, or a code for one place of an area, and the spot is "off" while it is blocked or kept for a
-// channel. take and give add spots to the model's order and remove them. expect applies a command and checks its error; its result
-// done is true after a success. The only event has the number 0.
-
-// shrinkHold gives back one seat or place of a hold, without a key. Now and then it tries to add some instead.
+// shrinkHold needs no channel key. Now and then it tries to add a place, which must fail.
 func (h *BlockHouse) shrinkHold() error {
 	o := h.someOrder(aHold)
 	if o == nil || len(o.spots) < 2 {
@@ -38,7 +31,6 @@ func (h *BlockHouse) shrinkHold() error {
 	return err
 }
 
-// exchange moves a ticket to any seat or area, which may be a channel's, with or without a payment.
 func (h *BlockHouse) exchange() error {
 	o := h.someOrder(aBooking)
 	to := []uint32{property.Pick(h.Dice, h.spots...).code}
@@ -51,11 +43,8 @@ func (h *BlockHouse) exchange() error {
 		return nil
 	}
 
-	// Build the command. Its field FromChannel says whether the new ticket comes out of the channel's stock. If that is wrong, the command
-	// is rejected as stale.
-	//
-	// find tells us where the ticket comes from: it returns the spots that a buyer with the channel's key would get. But find returns
-	// nothing for a seat that is taken, so namesChannelSeat also looks at the seat's own label.
+	// A wrong FromChannel rejects the command as stale. find returns nothing for a taken seat, so the seat's own label is
+	// consulted too.
 	c := h.changeOf(o, boxoffice.ActionExchange, from)
 	c.Changes[0].Seat = to[0]
 	c.Channel = h.someChannel()
@@ -63,7 +52,7 @@ func (h *BlockHouse) exchange() error {
 	getsChannelSpot := enough && spots[0].off
 	namesChannelSeat := !isPlace(to[0]) && c.Channel != "" && h.spots[to[0]].label.Channel == c.Channel
 	if getsChannelSpot || namesChannelSeat {
-		c.FromChannel = 1 // the number of tickets from the channel
+		c.FromChannel = 1
 	}
 	want := unavailableUnless(enough)
 	if property.OneIn(h.Dice, 8) { // it was priced before the channel changed
@@ -74,7 +63,6 @@ func (h *BlockHouse) exchange() error {
 		c.Payment = boxoffice.Payment{Amount: 100, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), TTL: minute}
 	}
 
-	// Apply the command, and update the model once the exchange is complete.
 	_, done, err := h.expect(want, c)
 	if done && c.Payment.Amount > 0 {
 		done, err = h.settle(&c.Payment)
@@ -104,13 +92,12 @@ func (h *BlockHouse) hasTicketList(o *blockOrder) bool {
 	return h.Second.Office.Tickets(0, o.booking).Revision != 0
 }
 
-// changeOf returns a command that applies an action to the booking's first valid ticket for a seat or area. The argument place is the code
-// of that seat, or of one place in that area.
+// changeOf applies action to the booking's first valid ticket for place, the code of a seat or of one place in an area.
 func (h *BlockHouse) changeOf(o *blockOrder, action boxoffice.Action, place uint32) *boxoffice.ChangeTickets {
 	tickets := h.Second.Office.Tickets(0, o.booking)
 
-	// Without a stored list, the command brings the tickets as they were sold. The nth place of an area has the area's code for the
-	// quantity n, so each further place adds 1 to the code.
+	// Without a stored list, the command brings the tickets as they were sold. The nth place of an area has the code for the
+	// quantity n.
 	if !h.hasTicketList(o) {
 		before := make(map[uint32]uint32)
 		for _, code := range singleCodes(listOf(o.spots)) {

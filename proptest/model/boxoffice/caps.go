@@ -15,15 +15,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file is the model of limits on ticket types. A type such as "early" may be on sale only between two dates, and may have a cap on
-// its number of tickets. The model knows the type of every held or sold ticket. The empty name is the default type, which has no limit.
-//
-// The run applies each command to two replicas, First and Second, of one event with the number 0. A "party" is an entry on the waiting
-// list, and its "offer" is the hold that it gets when seats become free. A "move" is an exchange that waits for a payment. Seen counts
-// the cases that the run has reached.
-
-// CapHouse is one test run of ticket types with dates and caps. It embeds a House, the model test of one event's sale, for the replicas,
-// the clock (now) and the payment provider, but uses none of the House's steps.
+// CapHouse tests ticket types with dates and caps. The empty name is the default type, which has no limit. It embeds a House for
+// its replicas, clock and provider, but uses none of its steps.
 type CapHouse struct {
 	*House
 	limits  inventory.TypeLimits
@@ -39,7 +32,6 @@ type sale struct {
 	pending []string // the types after that move; nil if it can no longer succeed
 }
 
-// NewCapHouse returns a house whose seats are all free, and whose types have no limits yet.
 func NewCapHouse(d property.Dice) (*CapHouse, error) {
 	house, err := NewHouse(d)
 	if err != nil {
@@ -49,7 +41,6 @@ func NewCapHouse(d property.Dice) (*CapHouse, error) {
 	return h, h.do(&shard.Upgrade{Version: shard.TaxVersion})
 }
 
-// Actions returns the steps for property.Repeat.
 func (h *CapHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"claim": h.claimTypes, "claim too": h.claimTypes, "claim again": h.claimTypes, "change a hold": h.changeHold, "end a hold": h.payOrRelease,
@@ -68,8 +59,8 @@ func countType(types []string, name string) (n int) {
 	return n
 }
 
-// issued returns how many tickets count against a type's cap. An exchange whose payment is open may still succeed or fail, so its booking
-// counts with whichever number is larger. For example, a booking that goes from one "early" ticket to two counts as two.
+// issued returns how many tickets count against a type's cap. An exchange whose payment is open may go either way, so its booking
+// counts with the larger number.
 func (h *CapHouse) issued(name string) (n int) {
 	for hold, types := range h.granted {
 		if h.isHeld(hold) {
@@ -82,17 +73,13 @@ func (h *CapHouse) issued(name string) (n int) {
 	return n
 }
 
-// The values of predict's argument dated.
 const (
 	datesAndCaps = true
 	capsOnly     = false
 )
 
-// predict returns the expected outcome when a buyer asks for tickets. wanted lists their types, and has lists the types of the tickets that
-// the buyer gives up in return. If dated is false, the types' dates are ignored, and only the caps apply.
-//
-// The outcome's Err is nil if the limits allow the request. Otherwise Number is the index of the violated limit. If that limit is a cap,
-// Count is how many tickets are left.
+// predict returns the outcome for a buyer who gives up the types in has for those in wanted. In a rejection, Number is the index
+// of the violated limit, and for a cap Count is how many tickets are left.
 func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	for i, l := range h.limits {
 		gain := countType(wanted, l.Name) - countType(has, l.Name)
@@ -109,7 +96,7 @@ func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	return inventory.Outcome{}
 }
 
-// try applies a command that must have the predicted result. If that is a success, it calls done to update the model.
+// try applies a command that must have the predicted outcome, and calls done after a success.
 func (h *CapHouse) try(want inventory.Outcome, c command.Envelope, done func(out *shard.Result)) error {
 	out, err := h.Apply(h.now, c)
 	switch {
@@ -126,7 +113,6 @@ func (h *CapHouse) try(want inventory.Outcome, c command.Envelope, done func(out
 	return h.noteOffers()
 }
 
-// isPredicted reports whether an outcome is the predicted one. Number and Count are predicted only for a rejection.
 func isPredicted(got, want inventory.Outcome) bool {
 	if want.Err == nil {
 		return got.Err == nil
@@ -134,15 +120,12 @@ func isPredicted(got, want inventory.Outcome) bool {
 	return got.Err == want.Err && got.Number == want.Number && got.Count == want.Count
 }
 
-// do applies a command that cannot be rejected.
 func (h *CapHouse) do(c command.Command) error {
 	return h.try(inventory.Outcome{}, command.Envelope{Cmd: c}, func(*shard.Result) {})
 }
 
-// noteSales reads from the replica what was sold, resold, moved and cancelled. These decisions are taken on trust here, because the
-// House model tests them.
+// noteSales reads sales, resales, moves and cancellations from the replica. They are taken on trust, because House tests them.
 func (h *CapHouse) noteSales() {
-	// Add the new bookings, with the types of their holds. records counts the booking records seen so far.
 	for e := h.event(); h.records < e.Bookings(); h.records++ {
 		b := e.Booking(h.records + 1)
 		paid, _ := h.First.State.Checkout(b.Checkout)
@@ -151,7 +134,6 @@ func (h *CapHouse) noteSales() {
 		}
 	}
 
-	// Follow each booking's paid exchange, its resold tickets, and its cancellation.
 	for n, s := range h.sales {
 		h.notePaidExchange(s)
 		h.noteResales(n, s)
@@ -161,7 +143,6 @@ func (h *CapHouse) noteSales() {
 	}
 }
 
-// notePaidExchange ends a booking's exchange once its payment has succeeded or failed.
 func (h *CapHouse) notePaidExchange(s *sale) {
 	move, ok := h.First.Office.Move(s.move)
 	if !ok || move.State == boxoffice.MovePaying {
@@ -175,7 +156,6 @@ func (h *CapHouse) notePaidExchange(s *sale) {
 	s.pending = nil
 }
 
-// noteResales clears the types of a booking's tickets that have been resold. s is the model of that booking.
 func (h *CapHouse) noteResales(booking uint32, s *sale) {
 	for _, r := range h.First.Office.Resales(0, booking) {
 		i := r.Ticket - 1 // tickets are numbered from 1
@@ -190,8 +170,8 @@ func (h *CapHouse) noteResales(booking uint32, s *sale) {
 	}
 }
 
-// noteOffers checks the ticket types of each new offer, and records them in the model. A party must get each type that it asked for as
-// long as the limits allow that type, and the default type otherwise. TypesLost must say whether the party had to accept the default.
+// noteOffers checks and records new offers. A party must get each type that it asked for while the limits allow it, and otherwise
+// the default type, with TypesLost set.
 func (h *CapHouse) noteOffers() error {
 	offered := map[uint32]boxoffice.Party{} // by hold
 	for n := range h.wishes {
@@ -200,7 +180,6 @@ func (h *CapHouse) noteOffers() error {
 		}
 	}
 
-	// Replay the offers in order. A ticket whose type is not available falls back to the default type.
 	for _, hold := range slices.Sorted(maps.Keys(offered)) {
 		p := offered[hold]
 		lost := false
@@ -221,8 +200,7 @@ func (h *CapHouse) noteOffers() error {
 	return nil
 }
 
-// Verify compares each replica's limits and counts of issued tickets with the model. Both replicas are read, because the digest with which
-// Check compares the replicas does not cover the counts.
+// Verify reads both replicas, because the digest that Check compares does not cover the counts of issued tickets.
 func (h *CapHouse) Verify() error {
 	var want []uint32
 	for _, l := range h.limits {

@@ -13,13 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These are the random steps of a CapHouse, which tests the dates and caps of ticket types. Most steps draw a type for each ticket, ask
-// predict for the expected outcome, and call try with a function that updates the model if the command succeeds.
-//
-// predict takes the wanted types, the types that the buyer gives up, and whether dates apply. The empty type is the default, which has
-// no limit. The model keeps the types of holds in granted, of waiting parties in `wishes`, and of bookings in sales. over says that the
-// sale has ended. do applies a command that must succeed, and the only event has the number 0.
-
 const ticketPrice = 1000 // of every type
 
 func (h *CapHouse) randomTypes(n uint32) (types []string) {
@@ -29,9 +22,7 @@ func (h *CapHouse) randomTypes(n uint32) (types []string) {
 	return types
 }
 
-// typeTerms returns the terms for tickets of these types. Terms are the pricing data that a command brings, here the number of tickets of
-// each type. Tickets share an entry only if they are next to each other in types. For example, a, a, b, a gives three entries: two of a,
-// one of b, and one of a. That tests terms which list a type twice.
+// typeTerms merges only adjacent tickets of one type, so that some terms list a type twice.
 func typeTerms(types []string) (t boxoffice.EventTerms) {
 	for i, name := range types {
 		switch {
@@ -49,7 +40,6 @@ func claimTerms(types []string) *boxoffice.Terms {
 	return &boxoffice.Terms{Events: []boxoffice.EventTerms{typeTerms(types)}}
 }
 
-// typedPlaces returns what was paid for seats and places of these types.
 func (h *CapHouse) typedPlaces(codes []uint32, types []string) []boxoffice.Place {
 	list := places(h.priced(codes))
 	for i := range list {
@@ -87,7 +77,6 @@ func (h *CapHouse) claimTypes() error {
 	return h.try(h.predict(types, nil, datesAndCaps), command.Envelope{Cmd: c, Terms: claimTerms(types)}, func(out *shard.Result) { h.granted[out.Number] = types })
 }
 
-// unpaidHold returns a random hold that is still held and is not being paid. It returns false if there is none, or if the sale is over.
 func (h *CapHouse) unpaidHold() (inventory.HoldInfo, bool) {
 	open := slices.DeleteFunc(slices.Sorted(maps.Keys(h.granted)), func(n uint32) bool {
 		hold, _ := h.event().Hold(n)
@@ -99,7 +88,6 @@ func (h *CapHouse) unpaidHold() (inventory.HoldInfo, bool) {
 	return h.event().HoldInfo(property.Pick(h.Dice, open...))
 }
 
-// changeHold gives a hold or an offer other types, or drops a ticket.
 func (h *CapHouse) changeHold() error {
 	hold, ok := h.unpaidHold()
 	if !ok {
@@ -108,7 +96,6 @@ func (h *CapHouse) changeHold() error {
 	types := h.randomTypes(inventory.People(hold.Seats))
 	has := h.granted[hold.Number]
 
-	// Half of the time, use a plain change. Otherwise change an offer through its party on the waiting list, or drop the first ticket.
 	var c command.Command = &boxoffice.ChangeHold{Hold: hold.Number, Seats: hold.Seats, Terms: typeTerms(types)}
 	parties := h.First.Office.Parties(0, 0, boxoffice.MaxWaiting)
 	switch i := slices.IndexFunc(parties, func(p boxoffice.Party) bool { return p.Hold == hold.Number }); {
@@ -119,7 +106,7 @@ func (h *CapHouse) changeHold() error {
 		types = has[1:]
 		c = &boxoffice.ChangeHold{Hold: hold.Number, Seats: codes(h.priced(hold.Seats)[1:]), Terms: typeTerms(types), Shrink: true}
 	}
-	// A change replaces the hold by a new hold with the next number.
+	// The changed hold gets the next number.
 	next := h.event().LastHold() + 1
 	return h.try(h.predict(types, has, datesAndCaps), command.Envelope{Cmd: c}, func(*shard.Result) { h.granted[next] = types })
 }
@@ -149,16 +136,14 @@ func (h *CapHouse) answerAll() (err error) {
 	return err
 }
 
-// answer lets the provider take the next step of a payment. A payment that arrives after its hold has expired must be booked if the seats
-// are still free, unless that would exceed a cap.
+// answer takes a payment's next step. A late payment must be booked if its seats are still free, unless that would exceed a cap.
 func (h *CapHouse) answer(c shard.CheckoutInfo, outcome providerOutcome) error {
 	report, err := h.provider.answer(&c, outcome)
 	if err != nil {
 		return err
 	}
 
-	// Before the report is applied, note whether it is a late payment that could be booked. All outcomes from takenAtOnce on are
-	// successes.
+	// All outcomes from takenAtOnce on are successes.
 	hold, _ := h.event().HoldInfo(c.Hold)
 	types := h.granted[c.Hold]
 	recordsBefore := h.records
@@ -233,8 +218,7 @@ func (h *CapHouse) someTicket(action boxoffice.Action) (*sale, *boxoffice.Change
 	return s, c
 }
 
-// exchange gives a ticket a random type and maybe another seat, at once or after a payment. While that payment is open, s.move is the
-// exchange's number, and s.pending holds the types that the booking will have. With Override, the types' dates do not apply.
+// exchange gives a ticket a random type and maybe another seat. With Override, the types' dates do not apply.
 func (h *CapHouse) exchange() error {
 	s, c := h.someTicket(boxoffice.ActionExchange)
 	if c.Changes == nil || s.move != 0 {
@@ -262,9 +246,8 @@ func (h *CapHouse) exchange() error {
 	})
 }
 
-// endTicket cancels a ticket or its whole booking, or lists the ticket for resale (ActionGiveBack). A listed ticket still counts against
-// its cap, so the model does not change in that case. Cancelling a ticket also dooms an exchange whose payment is open, so the types that
-// the exchange would give (s.pending) are dropped.
+// endTicket cancels a ticket or its booking, or lists the ticket for resale. A listed ticket still counts against its cap.
+// Cancelling a ticket dooms an exchange whose payment is open.
 func (h *CapHouse) endTicket() error {
 	s, c := h.someTicket(boxoffice.ActionCancel)
 	switch {

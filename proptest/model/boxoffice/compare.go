@@ -15,14 +15,7 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file compares a House's replicas with its model: bookings, check-ins and the waiting list after each step, and the money at the
-// end of the run.
-//
-// A House is the model test of one event's sale. It applies each command to two replicas, First and Second, in which the event has the
-// number 0. A replica's State holds the seats and bookings, and its Office the orders, check-ins, resale and waiting list. A "party"
-// is an entry on that list, and over says that the sale has ended.
-
-// Verify checks what must hold after each step. It reads from the second replica, which may have to go to its archive for that.
+// Verify reads from the second replica, which may have to go to its archive.
 func (h *House) Verify() error {
 	if err := h.Check(); err != nil {
 		return err
@@ -33,8 +26,7 @@ func (h *House) Verify() error {
 	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
 }
 
-// compareBookings checks that the replica has exactly the model's active bookings. It skips the records that callers do not see as
-// bookings (BookingIsShown), such as the record of an extra payment for a change of seats.
+// compareBookings skips the records that callers do not see as bookings, such as that of a move's extra payment.
 func (h *House) compareBookings(m *machine.Seats) error {
 	e := m.State.Event(0)
 	shown := 0
@@ -57,9 +49,7 @@ func (h *House) compareBookings(m *machine.Seats) error {
 	return nil
 }
 
-// compareBooking compares what the office stores about booking n with the model's booking b.
 func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error {
-	// Check the price and the name of each ticket.
 	want := places(b.tickets)
 	if got, listed := o.Places(0, n); listed && !slices.Equal(got, want) {
 		return fmt.Errorf("it has paid for %v, want %v", got, want)
@@ -76,7 +66,6 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 	return h.compareResales(o, n, b)
 }
 
-// compareOrder checks the order and the mail log of booking n, and that searches find the order.
 func (h *House) compareOrder(o *boxoffice.Office, n uint32, b *booking) error {
 	order := o.Order(0, n)
 	dated := order.TermsAt > 0 && order.TermsAt <= h.now
@@ -107,7 +96,6 @@ func findOrders(o *boxoffice.Office, q *boxoffice.OrderQuery) []uint32 {
 	return o.FindOrders(q, &shard.BookingScan{Look: 1000, Most: 1000}, nil)
 }
 
-// checkIndexed checks that the group's indexes find booking n by its holder, and by each text of its order.
 func checkIndexed(o *boxoffice.Office, n uint32) error {
 	holder := string(o.Seats().Event(0).BookingHolder(n))
 	searches := map[string]lookup.Search{"holder " + holder: o.Seats().SearchBookings(holder)}
@@ -125,7 +113,6 @@ func checkIndexed(o *boxoffice.Office, n uint32) error {
 	return nil
 }
 
-// compareResales checks the tickets that booking n has listed for resale, and those that it has taken back.
 func (h *House) compareResales(o *boxoffice.Office, n uint32, b *booking) error {
 	var open []ticket
 	takenBack := make(map[uint32]int)
@@ -148,7 +135,6 @@ func (h *House) compareResales(o *boxoffice.Office, n uint32, b *booking) error 
 	return nil
 }
 
-// compareDoors checks each check-in, and the counts of the people who have come and who are inside.
 func (h *House) compareDoors(o *boxoffice.Office) error {
 	for _, c := range h.checkins {
 		if got, ok := o.Checkin(0, c.number); !ok || got.Ticket != c.TicketRef || got.Undone != 0 {
@@ -156,7 +142,7 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 		}
 	}
 
-	// Count each ticket that has entered once, however often it has come and gone.
+	// A ticket counts once, however often it has come and gone.
 	came := make(map[boxoffice.TicketRef]bool)
 	inside := 0
 	for _, c := range h.checkins {
@@ -177,22 +163,20 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 	return nil
 }
 
-// compareWaiting checks who is on the waiting list. It also checks that no party still waits although enough seats are free. That is
-// allowed only while people in the waiting room must be served first.
+// compareWaiting lets a party wait for seats that are free only while people in the waiting room must be served first.
 func (h *House) compareWaiting() error {
 	for _, p := range h.First.Office.Parties(0, 0, boxoffice.MaxWaiting) {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
 			return fmt.Errorf("the office has %+v; in the model it waits: %v", p, waits)
 		}
 
-		// Check where the party's voucher may come from: the event's settings or its separate voucher list. A wrong source would also show
-		// in the hold that the party is offered, but few runs reach an offer after the vouchers have changed.
+		// A wrong source of the voucher would also show in the party's offer, but few runs reach an offer after the vouchers have
+		// changed.
 		if want := h.parties[p.Number]; !h.over && want != nil && sourceOf(p.Terms) != want.voucher {
 			return fmt.Errorf("party %d waits with %+v; in the model it is %+v", p.Number, p.Terms, *want)
 		}
 	}
 
-	// Each party for which there is room must have got an offer, up to the first party that the waiting room delays.
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		p := h.parties[n]
 		if h.isHeldUp(p) {
@@ -205,7 +189,7 @@ func (h *House) compareWaiting() error {
 	return nil
 }
 
-// Thaw makes the final checks of a run: it completes all payments, and compares the money with the tickets.
+// Thaw completes all payments, and compares the money with the tickets.
 func (h *House) Thaw() error {
 	if err := h.settleAll(); err != nil {
 		return err
@@ -224,8 +208,7 @@ func (h *House) Thaw() error {
 	return errors.Join(h.Verify(), h.twins.Thaw())
 }
 
-// paidFor returns how much money Usher has kept for booking n, according to its records. That includes extra payments, such as for a move
-// to other seats, which have records of their own.
+// paidFor returns what Usher's records say it has kept for booking n, including extra payments.
 func (h *House) paidFor(n uint32) (sum int64) {
 	for _, record := range append(h.First.State.ExtraPayments(0, n), n) {
 		if b := h.event().Booking(record); !b.Money.IsOutside() {

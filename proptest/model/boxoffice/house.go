@@ -12,12 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file sets up a House, the model test of one event's sale, and has the helpers with which its steps apply commands. A step predicts
-// a command's result from the model, applies the command to two replicas, and then updates the model.
-//
-// The replicas are called First and Second. Only Second archives the event and is restored from snapshots, and it must still agree
-// with First. The event has the number 0.
-
 // The house is small, so that it is often sold out.
 const (
 	seats    = 10
@@ -31,7 +25,8 @@ var (
 	place = inventory.AreaCode(0, 1)
 )
 
-// House is a group with one event, its model, and a payment provider.
+// House tests the sale of one event, which has the number 0. Only the replica Second archives the event and is restored from
+// snapshots, and it must still agree with First.
 type House struct {
 	property.Dice
 	*twins[*machine.Seats]
@@ -39,10 +34,9 @@ type House struct {
 
 	model
 	provider provider
-	Seen     map[string]int // how often something has happened, to show that the test reaches it
+	Seen     map[string]int
 }
 
-// NewHouse returns a house whose seats are all free.
 func NewHouse(d property.Dice) (*House, error) {
 	h := &House{Dice: d, twins: newTwins(machine.NewSeats(), newArchivingReplica), now: 1_800_000_000_000, model: newModel(), Seen: make(map[string]int)}
 	chart, plan, err := h.PutChart(h.now, seats, 0, standing)
@@ -56,14 +50,13 @@ func NewHouse(d property.Dice) (*House, error) {
 	return h, h.openRoom()
 }
 
-// newArchivingReplica returns a replica that archives an event at the end of its sale.
 func newArchivingReplica() *machine.Seats {
 	m := machine.NewSeats()
 	m.SetArchiving(machine.Archiving{})
 	return m
 }
 
-// Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
+// Actions lists a step twice to make it twice as likely.
 func (h *House) Actions() map[string]func() error {
 	return map[string]func() error{
 		"buy": h.buy, "buy too": h.buy, "hold": h.hold, "pay": h.pay, "release": h.release, "import": h.importBooking,
@@ -77,8 +70,8 @@ func (h *House) Actions() map[string]func() error {
 	}
 }
 
-// apply applies a command to both replicas, and completes any offers to the waiting list that it has started. A rejection is not an
-// error: it is in the result. The caller then updates the model, and calls follow to add the command's side effects.
+// apply also completes the waiting list offers that the command starts. A rejection is in the result, not the error. The caller
+// must update the model, and then call follow.
 func (h *House) apply(c command.Envelope) (shard.Result, error) {
 	out, err := h.Apply(h.now, c)
 	if err == nil {
@@ -87,7 +80,6 @@ func (h *House) apply(c command.Envelope) (shard.Result, error) {
 	return out, err
 }
 
-// must applies a command that cannot be refused.
 func (h *House) must(c command.Envelope) (shard.Result, error) {
 	out, err := h.apply(c)
 	if err == nil && out.Err != nil {
@@ -96,8 +88,8 @@ func (h *House) must(c command.Envelope) (shard.Result, error) {
 	return out, err
 }
 
-// expect applies a box office command, which must be rejected with want, or succeed if want is nil. done reports a success. A successful
-// command is applied a second time, which must change nothing.
+// expect applies a command that must fail with want, or succeed if want is nil, which done reports. A successful command is
+// applied again, and must then change nothing.
 func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done bool, err error) {
 	out, err = h.apply(command.Envelope{Cmd: c})
 	if err != nil {
@@ -117,13 +109,12 @@ func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done 
 	return out, err == nil, err
 }
 
-// event returns the event, for reading.
 func (h *House) event() *inventory.Event { return h.First.State.Event(0) }
 
-// wait lets time pass, and does what the leader and the replicas then do by themselves.
+// wait lets time pass, and runs the timed work of the leader and the replicas.
 func (h *House) wait() error {
 	h.now += int64(1+h.Roll(500)) * 1000
-	// Once the sale is over, and sometimes before, wait until ended holds are forgotten, so that the event can be archived.
+	// The event can be archived only once its ended holds are forgotten.
 	if h.over || property.OneIn(h.Dice, 10) {
 		if err := h.settleAll(); err != nil {
 			return err
@@ -131,7 +122,6 @@ func (h *House) wait() error {
 		h.now += 3 * inventory.Retention
 	}
 
-	// Expire holds, and run the office's timed work, until nothing is due.
 	for {
 		if _, err := h.must(command.Envelope{Cmd: &shard.Expire{Limit: 100}}); err != nil {
 			return err
@@ -151,8 +141,7 @@ func (h *House) wait() error {
 	return errors.Join(h.follow(), h.archive())
 }
 
-// archive lets the second replica store in its archive, and evict from memory, what it can: first the event's seats, and then its
-// "file", which is the box office's data about the event.
+// archive lets the second replica evict what it can: first the event's seats, and then the office's file.
 func (h *House) archive() error {
 	to := h.Second.State.ArchiveTo()
 	events := h.Second.State.EvictableEvents(h.now, 1)

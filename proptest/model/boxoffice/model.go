@@ -12,22 +12,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of a House: every hold, booking and ticket that the box office should know. Steps update it for the direct effects of
-// their commands, and then call follow for the side effects.
-//
-// A "move" gives a booking other seats. A "party" is an entry on the waiting list, and its "offer" is the hold that it gets when seats
-// become free.
-//
-// Seats are given as "codes". A code below the constant seats is a seat's number. A higher code packs the standing area and a
-// quantity, and the variable place is the code for one standing place. h.First is the replica that is read, its event has the number
-// 0, and Seen counts the cases that the run has reached.
-
-// model is what the box office should know.
+// model is what the box office should know. Steps update it for the direct effects of their commands, and then call follow for
+// the side effects.
 type model struct {
-	vouchers map[string]boxoffice.Voucher // the event's voucher list
+	vouchers map[string]boxoffice.Voucher
 
-	base      int64  // the price of a standing place now; seats cost more
-	settings  uint32 // the version of the event's settings
+	base      int64 // the price of a standing place now; seats cost more
+	settings  uint32
 	inChart   uint32 // the seats below this number are in the chart
 	over      bool   // the sale has ended
 	cancelled bool
@@ -51,15 +42,15 @@ func newModel() model {
 	}
 }
 
-// booking is the model of a booking, or of the booking that a hold would become.
+// booking also models the booking that a hold would become.
 type booking struct {
 	tickets  []ticket // seats ascending, then places in the order of their ordinals
-	voucher  bool     // it uses the voucher
+	voucher  bool
 	discount boxoffice.Discount
-	order    string                 // the order's reference; empty without an order
-	buyer    string                 // the buyer's name in its order
+	order    string
+	buyer    string
 	share    boxoffice.PackageShare // its share of a multi-night price, or zero
-	terms    []string               // the terms of sale that its buyer has accepted
+	terms    []string
 	mail     mailLog
 
 	takenBack map[uint32]int // by seat or place: the most resale listings that may have the status "taken back"
@@ -71,22 +62,21 @@ type ticket struct {
 	name string
 }
 
-// forResale is a ticket that its booking has listed for resale.
 type forResale struct {
 	booking uint32
 	ticket
 	awaits uint32 // the checkout that has bought it but is not captured yet, or 0
 }
 
-// move is the model of a move of a booking to other seats.
+// move gives a booking other seats.
 type move struct {
 	number, booking uint32
-	pairs           []boxoffice.Pair // each old ticket with its new ticket
-	has             []ticket         // the booking's tickets if the move succeeds
-	take            []uint32         // the seats and places that it moves to
+	pairs           []boxoffice.Pair
+	has             []ticket // the booking's tickets if the move succeeds
+	take            []uint32 // the seats and places that it moves to
 }
 
-// party is the model of an entry on the waiting list.
+// party is an entry on the waiting list.
 type party struct {
 	holder         string
 	quantity       uint32
@@ -94,7 +84,6 @@ type party struct {
 	voucher        partyVoucher
 }
 
-// checkin is one scan of a ticket, at an entrance or at an exit.
 type checkin struct {
 	number uint32
 	boxoffice.TicketRef
@@ -102,7 +91,6 @@ type checkin struct {
 	at   int64 // unix ms
 }
 
-// priced returns tickets for seats and places at their present prices. Seats cost more the higher their number is.
 func (m *model) priced(codes []uint32) (list []ticket) {
 	for _, code := range codes {
 		if code < seats {
@@ -121,7 +109,6 @@ func sorted(tickets []ticket) []ticket {
 	return tickets
 }
 
-// codes returns the seats of tickets as a booking lists them.
 func codes(tickets []ticket) (list []uint32) {
 	for _, t := range tickets {
 		list = inventory.Union(list, []uint32{t.seat})
@@ -129,7 +116,6 @@ func codes(tickets []ticket) (list []uint32) {
 	return list
 }
 
-// places returns sorted tickets in the form of the office.
 func places(tickets []ticket) (list []boxoffice.Place) {
 	ordinal := uint32(0)
 	for _, t := range tickets {
@@ -149,7 +135,6 @@ func total(tickets []ticket) (sum int64) {
 	return sum
 }
 
-// someBooking returns a random active booking, or nil if there is none.
 func (h *House) someBooking() (uint32, *booking) {
 	if len(h.bookings) == 0 {
 		return 0, nil
@@ -158,7 +143,7 @@ func (h *House) someBooking() (uint32, *booking) {
 	return n, h.bookings[n]
 }
 
-// split divides tickets at random into one or two that go, and the others, which stay. Of the standing places, the last goes first.
+// split picks one or two tickets that go. Of the standing places, the last goes first.
 func (h *House) split(tickets []ticket) (going, staying []ticket) {
 	staying = slices.Clone(tickets)
 	for range 1 + h.Roll(min(len(tickets), 2)) {
@@ -172,13 +157,12 @@ func (h *House) split(tickets []ticket) (going, staying []ticket) {
 	return sorted(going), staying
 }
 
-// end takes a booking that was cancelled out of the model. It is refunded in full, including what it has for resale.
+// end removes a cancelled booking. It is refunded in full, including what it has for resale.
 func (m *model) end(n uint32) {
 	delete(m.bookings, n)
 	m.resale = slices.DeleteFunc(m.resale, func(r forResale) bool { return r.booking == n })
 }
 
-// isMoving reports whether a move of a booking is being paid.
 func (m *model) isMoving(booking uint32) bool {
 	for _, mv := range m.moves {
 		if mv.booking == booking {
@@ -193,9 +177,8 @@ func (h *House) unsoldPlaces() uint32 {
 	return a.Capacity - a.Booked
 }
 
-// follow updates the model with the side effects of the last command: new bookings, finished moves and waiting list offers.
+// follow adds the side effects of the last command to the model: new bookings, finished moves and waiting list offers.
 func (h *House) follow() error {
-	// Account for each new booking record. A record either pays for a move or books a hold.
 	e := h.event()
 	for ; h.records < e.Bookings(); h.records++ {
 		n := h.records + 1
@@ -217,11 +200,8 @@ func (h *House) follow() error {
 			return fmt.Errorf("booking %d is of hold %d, which nobody has asked for", n, record.Hold)
 		}
 
-		// The record may have bought tickets that were listed for resale, so end those listings. Standing places have no numbers, so sell
-		// works from a count: if the area still has two unsold places, two listings stay on sale.
-		//
-		// A record that was cancelled at once has already freed its standing places. Its sale still took place, so those places must not
-		// count as unsold. They are the last code in sold.
+		// End the resale listings that the record has bought. A record that was cancelled at once has already freed its standing
+		// places, the last code in sold. Its sale still took place, so they must not count as unsold.
 		unsold := h.unsoldPlaces()
 		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked {
 			unsold -= min(unsold, inventory.People([]uint32{last}))
@@ -229,7 +209,6 @@ func (h *House) follow() error {
 		h.sell(n, sold, unsold)
 	}
 
-	// Then handle the payments that have ended, and the seats that have become free.
 	h.followCaptures()
 	if err := h.followMoves(); err != nil {
 		return err
@@ -237,8 +216,7 @@ func (h *House) follow() error {
 	return h.followOffers()
 }
 
-// followMoves ends the moves whose payment has succeeded or failed. It reads that from the move's checkout, Usher's record of the payment.
-// The loop skips the three states in which the payment is still open. A paid move succeeds unless its booking has changed meanwhile.
+// followMoves ends the moves whose payment is no longer open. A paid move succeeds unless its booking has changed meanwhile.
 func (h *House) followMoves() error {
 	for _, checkout := range slices.Sorted(maps.Keys(h.moves)) {
 		mv := h.moves[checkout]
@@ -248,7 +226,7 @@ func (h *House) followMoves() error {
 		}
 		delete(h.moves, checkout)
 		b := h.bookings[mv.booking]
-		paid := c.Booking != 0 && h.provider.captured(checkout) > 0 // money that comes late may find its seats gone
+		paid := c.Booking != 0 && h.provider.captured(checkout) > 0 // a late payment may find its seats gone
 		succeeds := paid && b != nil && len(b.tickets) == len(mv.has)
 		if info, _ := h.First.Office.Move(mv.number); succeeds != (info.State == boxoffice.MoveDone) {
 			return fmt.Errorf("move %d is in state %d; the model says that it succeeds: %v", mv.number, info.State, succeeds)
@@ -263,8 +241,8 @@ func (h *House) followMoves() error {
 	return nil
 }
 
-// rebook gives a moved booking its new tickets, and transfers the check-ins of the old tickets to them. A check-in that already names one
-// of the new seats belongs to an earlier, cancelled ticket for that seat. It is dropped, so that it does not count for the new ticket.
+// rebook transfers a moved booking's check-ins to its new tickets. A check-in that already names a new seat belongs to an
+// earlier, cancelled ticket, and is dropped.
 func (h *House) rebook(mv *move) {
 	h.bookings[mv.booking].tickets = mv.has
 	var counting []checkin
@@ -276,16 +254,16 @@ func (h *House) rebook(mv *move) {
 			c.Code = mv.pairs[from].To
 			h.Seen["moved inside"]++
 		case slices.ContainsFunc(mv.pairs, func(p boxoffice.Pair) bool { return p.To == c.Code }):
-			continue // its ticket had been cancelled
+			continue
 		}
 		counting = append(counting, c)
 	}
 	h.checkins = counting
 }
 
-// followOffers notes the holds that parties were offered. No party may get seats before an earlier one that wants as many or fewer.
+// followOffers records new offers. No party may get seats before an earlier one that wants as many or fewer.
 func (h *House) followOffers() error {
-	smallest := ^uint32(0) // the size of the smallest earlier party that still waits; at first the largest possible value
+	smallest := ^uint32(0)
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		want := h.parties[n]
 		p, _ := h.First.Office.Party(0, n)

@@ -9,25 +9,18 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file simulates the payment provider of a House. It records what really happens to the money, so that the end of a run can compare
-// the money that was kept with the tickets that were sold.
-//
-// A checkout is Usher's record of one payment, and its state says which call the provider gets next. A shard.Settle reports the result
-// of that call, in its field Word. House, the model test of one event's sale, applies it to the replicas.
-
-// provider is the payment provider. It knows payments by its own ids, as real ones do.
+// provider simulates a payment provider, and records what really happens to the money. Like a real one, it knows payments by its
+// own ids.
 type provider struct {
 	payments []*payment
 }
 
-// payment is the provider's record of one payment.
 type payment struct {
 	id                           string
 	checkout                     uint32 // that created the payment; its refunds may belong to other checkouts
-	reserved, captured, returned int64  // the amounts that are authorized, taken and refunded
+	reserved, captured, returned int64
 }
 
-// kept returns the total that was captured and not refunded.
 func (p *provider) kept() (sum int64) {
 	for _, m := range p.payments {
 		sum += m.captured - m.returned
@@ -42,7 +35,6 @@ func (p *provider) captured(checkout uint32) int64 {
 	return 0
 }
 
-// providerOutcome is the random outcome of a call to the provider.
 type providerOutcome int
 
 const (
@@ -52,13 +44,8 @@ const (
 	usual                              // the call succeeds; all higher numbers mean the same
 )
 
-// answer makes the provider call that a checkout needs next, and returns what the provider reports. The checkout's state selects the call:
-//   - CheckoutPaying, and CheckoutLapsed, whose hold has expired meanwhile: charge the buyer.
-//   - CheckoutBooked: capture the reserved money.
-//   - CheckoutUnwinding: the payment is unwanted. Refund it if it was captured (Taken), and void it otherwise.
-//   - CheckoutRefunding: refund the amount c.Refunding.
-//
-// The report of a refund identifies that refund by its Step, the amount that was refunded before it.
+// answer makes the provider call that the checkout's state asks for, and returns the report. A refund's report identifies it by
+// Step, the amount refunded before it.
 func (p *provider) answer(c *shard.CheckoutInfo, outcome providerOutcome) (shard.Settle, error) {
 	report := shard.Settle{Checkout: c.Number, Payment: []byte(c.Payment), Amount: c.Amount, Currency: c.Currency}
 	record := &payment{}
@@ -95,7 +82,6 @@ func (p *provider) answer(c *shard.CheckoutInfo, outcome providerOutcome) (shard
 	return report, nil
 }
 
-// begin answers a new charge, and fills in the report r.
 func (p *provider) begin(r *shard.Settle, outcome providerOutcome) {
 	record := &payment{id: fmt.Sprint("pay", len(p.payments)), checkout: r.Checkout}
 	switch outcome {
@@ -116,7 +102,6 @@ func (p *provider) begin(r *shard.Settle, outcome providerOutcome) {
 	r.Payment = []byte(record.id)
 }
 
-// stepProvider lets the provider answer about one open checkout.
 func (h *House) stepProvider() error {
 	open := slices.Collect(h.First.State.OpenCheckouts(0))
 	if len(open) == 0 {
@@ -126,7 +111,6 @@ func (h *House) stepProvider() error {
 	return h.report(&c, providerOutcome(h.Roll(10)))
 }
 
-// report takes the next step of a checkout at the provider, and applies the provider's report to the replicas and the model.
 func (h *House) report(c *shard.CheckoutInfo, outcome providerOutcome) error {
 	if slices.ContainsFunc(h.resale, func(r forResale) bool { return r.awaits == c.Number }) && property.OneIn(h.Dice, 3) {
 		outcome = declined // a resold ticket waits for this capture; plain chance would hardly ever make it fail
@@ -136,7 +120,7 @@ func (h *House) report(c *shard.CheckoutInfo, outcome providerOutcome) error {
 		return err
 	}
 
-	// A failed capture cancels the booking, so end removes it from the model. After the command, follow adds its other side effects.
+	// A failed capture cancels the booking.
 	if r.Word == shard.ReportUncollected {
 		h.end(c.Booking)
 	}
@@ -146,7 +130,6 @@ func (h *House) report(c *shard.CheckoutInfo, outcome providerOutcome) error {
 	return h.follow()
 }
 
-// settleAll completes all payments.
 func (h *House) settleAll() error {
 	for range 1000 {
 		open := slices.Collect(h.First.State.OpenCheckouts(0))

@@ -7,21 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of resale. A booking lists a ticket, and its seat goes on sale again. The listing ends when another buyer has paid
-// for that seat. While that buyer's money is only reserved, the listing "awaits" the buyer's checkout, and returns to sale if the capture
-// fails.
-//
-// h.resale holds the listings, oldest first, and h.Seen counts the cases that the run has reached. A "code" below the constant seats
-// is a seat's number, and a higher code stands for standing places. These are interchangeable, so all their listings have the same
-// seat, the variable place.
-
-// noBuyer stands in for the number of a booking when no payment has to be awaited.
+// noBuyer stands in for a booking's number when no payment has to be awaited.
 const noBuyer = 0
 
-// sell ends the listings that a new booking has bought. buyer is the number of that booking, and codes are its seats and places.
-//
-// Standing places have no numbers, so they are handled by count. unsold is how many places the area has left. If it has one left and three
-// are listed, the two oldest listings are sold.
+// sell ends the listings that the booking buyer has bought. Standing places go by count: if the area has one unsold place and
+// three are listed, the two oldest listings are sold.
 func (h *House) sell(buyer uint32, codes []uint32, unsold uint32) {
 	for _, code := range codes {
 		seat := code
@@ -32,7 +22,6 @@ func (h *House) sell(buyer uint32, codes []uint32, unsold uint32) {
 		}
 		listed := h.onSale(seat)
 
-		// The oldest listings are sold. Go backward, because a removal shifts the later indexes.
 		sold := listed[:max(len(listed)-stay, 0)]
 		for _, i := range slices.Backward(sold) {
 			h.sellListing(i, buyer)
@@ -50,8 +39,8 @@ func (m *model) onSale(seat uint32) (listed []int) {
 	return listed
 }
 
-// sellListing removes listing i, which the booking buyer has bought. If the provider has only reserved that booking's money, the
-// listing awaits the capture instead; older versions of the group do not wait. With noBuyer the listing is always removed.
+// sellListing removes listing i. If the buyer's money is only reserved, the listing awaits the capture instead, except in older
+// versions of the group.
 func (h *House) sellListing(i int, buyer uint32) {
 	if buyer != noBuyer && h.First.State.Version() >= shard.CapturedResaleVersion {
 		checkout := h.event().Booking(buyer).Checkout
@@ -64,7 +53,7 @@ func (h *House) sellListing(i int, buyer uint32) {
 	h.Seen["resold"]++
 }
 
-// followCaptures removes the listings whose buyers have paid, and puts those on sale again whose buyers never will.
+// followCaptures removes the listings whose buyers have paid, and relists those whose capture has failed.
 func (h *House) followCaptures() {
 	waitIsOver := func(r forResale) bool {
 		c, _ := h.First.State.Checkout(r.awaits)
@@ -80,7 +69,6 @@ func (h *House) followCaptures() {
 	}
 }
 
-// relist puts a listing on sale again, unless somebody else has bought its place meanwhile.
 func (h *House) relist(i int) {
 	seat := h.resale[i].seat
 	others := h.onSale(seat)

@@ -14,19 +14,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file has the setup and the helpers that two model tests of waiting rooms share: TourHouse, for a limit per holder over several
-// nights, and GuaranteeHouse, for a room that keeps places for the buyers whom it admits.
-//
-// Each command is applied to two replicas, First and Second; Second also archives events and is restored from snapshots. The waiting
-// room has the number 0. A "request" names the places that a buyer wants, and the room holds them as an "offer" when it admits the
-// buyer.
-
-// roomHouse is what TourHouse and GuaranteeHouse have in common: two replicas of events behind one waiting room.
+// roomHouse is the base of the waiting room models: events behind one room, which has the number 0. Only the replica Second
+// archives events and is restored from snapshots.
 type roomHouse struct {
 	property.Dice
 	*twins[*machine.Seats]
 	now  int64
-	Seen map[string]int // how often something has happened, to show that the test reaches it
+	Seen map[string]int
 }
 
 var (
@@ -34,7 +28,7 @@ var (
 	roomLimits = inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 60}}
 )
 
-// newRoomHouse creates events that have a row of seats and one area. They have no room yet.
+// newRoomHouse creates events that have no room yet.
 func newRoomHouse(d property.Dice, events, seats, places, perHolder uint32) (*roomHouse, error) {
 	h := &roomHouse{Dice: d, twins: newTwins(machine.NewSeats(), newArchivingReplica), now: 1_800_000_000_000, Seen: map[string]int{}}
 	chart, plan, err := h.PutChart(h.now, seats, 0, places)
@@ -57,14 +51,13 @@ func (h *roomHouse) addToRoom(event uint32, c waitroom.Config) error {
 	return errors.Join(h.do(&waitroom.OpenRoom{ID: "room", Event: event, Config: c}), h.do(&waitroom.AllowRequests{}))
 }
 
-// do applies a command that must succeed.
 func (h *roomHouse) do(c command.Command) error {
 	_, err := h.Expect(h.now, nil, c)
 	return err
 }
 
-// try applies a command that must be rejected with want, or succeed if that is nil. what labels the command in errors and in Seen. A
-// leader rejects some claims from its memory, without the log; if it would do so here, its result must equal the log's.
+// try applies a command that must fail with want, or succeed if want is nil. If a leader would reject the claim from memory,
+// without the log, its result must equal the log's.
 func (h *roomHouse) try(what string, want error, c command.Envelope) (shard.Result, error) {
 	var early shard.Result
 	decided := c.IsClaim() && h.Second.Decided(h.now, &c, &early)
@@ -87,7 +80,7 @@ func (h *roomHouse) try(what string, want error, c command.Envelope) (shard.Resu
 	return out, nil
 }
 
-// joinRoom lets a holder join the room with a request for quantity places. A quantity of 0 joins without a request.
+// joinRoom joins without a request if quantity is 0.
 func (h *roomHouse) joinRoom(holder string, quantity uint8) error {
 	entrant := waitroom.Entrant{ID: waitroom.HashHolder(&roomKey, holder)}
 	if quantity > 0 {
@@ -96,7 +89,7 @@ func (h *roomHouse) joinRoom(holder string, quantity uint8) error {
 	return h.do(&waitroom.Join{Requests: true, Entrants: []waitroom.Entrant{entrant}})
 }
 
-// ticketOf returns the number and state of a holder's newest queue ticket. The number is 0 if there is none.
+// ticketOf returns a holder's newest queue ticket, whose number is 0 if there is none.
 func (h *roomHouse) ticketOf(holder string) (uint32, waitroom.TicketInfo) {
 	room := h.Second.Rooms.Room(0)
 	n, _ := room.Find(waitroom.HashHolder(&roomKey, holder))
@@ -104,7 +97,7 @@ func (h *roomHouse) ticketOf(holder string) (uint32, waitroom.TicketInfo) {
 	return n, info
 }
 
-// liveHolds returns the holds of an event whose time has not run out. The replica may still list expired holds, which are left out.
+// liveHolds leaves out the expired holds that the replica may still list.
 func (h *roomHouse) liveHolds(event uint32) (live []inventory.HoldInfo) {
 	e := h.First.State.Event(event)
 	for n := e.NextHeld(0); n != 0; n = e.NextHeld(n) {
@@ -115,7 +108,7 @@ func (h *roomHouse) liveHolds(event uint32) (live []inventory.HoldInfo) {
 	return live
 }
 
-// someHold draws a live hold. It returns false if there is none, or if the hold is being paid, is an unaccepted offer, or is in a bundle.
+// someHold returns false if it finds no live hold, or draws one that is being paid, is an unaccepted offer, or is in a bundle.
 func (h *roomHouse) someHold(event uint32) (inventory.HoldInfo, bool) {
 	live := h.liveHolds(event)
 	if len(live) == 0 {
@@ -126,7 +119,6 @@ func (h *roomHouse) someHold(event uint32) (inventory.HoldInfo, bool) {
 	return info, !info.Paying && !hold.Pending() && info.Bundle == 0
 }
 
-// placesOf counts a holder's places at an event from its holds and bookings.
 func (h *roomHouse) placesOf(event uint32, holder string) (places uint32) {
 	for _, hold := range h.liveHolds(event) {
 		if hold.Holder == holder {
@@ -146,7 +138,6 @@ func (h *roomHouse) beginPayment(event, hold uint32) error {
 	return h.do(&shard.Pay{Event: event, Hold: hold, Amount: ticketPrice, Currency: euro, Method: []byte("bank")})
 }
 
-// latePayment returns a checkout whose hold has expired, and that hold.
 func (h *roomHouse) latePayment() (c shard.CheckoutInfo, hold inventory.HoldInfo, ok bool) {
 	for c := range h.First.State.OpenCheckouts(0) {
 		if hold, known := h.First.State.Event(c.Event).HoldInfo(c.Hold); known && c.State == shard.CheckoutLapsed {
@@ -165,7 +156,6 @@ func (h *roomHouse) captureLate(c *shard.CheckoutInfo, wantBooked bool) error {
 	return err
 }
 
-// cancelSome cancels one of an event's newest bookings.
 func (h *roomHouse) cancelSome(event uint32) error {
 	e := h.First.State.Event(event)
 	n := e.Bookings() - min(e.Bookings(), uint32(h.Roll(4)))

@@ -13,19 +13,14 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This is the model of a waiting room with a guarantee. When such a room admits a buyer, it promises them up to the per-holder limit of
-// places. Nobody else may take promised places, unless staff override the guarantee. Free places that are not promised are "spare".
-//
-// A buyer is "inside" from the admission until it ends, and has a Deadline meanwhile. A buyer who joined with a request gets an
-// "offer" on admission: a hold that belongs to a placeholder until the buyer accepts it. The event, its area and its room each have
-// the number 0. Seen counts the cases that the run has reached.
-
 const guaranteeSeats = 8
 
 var guaranteeBuyers = []string{"ada", "bob", "cy", "dee", "eve", "flo", "gus", "hal"}
 
-// GuaranteeHouse tests the promises of a waiting room. Its model reads from the replica which places are free and who is inside. It
-// keeps its own account of the promises, and predicts each admission and each rejection from that.
+// GuaranteeHouse tests a waiting room that promises each admitted buyer up to the per-holder limit of places. Only a staff
+// override may take promised places. Free places that are not promised are spare.
+//
+// The model reads from the replica which places are free and who is inside (has a Deadline), but keeps its own account of the promises.
 type GuaranteeHouse struct {
 	*roomHouse
 	limit      int                   // the most places that one holder may have
@@ -36,17 +31,16 @@ type GuaranteeHouse struct {
 
 // turn is one admission. places is the most that can be promised to it, and left is how many places are still promised.
 type turn struct {
-	ticket       uint32 // the number of the buyer's queue ticket
+	ticket       uint32
 	places, left int
 }
 
-// generalUse records how many places a hold has taken from the general sale, as opposed to a channel.
+// generalUse is how many places a hold has taken from the general sale rather than a channel.
 type generalUse struct {
 	holder string
 	places int
 }
 
-// NewGuaranteeHouse returns a house in which nobody waits yet.
 func NewGuaranteeHouse(d property.Dice) (*GuaranteeHouse, error) {
 	const limit = 4
 	base, err := newRoomHouse(d, 1, guaranteeSeats, 8, limit)
@@ -56,12 +50,10 @@ func NewGuaranteeHouse(d property.Dice) (*GuaranteeHouse, error) {
 
 func (h *GuaranteeHouse) event() *inventory.Event { return h.First.State.Event(0) }
 
-// free counts the places on general sale one by one.
 func (h *GuaranteeHouse) free() int {
 	return len(h.seatsIn("")) + int(h.event().Area(0).Free())
 }
 
-// seatsIn returns the free seats of a channel, or those on general sale.
 func (h *GuaranteeHouse) seatsIn(channel string) (list []uint32) {
 	for seat := range uint32(guaranteeSeats) {
 		if h.isFreeIn(channel, seat) {
@@ -71,7 +63,7 @@ func (h *GuaranteeHouse) seatsIn(channel string) (list []uint32) {
 	return list
 }
 
-// isFreeIn reports whether a seat is free in a channel, or on general sale if channel is empty. A channel's free seats count as blocked.
+// isFreeIn takes the empty channel for the general sale. A channel's free seats count as blocked.
 func (h *GuaranteeHouse) isFreeIn(channel string, seat uint32) bool {
 	status := h.event().Status(seat)
 	if channel == "" {
@@ -89,8 +81,8 @@ func (h *GuaranteeHouse) promised() (places int) {
 
 func (h *GuaranteeHouse) spare() int { return max(h.free()-h.promised(), 0) }
 
-// predict returns why a holder, or staff, cannot take places from the general sale, or nil. A holder may take their own promised places
-// and the spare ones. Staff have an empty holder, and so no promise. predict also notes an override that was needed.
+// predict returns why a holder cannot take places from the general sale, or nil. Staff have an empty holder, and so no promise.
+// predict records an override that was needed.
 func (h *GuaranteeHouse) predict(holder string, places int, override bool) error {
 	own := cmp.Or(h.turns[holder], new(turn)).left
 	if places <= own+h.spare() {
@@ -104,8 +96,7 @@ func (h *GuaranteeHouse) predict(holder string, places int, override bool) error
 	return nil
 }
 
-// predictHold returns the expected error of a hold. more is how many places its holder gains, and general is how many places it takes
-// from the general sale.
+// predictHold returns the error of a hold whose holder gains more places, and which takes general places from the general sale.
 func (h *GuaranteeHouse) predictHold(holder string, more, general int, override bool) error {
 	if more > 0 && int(h.placesOf(0, holder))+more > h.limit {
 		return inventory.ErrLimitExceeded
@@ -130,7 +121,6 @@ func (h *GuaranteeHouse) Verify() error {
 		return err
 	}
 
-	// The free places must cover the promises, unless staff have overridden the guarantee.
 	if h.free() >= h.promised() {
 		h.overridden = false
 	} else if !h.overridden {
@@ -155,7 +145,6 @@ func (h *GuaranteeHouse) withOffer(holder string) int {
 	return int(h.placesOf(0, holder) + h.placesOf(0, string(group.PendingHolder(waitroom.HashHolder(&roomKey, holder)))))
 }
 
-// followEnds restores the promises of released and expired holds, and forgets the admissions that have ended.
 func (h *GuaranteeHouse) followEnds() {
 	for n, use := range h.held {
 		state, _, _ := h.event().HoldState(n)
@@ -172,10 +161,8 @@ func (h *GuaranteeHouse) followEnds() {
 	})
 }
 
-// followAdmissions adds the newly admitted buyers to the model, in the order of the line. It checks that enough places were spare when each
-// was admitted.
+// followAdmissions replays the new admissions in ticket order, and checks that enough places were spare for each.
 func (h *GuaranteeHouse) followAdmissions() error {
-	// Find the new admissions, and the seats that were held for their requests.
 	admitted := map[uint32]string{}
 	offered := map[string]int{}
 	free := h.free() // before the offers of these admissions
@@ -193,7 +180,6 @@ func (h *GuaranteeHouse) followAdmissions() error {
 		}
 	}
 
-	// Replay the admissions in the order of their tickets, and make each promise.
 	for _, n := range slices.Sorted(maps.Keys(admitted)) {
 		holder := admitted[n]
 		spare := free - h.promised()
@@ -204,9 +190,8 @@ func (h *GuaranteeHouse) followAdmissions() error {
 			h.Seen["admitted to the last places"]++
 		}
 
-		// The buyer is promised as many places as their limit still allows, but no more than are spare. An offer uses some of the promise
-		// at once. The promise can grow later, if the buyer releases places that they had before this admission. So its upper bound,
-		// turn.places, includes those places.
+		// An offer uses some of the promise at once. The promise grows if the buyer releases places from before this admission,
+		// so its upper bound includes those.
 		has := int(h.placesOf(0, holder))
 		places := min(spare, max(h.limit-has, 0))
 		h.turns[holder] = &turn{ticket: n, places: min(places+has, h.limit), left: places - offered[holder]}
@@ -215,8 +200,8 @@ func (h *GuaranteeHouse) followAdmissions() error {
 	return nil
 }
 
-// covers reports whether spare places are enough to admit the next buyer. That takes the full per-holder limit. If nobody is inside, any
-// spare place is enough, because the last places could otherwise never be sold.
+// covers reports whether spare places suffice to admit the next buyer. If nobody is inside, any spare place does, because the
+// last places could otherwise never be sold.
 func (h *GuaranteeHouse) covers(spare int) bool {
 	isFirstInside := spare > 0 && len(h.turns) == 0
 	return spare >= h.limit || isFirstInside

@@ -13,19 +13,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These are the random steps of a GuaranteeHouse. Its waiting room promises places to each buyer whom it admits. The steps try every way
-// of taking places from the general sale, and the model predicts which attempts would break a promise and must fail. Staff may override
-// the guarantee.
-//
-// predict and predictHold return the expected error, try applies a command and checks that error, and take deducts places from a
-// holder's promise. Throughout, general is the number of places that come from the general sale, and the empty channel means that
-// sale. A "code" is a seat's number, or an area and a quantity packed by inventory.AreaCode. The event and its area have the number 0.
-
 const fanClub = "fans"
 
 var fanKey = [16]byte{7}
 
-// Actions returns the steps for property.Repeat.
 func (h *GuaranteeHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"join": h.join, "join too": h.join, "leave": h.leave, "admit": h.admit, "claim": h.claim, "claim too": h.claim,
@@ -38,13 +29,12 @@ func (h *GuaranteeHouse) Actions() map[string]func() error {
 func (h *GuaranteeHouse) holder() string { return property.Pick(h.Dice, guaranteeBuyers...) }
 func (h *GuaranteeHouse) override() bool { return property.OneIn(h.Dice, 8) }
 
-// someOf returns up to two seats from a random position in the list.
 func (h *GuaranteeHouse) someOf(seats []uint32) []uint32 {
 	seats = seats[h.Roll(1+len(seats)):]
 	return seats[:min(len(seats), 1+h.Roll(2))]
 }
 
-// someFree returns free seats and places, also of the channel if there is one, and how many of them are from the general sale.
+// someFree returns free seats and places, including the channel's, and how many of them are from the general sale.
 func (h *GuaranteeHouse) someFree(channel string) (codes []uint32, general int) {
 	codes = h.someOf(h.seatsIn(""))
 	general = len(codes)
@@ -70,8 +60,8 @@ func (h *GuaranteeHouse) leave() error {
 	return nil
 }
 
-// admit admits buyers as the leader does, for as long as the room says that admissions are due. The room must stop saying so eventually. If
-// somebody still waits after that, there must be too few spare places to admit them.
+// admit admits buyers as the leader does. The room must eventually stop being due, and then only a lack of spare places may keep
+// anybody waiting.
 func (h *GuaranteeHouse) admit() error {
 	for steps := 0; h.First.Rooms.NextDue(h.now) <= h.now; steps++ {
 		if steps > len(guaranteeBuyers) {
@@ -86,7 +76,6 @@ func (h *GuaranteeHouse) admit() error {
 		return nil
 	}
 
-	// If people wait although places are free, the room must report the guarantee as the reason.
 	wantHeld := h.free() > 0
 	if h.covers(h.spare()) || info.HeldByGuarantee != wantHeld {
 		return fmt.Errorf("%d wait for %d spare places; held by the guarantee: %t", info.Waiting, h.spare(), info.HeldByGuarantee)
@@ -94,7 +83,6 @@ func (h *GuaranteeHouse) admit() error {
 	return nil
 }
 
-// claim is a buyer's claim, or one at the counter.
 func (h *GuaranteeHouse) claim() error {
 	holder := h.holder()
 	channel := property.Pick(h.Dice, "", "", fanClub)
@@ -119,7 +107,6 @@ func (h *GuaranteeHouse) claim() error {
 	return err
 }
 
-// change replaces a hold's seats by free ones of the general sale, and keeps its standing places.
 func (h *GuaranteeHouse) change() error {
 	hold, ok := h.someHold(0)
 	added := h.someOf(h.seatsIn(""))
@@ -127,7 +114,7 @@ func (h *GuaranteeHouse) change() error {
 		return nil
 	}
 	c := &boxoffice.ChangeHold{Hold: hold.Number, Seats: added, Admitted: true, Override: h.override()}
-	// general is the net number of places that the change takes: the new seats, less the old seats that return to the general sale.
+	// Old seats that return to the general sale offset the new ones.
 	general := len(added)
 	for _, code := range hold.Seats {
 		if isPlace(code) {
@@ -159,7 +146,7 @@ func (h *GuaranteeHouse) endHold() error {
 	return h.do(&shard.Book{Hold: hold.Number})
 }
 
-// payLate captures a payment whose hold has expired. All its places are from the general sale, because endHold pays only for such holds.
+// payLate relies on endHold, which pays only for holds whose places are all from the general sale.
 func (h *GuaranteeHouse) payLate() error {
 	c, hold, ok := h.latePayment()
 	if !ok {
@@ -179,7 +166,6 @@ func (h *GuaranteeHouse) payLate() error {
 	return h.captureLate(&c, want == nil)
 }
 
-// block takes places off general sale, with one of the commands Restrict, Block and Allot.
 func (h *GuaranteeHouse) block() error {
 	codes, general := h.someFree("")
 	if len(codes) == 0 {
@@ -214,7 +200,6 @@ func (h *GuaranteeHouse) unblock() error {
 	return h.do(c)
 }
 
-// setChannel replaces the channel's free seats with other seats from the general sale.
 func (h *GuaranteeHouse) setChannel() error {
 	seats := h.someOf(h.seatsIn(""))
 	// The general sale loses the new seats, and gains the channel's free seats. The channel keeps its seats that are held or booked.

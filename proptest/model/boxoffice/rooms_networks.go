@@ -12,8 +12,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// NetworkHouse tests a waiting room that the guests of a few networks crowd. It checks what the manual promises them and the other
-// buyers, from the tickets and holds that a replica shows.
+// NetworkHouse crowds a waiting room with the guests of a few networks, and checks what the manual promises them and the other buyers.
 type NetworkHouse struct {
 	*roomHouse
 	guarantee   bool
@@ -42,7 +41,7 @@ func shareOf(id network.ID, whole uint32) uint32 {
 	return whole / 2
 }
 
-// NewNetworkHouse returns a house in which nobody waits yet. Its largest limit exceeds both the anonymous share and a guest's tenth.
+// NewNetworkHouse draws a limit, the largest of which exceeds both the anonymous share and a guest's tenth.
 func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
 	base, err := newRoomHouse(d, 1, 1, networkPlaces, inventory.CountHolders)
 	h := &NetworkHouse{
@@ -53,7 +52,6 @@ func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
 	return h, errors.Join(err, h.do(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: networkMaxActive}))
 }
 
-// Actions returns the steps for property.Repeat.
 func (h *NetworkHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"crowd joins": h.crowdJoins, "comes back": h.comeBack, "leave": h.leave, "admit": h.admit, "admit too": h.admit,
@@ -64,7 +62,6 @@ func (h *NetworkHouse) Actions() map[string]func() error {
 
 func (h *NetworkHouse) info() waitroom.RoomInfo { return h.First.Rooms.Room(0).Info(h.now) }
 
-// crowdJoins lets some new buyers with one mark join.
 func (h *NetworkHouse) crowdJoins() (err error) {
 	m := property.Pick(h.Dice, networkMarks...)
 	for range 1 + h.Roll(16) {
@@ -87,7 +84,7 @@ func (h *NetworkHouse) join(holder string) error {
 	return h.do(&waitroom.Join{Requests: true, Marked: true, Entrants: []waitroom.Entrant{entrant}})
 }
 
-// comeBack lets the owner of a hold give up the turn and join again, as a script would that hoards places.
+// comeBack gives up a hold owner's turn and joins again, as a bot that hoards places would.
 func (h *NetworkHouse) comeBack() error {
 	hold, ok := h.someHold(0)
 	if !ok {
@@ -97,7 +94,6 @@ func (h *NetworkHouse) comeBack() error {
 	return errors.Join(h.do(&waitroom.Leave{Ticket: n}), h.join(hold.Holder))
 }
 
-// liveTicket is a ticket that has not ended.
 type liveTicket struct {
 	waitroom.TicketInfo
 	number uint32
@@ -182,13 +178,12 @@ func (h *NetworkHouse) sawIf(happened bool, what string) {
 	}
 }
 
-// networkUse is what the guests of one network have.
 type networkUse struct {
 	inside uint32 // tickets
 	places uint32 // held or promised
 }
 
-// uses returns what each network has. A place counts for the network from which its holder has joined.
+// uses counts a place for the network from which its holder joined.
 func (h *NetworkHouse) uses() map[network.ID]*networkUse {
 	uses := map[network.ID]*networkUse{0: {}, 1: {}, 2: {}}
 	for _, t := range h.liveTickets() {
@@ -249,7 +244,6 @@ func (h *NetworkHouse) admit() error {
 	return nil
 }
 
-// Verify checks the bounds on a network and on the room, and the order of admission.
 func (h *NetworkHouse) Verify() error {
 	if err := errors.Join(h.Check(), h.Second.Check()); err != nil {
 		return err

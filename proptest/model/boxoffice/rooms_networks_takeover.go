@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// takeOver lets an anonymous guest without places sign in, or confirm an address in the network that has confirmed guests.
 func (h *NetworkHouse) takeOver() error {
 	var guests []liveTicket
 	for _, t := range h.liveTickets() {

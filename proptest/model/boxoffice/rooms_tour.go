@@ -13,26 +13,19 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A tour is a series of events ("nights") behind one waiting room, which limits how many places a holder may have over all nights
-// together. This file has the model of that limit, and the random steps that try to exceed it.
-//
-// Each step asks predict for the expected error, and try applies the command to two replicas and checks that error. All claims are for
-// standing places, which inventory.AreaCode packs into one number. A holder who joins the room with a request gets an "offer", a hold
-// that is pending until accepted. Seen counts the cases that the run has reached.
-
 const (
 	tourNights = 4
 	tourLimit  = 4
 )
 
-// TourHouse tests the limit per holder of a room's events. They never sell out, so only the limit and the end of a sale refuse anything.
+// TourHouse tests a room's limit per holder over all its nights. The nights never sell out, so only the limit and the end of a
+// sale refuse anything.
 type TourHouse struct {
 	*roomHouse
 	inRoom    uint32 // nights with a lower number have the room; the others get it during their sale
 	cancelled [tourNights]bool
 }
 
-// NewTourHouse returns a house in which two nights have the room.
 func NewTourHouse(d property.Dice) (*TourHouse, error) {
 	const seats, places = 1, 5000
 	base, err := newRoomHouse(d, tourNights, seats, places, inventory.CountHolders)
@@ -40,7 +33,6 @@ func NewTourHouse(d property.Dice) (*TourHouse, error) {
 	return h, errors.Join(err, h.addNight(), h.addNight())
 }
 
-// Actions returns the steps for property.Repeat.
 func (h *TourHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"hold": h.hold, "hold too": h.hold, "claim": h.claim, "change": h.change, "end a hold": h.endHold, "pay late": h.payLate,
@@ -49,14 +41,12 @@ func (h *TourHouse) Actions() map[string]func() error {
 	}
 }
 
-// Verify checks both replicas.
 func (h *TourHouse) Verify() error { return errors.Join(h.Check(), h.Second.Check()) }
 
 func (h *TourHouse) night() uint32    { return uint32(h.Roll(tourNights)) }
 func (h *TourHouse) holder() string   { return property.Pick(h.Dice, "ada", "bob", "eve") }
 func (h *TourHouse) places() []uint32 { return []uint32{inventory.AreaCode(0, uint32(1+h.Roll(3)))} }
 
-// total counts a holder's places at all nights of the room that are not cancelled.
 func (h *TourHouse) total(holder string) (places uint32) {
 	for night := range h.inRoom {
 		if !h.cancelled[night] {
@@ -66,7 +56,6 @@ func (h *TourHouse) total(holder string) (places uint32) {
 	return places
 }
 
-// predict returns why a holder cannot get more places at a night, or nil.
 func (h *TourHouse) predict(night uint32, holder string, more uint32) error {
 	switch {
 	case h.First.State.Event(night).SaleOver(h.now):
@@ -90,14 +79,12 @@ func (h *TourHouse) hold() error {
 		return err
 	}
 
-	// The rejection must state the limit, and how many places the holder has.
 	if out.Number != tourLimit || out.Count != h.total(holder) {
 		return fmt.Errorf("the error says %d of %d, and the holder has %d", out.Count, out.Number, h.total(holder))
 	}
 	return err
 }
 
-// claim claims places at two nights. The claim either needs both nights, or accepts whichever of the two is possible.
 func (h *TourHouse) claim() error {
 	holder := h.holder()
 	first := inventory.Item{Event: h.night(), Seats: h.places()}
@@ -115,9 +102,9 @@ func (h *TourHouse) claim() error {
 	want := atFirst
 	switch {
 	case c.Any && atSecond == nil:
-		want = nil // a claim for either night can fall back on the second
+		want = nil
 	case !c.Any && atFirst == nil:
-		want = atSecond // a claim for both nights needs the second too
+		want = atSecond
 	}
 	_, err := h.try("claim", want, command.Envelope{Cmd: c})
 	return err
@@ -197,7 +184,6 @@ func (h *TourHouse) accept() error {
 	return err
 }
 
-// staff adds a night to the room, cancels one, ends its sale or resumes it.
 func (h *TourHouse) staff() error {
 	night := h.night()
 	switch {
@@ -214,7 +200,7 @@ func (h *TourHouse) staff() error {
 	return h.do(c)
 }
 
-// wait lets time pass. Half of the time it does not expire the holds, so that the next command meets expired holds.
+// wait skips the sweep half of the time, so that the next command meets expired holds.
 func (h *TourHouse) wait() error {
 	h.now += property.Pick[int64](h.Dice, minute/2, minute, minute, 3*minute)
 	if property.OneIn(h.Dice, 2) {
@@ -223,8 +209,8 @@ func (h *TourHouse) wait() error {
 	return h.do(&shard.Expire{Limit: 1000})
 }
 
-// restart restores the second replica from its snapshot, sometimes so late that it evicts from memory the nights whose sale is over.
-// No night of the room may be evicted while the tour is on sale, because a claim counts the holder's places on all nights.
+// restart sometimes waits so long that the second replica evicts nights whose sale is over. No night of the room may be evicted
+// while the tour is on sale, because a claim counts the holder's places on all nights.
 func (h *TourHouse) restart() (err error) {
 	if property.OneIn(h.Dice, 6) {
 		for range 2 { // the holds end, and are then forgotten

@@ -21,7 +21,6 @@ type confirmation struct {
 	err     error
 }
 
-// confirm confirms a hold in any state, and retries all earlier confirmations.
 func (h *House) confirm() error {
 	if err := h.retryConfirmations(); err != nil {
 		return err
@@ -80,7 +79,6 @@ func (h *House) confirm() error {
 	return h.follow()
 }
 
-// refusalOfConfirm predicts the error of a hold's first confirmation.
 func (h *House) refusalOfConfirm(n uint32) error {
 	hold, known := h.event().Hold(n)
 	paid, _ := h.First.State.CheckoutOf(0, n)
@@ -103,8 +101,8 @@ func (h *House) refusalOfConfirm(n uint32) error {
 	return nil
 }
 
-// retryConfirmations checks that no retry has an effect, and that each finds the booking of the first attempt, or its rejection. Another
-// payment may have bought a refused hold since, and any hold may have been forgotten.
+// retryConfirmations checks that each retry has no effect, and finds the first attempt's booking or rejection. Another payment
+// may have bought a refused hold since, and any hold may have been forgotten.
 func (h *House) retryConfirmations() error {
 	for _, first := range h.confirmations {
 		digest := h.First.Digest()

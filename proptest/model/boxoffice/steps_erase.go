@@ -9,16 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This step of a House tests erasure, which removes a person's data from records and replaces their holder with a pseudonym.
-//
-// A House is the model test of one event's sale; the event has the number 0. A "party" is an entry on its waiting list. must applies a
-// command that cannot be rejected. follow updates the model with a command's side effects, and Seen counts the cases that the run has
-// reached.
-
-// erase erases the person of a booking, or sometimes of a party. Seats, money and check-ins must stay as the model has them, and
-// so must the holders of all other records.
+// erase erases the person of a booking or a party. Seats, money, check-ins and the holders of all other records must not change.
 func (h *House) erase() error {
-	pseudonym := group.Pseudonym{byte(h.Keys), byte(h.Keys >> 8)} // the count of idempotency keys varies the pseudonym
+	pseudonym := group.Pseudonym{byte(h.Keys), byte(h.Keys >> 8)}
 	if n := h.First.Office.LastParty(0); h.parties[n] != nil && property.OneIn(h.Dice, 3) {
 		delete(h.parties, n)
 		h.Seen["party erased"]++
@@ -29,7 +22,6 @@ func (h *House) erase() error {
 		return nil
 	}
 
-	// Clear the person's names wherever the model stores them.
 	b.buyer = ""
 	b.mail = mailLog{}
 	for i := range b.tickets {
@@ -54,7 +46,6 @@ func (h *House) erase() error {
 		group.EraseItem{Kind: group.EraseBooking, Number: n, Holder: pseudonym})
 }
 
-// eraseRecords erases the records, and checks that a second erasure changes nothing.
 func (h *House) eraseRecords(items ...group.EraseItem) error {
 	want := h.holders()
 	for _, it := range items {
@@ -77,13 +68,11 @@ func (h *House) eraseRecords(items ...group.EraseItem) error {
 	return h.follow()
 }
 
-// holderOf identifies a record that has a holder.
 type holderOf struct {
 	kind   group.EraseKind
 	number uint32
 }
 
-// holders returns the holders of all holds, bookings and parties of the second replica.
 func (h *House) holders() map[holderOf]string {
 	all := make(map[holderOf]string)
 	e := h.Second.State.Event(0)

@@ -9,17 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These steps of a House change the event itself: its prices, the end of its sale, its chart, and its cancellation. Each predicts the
-// command's error in want, applies the command, and updates the model if it succeeds.
-//
-// A House is the model test of one event's sale; the event has the number 0. expect applies a command and checks its error, and its
-// result done is true after a success. follow updates the model with a command's side effects, and Seen counts the cases that the run
-// has reached. The variable place stands for any one standing place.
-
-// changePrices changes the price of all seats that are held from now on.
 func (h *House) changePrices() error { return h.change(int64(500+500*h.Roll(4)), h.over) }
 
-// endOrReopenSale ends the sale one time in four, or reopens it if it has ended.
 func (h *House) endOrReopenSale() error {
 	if !h.over && !property.OneIn(h.Dice, 4) {
 		return nil
@@ -27,10 +18,8 @@ func (h *House) endOrReopenSale() error {
 	return h.change(h.base, !h.over)
 }
 
-// change sets the base price, and whether the sale is over. Sometimes it sends a stale version of the settings, which must be rejected.
 func (h *House) change(base int64, over bool) error {
 	c := &boxoffice.ChangeEvent{IfVersion: h.settings, Meta: []byte{byte(base / 100)}, Priced: base != h.base, Key: h.NewKey()}
-	// A change of prices also drops the entries of the voucher list that override vouchers in the settings.
 	c.DropOverrides = c.Priced
 	if over {
 		c.OffsaleAt = h.now
@@ -60,7 +49,6 @@ func (h *House) change(base int64, over bool) error {
 	return h.follow()
 }
 
-// changeChart takes the last seats and some places out of the chart, or puts them in again.
 func (h *House) changeChart() error {
 	count, capacity := uint32(seats-h.Roll(3)), uint32(standing-h.Roll(2))
 	chart, plan, err := h.PutChart(h.now, count, seats, capacity)
@@ -86,12 +74,10 @@ func (h *House) changeChart() error {
 	return h.follow()
 }
 
-// needsMoreThan reports whether somebody would lose a seat or a place if the chart had only count seats and a standing area of this
-// capacity.
+// needsMoreThan reports whether a chart of count seats and this capacity would lose a held, booked or listed ticket.
 //
-// Tickets that are listed for resale must fit too. A listed place that another buyer is paying for already counts as booked. The other
-// listed places are on sale, so the area's held places may be the very same ones. That is why the area needs room for the larger of the two
-// numbers, held and listed, and not for their sum.
+// A listed place that a buyer is paying for already counts as booked. The other listed places are on sale, and may be the very
+// ones that are held, so the area needs the larger of held and listed, not their sum.
 func (h *House) needsMoreThan(count, capacity uint32) bool {
 	a := h.event().Area(0)
 	forResale := uint32(0)
@@ -110,7 +96,7 @@ func (h *House) needsMoreThan(count, capacity uint32) bool {
 	return a.Booked+max(a.Held, forResale) > capacity
 }
 
-// cancelEvent cancels the event, seldom, because little can happen after that.
+// cancelEvent seldom acts, because little can happen afterwards.
 func (h *House) cancelEvent() error {
 	if !h.cancelled && !property.OneIn(h.Dice, 12) {
 		return nil

@@ -8,12 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This step of a House tests a booking's mail log, which records the messages that were requested and what the mail server did with them.
-//
-// A House is the model test of one event's sale; the event has the number 0. must applies a command that cannot be rejected. follow
-// updates the model with a command's side effects, and Seen counts the cases that the run has reached.
-
-// mailLog is what the model expects of a booking's mail log.
 type mailLog struct {
 	resends, accepted uint32
 	told              boxoffice.MailContent // the content of the last accepted message
@@ -21,8 +15,7 @@ type mailLog struct {
 	rejected          bool                  // the mail server rejected the last message
 }
 
-// sendMail requests one or more messages about a random booking, and logs the mail server's reply to each. Every command is applied
-// twice, as after a lost result. A booking without a buyer has no address, so its log must not change.
+// sendMail applies every command twice, as after a lost result. A booking without a buyer has no address, so its log must not change.
 func (h *House) sendMail() error {
 	n, b := h.someBooking()
 	if b == nil {

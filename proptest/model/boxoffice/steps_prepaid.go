@@ -13,8 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// prepay pays a hold with money that was taken already, sometimes after an attempt that has failed. A retry and a rival's payment
-// follow, and must change nothing.
+// prepay pays a hold with money that was already taken. A retry and a rival's payment follow, and must change nothing.
 func (h *House) prepay(order *boxoffice.PayOrder) error {
 	if h.Keys%3 == 0 {
 		if err := h.failToPay(order.Pay); err != nil {
@@ -62,7 +61,6 @@ func (h *House) prepay(order *boxoffice.PayOrder) error {
 	return h.follow()
 }
 
-// failToPay makes an attempt that the provider rejects, as it does a wrong amount.
 func (h *House) failToPay(pay shard.Pay) error {
 	pay.Key = h.NewKey()
 	begun, err := h.must(command.Envelope{Cmd: &pay})
@@ -72,8 +70,7 @@ func (h *House) failToPay(pay shard.Pay) error {
 	return err
 }
 
-// applyPrepaid applies c, and compares its result and the state with those of a copy of the group that gets c's PayOrder instead,
-// followed by a Settle if books is set.
+// applyPrepaid checks that c has the result and effect of its PayOrder, followed by a Settle if books is set.
 func (h *House) applyPrepaid(c *boxoffice.PayPrepaid, books bool) (shard.Result, error) {
 	reference, err := h.copyOfGroup()
 	if err != nil {
@@ -100,7 +97,6 @@ func (h *House) applyPrepaid(c *boxoffice.PayPrepaid, books bool) (shard.Result,
 	return got, h.finishRound()
 }
 
-// copyOfGroup returns new replicas with the present state.
 func (h *House) copyOfGroup() (*twins[*machine.Seats], error) {
 	var snapshot bytes.Buffer
 	if _, err := h.First.Freeze().WriteTo(&snapshot); err != nil {

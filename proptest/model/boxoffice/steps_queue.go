@@ -12,18 +12,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These steps of a House test how the waiting room (the "queue") delays the waiting list. A party on the waiting list must get no offer
-// of seats while somebody who was in the queue before it is still waiting or shopping.
-//
-// A House is the model test of one event's sale; the event has the number 0. must applies a command that cannot be rejected. follow updates
-// the model with a command's side effects, and Seen counts the cases that the run has reached. A party's field `behind` is the newest queue
-// ticket at the time when the party joined. Its field `ticket` is its own queue ticket.
-
-// queue is the model of the event's waiting room, as far as the waiting list depends on it. Claims need no admission here, and
-// nobody's time runs out. Package rooms tests the rest, and invitations.
+// queue models the waiting room as far as the waiting list depends on it. Claims need no admission here, and nobody's time runs
+// out. Package rooms tests the rest.
 type queue struct {
 	state    waitroom.State
-	newest   uint32   // the number of the last queue ticket issued
+	newest   uint32
 	visitors []uint32 // the tickets that wait or are admitted
 }
 
@@ -33,12 +26,10 @@ func (h *House) openRoom() error {
 	return err
 }
 
-// isolated reports whether the replicas have been upgraded to shard.IsolationVersion. From that version on, people in the waiting room can
-// delay offers to the waiting list.
+// isolated reports whether the group has the version in which the waiting room delays offers to the waiting list.
 func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
-// upgrade raises the group's version: first to IsolationVersion, and the next time to CapturedResaleVersion. These are the two versions
-// that change this model's rules.
+// upgrade steps through the two versions that change this model's rules.
 func (h *House) upgrade() error {
 	next := uint32(shard.IsolationVersion)
 	if h.isolated() {
@@ -50,7 +41,7 @@ func (h *House) upgrade() error {
 
 func (q *queue) takesVisitors() bool { return q.state == waitroom.Open || q.state == waitroom.Paused }
 
-// visit lets a visitor join the queue. It returns the queue ticket's number, or 0 if the room takes no visitors.
+// visit returns the new queue ticket's number, or 0 if the room takes no visitors.
 func (h *House) visit(id [16]byte) (uint32, error) {
 	_, err := h.must(command.Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: id}}}})
 	if err != nil || h.over || !h.queue.takesVisitors() {
@@ -61,7 +52,6 @@ func (h *House) visit(id [16]byte) (uint32, error) {
 	return h.queue.newest, nil
 }
 
-// moveQueue lets a visitor come or go, or changes the state of the room.
 func (h *House) moveQueue() (err error) {
 	q := &h.queue
 	switch {
@@ -78,7 +68,7 @@ func (h *House) moveQueue() (err error) {
 	return errors.Join(err, h.follow())
 }
 
-// isHeldUp reports whether a party must get no offer because of the waiting room.
+// isHeldUp reports whether a party must get no offer, because the room is stopped or somebody who joined it earlier is still there.
 func (h *House) isHeldUp(p *party) bool {
 	isAhead := func(ticket uint32) bool { return ticket <= p.behind && ticket != p.ticket }
 	stopped := h.queue.state == waitroom.Paused || h.queue.state == waitroom.Closed
@@ -86,8 +76,8 @@ func (h *House) isHeldUp(p *party) bool {
 	return h.isolated() && isDelayed
 }
 
-// finishRound completes a round of offers to the waiting list that one log entry could not finish, and checks that no claim succeeds
-// in between. The house is so small that this happens only if a mutant lowers the work that an entry may do.
+// finishRound completes a round of offers that one log entry could not finish, and checks that no claim succeeds in between. In
+// so small a house, that happens only if a mutant lowers an entry's work limit.
 func (h *House) finishRound() error {
 	for steps := 0; h.First.Office.IsOffering(0); steps++ {
 		if steps > 2*len(h.parties) {

@@ -13,19 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These steps of a House hold, pay for, release, import and cancel seats. Each predicts the command's error in want, applies the command
-// to the replicas, updates the model, and calls follow to pick up the side effects.
-//
-// A House is the model test of one event's sale. A "code" below the constant seats is a seat's number, and a higher code stands for
-// standing places; place is the code for one of them. expect applies a command and checks its error, and its result done is true after
-// a success. Keys counts the idempotency keys made so far, and Seen the cases that the run has reached.
-
 const (
 	voucher        = "SUMMER"
 	maxVoucherUses = 2 // the most holds and bookings that may use it at a time
 )
 
-// randomSeats returns count random seats and standing places, as a booking lists them. They are usually free.
+// randomSeats returns seats and standing places that are usually free.
 func (h *House) randomSeats(count int) (list []uint32) {
 	var from []uint32
 	anyOfThem := property.OneIn(h.Dice, 5)
@@ -35,7 +28,6 @@ func (h *House) randomSeats(count int) (list []uint32) {
 		}
 	}
 
-	// Add at least three standing places to the candidates, and draw without replacement.
 	from = append(from, slices.Repeat([]uint32{place}, max(count-len(from), 3))...)
 	for range count {
 		i := h.Roll(len(from))
@@ -45,7 +37,7 @@ func (h *House) randomSeats(count int) (list []uint32) {
 	return list
 }
 
-// areFree reports whether seats and places can be had. Every expired hold has been swept.
+// areFree assumes that every expired hold has been swept.
 func (h *House) areFree(codes []uint32) bool {
 	a := h.event().Area(0)
 	return !slices.ContainsFunc(codes, func(code uint32) bool {
@@ -66,7 +58,7 @@ func (h *House) hold() error {
 	return err
 }
 
-// claim claims random seats, sometimes with the voucher. It returns the hold's number, or 0 if the claim was rejected as predicted.
+// claim returns the hold's number, or 0 if the claim was rejected as predicted.
 func (h *House) claim() (uint32, error) {
 	b := &booking{tickets: h.priced(h.randomSeats(1 + h.Roll(3))), voucher: property.OneIn(h.Dice, 3)}
 	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.NewKey()}}
@@ -76,7 +68,7 @@ func (h *House) claim() (uint32, error) {
 		b.discount = c.Terms.Events[0].Discount
 	}
 
-	// Make about every fourth claim a night of a span, a sale of consecutive nights. This takes no random draw.
+	// Choosing the claims of spans takes no random draw.
 	if h.Keys%4 == 0 {
 		h.claimAsSpan(b, &c)
 	}
@@ -89,7 +81,7 @@ func (h *House) claim() (uint32, error) {
 		want = inventory.ErrSeatsUnavailable
 	}
 
-	// Apply the claim. Its result's Count is one less than the version of the settings that price the hold.
+	// The result's Count is one less than the version of the settings that price the hold.
 	out, err := h.apply(c)
 	switch {
 	case err != nil:
@@ -105,8 +97,8 @@ func (h *House) claim() (uint32, error) {
 	return out.Number, h.follow()
 }
 
-// claimAsSpan makes a claim look like the first night of a span, by adding that night's share of the total price. The state machine stores
-// these amounts without checking them, so any values will do. A plain span has none, and no terms.
+// claimAsSpan makes a claim the first night of a span. The state machine stores the amounts unchecked, so any values will do. A
+// plain span has no amounts and no terms.
 func (h *House) claimAsSpan(b *booking, c *command.Envelope) {
 	if c.Terms == nil && h.Keys%8 == 0 {
 		hold := c.Cmd.(*shard.Hold)
@@ -125,7 +117,6 @@ func (h *House) claimAsSpan(b *booking, c *command.Envelope) {
 	h.Seen["claimed as a span"]++
 }
 
-// someHold returns a random hold that is neither being paid nor ended, or 0 if there is none.
 func (h *House) someHold() uint32 {
 	open := slices.DeleteFunc(slices.Sorted(maps.Keys(h.holds)), func(n uint32) bool {
 		info, _ := h.event().Hold(n)
@@ -137,7 +128,6 @@ func (h *House) someHold() uint32 {
 	return property.Pick(h.Dice, open...)
 }
 
-// buy holds seats and pays for them, and mostly lets all payments end.
 func (h *House) buy() error {
 	n, err := h.claim()
 	if err == nil {
@@ -151,7 +141,6 @@ func (h *House) buy() error {
 
 func (h *House) pay() error { return h.payHold(h.someHold()) }
 
-// payHold begins the payment of a hold, at the price that it was made with, and mostly with an order. Some payments are prepaid.
 func (h *House) payHold(n uint32) error {
 	if n == 0 {
 		return nil
@@ -168,7 +157,6 @@ func (h *House) payHold(n uint32) error {
 	return h.follow()
 }
 
-// newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms. If wanted is false, it is empty.
 func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
 	b.order = ""
 	b.buyer = ""
@@ -228,7 +216,7 @@ func (h *House) importBooking() error {
 		return err
 	}
 
-	// In the result of an import, Hold is the number of the new booking, or 0 if the seats were taken.
+	// In an import's result, Hold is the new booking's number, or 0 if the seats were taken.
 	n := out.Granted[0].Hold
 	if free != (n != 0) {
 		return fmt.Errorf("%v are imported as booking %d; they were free: %v", item.Seats, n, free)
@@ -240,14 +228,12 @@ func (h *House) importBooking() error {
 	return h.follow()
 }
 
-// cancel cancels a booking, or some of its tickets.
 func (h *House) cancel() error {
 	n, b := h.someBooking()
 	if b == nil {
 		return nil
 	}
 
-	// Choose between the whole booking and some of its tickets.
 	c := &shard.CancelSeats{Booking: n, Key: h.NewKey()}
 	var staying []ticket
 	if len(b.tickets) > 0 && !property.OneIn(h.Dice, 3) {
@@ -257,7 +243,7 @@ func (h *House) cancel() error {
 		c.Refund = total(going)
 	}
 
-	// CancelPlaces also states which tickets the booking has, and a wrong statement must be rejected.
+	// CancelPlaces must reject a wrong list of the booking's tickets.
 	cmd := command.Envelope{Cmd: c}
 	if len(c.Seats) > 0 && property.OneIn(h.Dice, 2) {
 		if _, _, err := h.expect(boxoffice.ErrBookingChanged, &boxoffice.CancelPlaces{Cancel: *c, Has: codes(staying)}); err != nil {

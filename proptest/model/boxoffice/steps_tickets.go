@@ -13,22 +13,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These steps of a House act on sold tickets: moves to other seats, resale ("give back" and "take back") and check-ins. The last two join
-// and leave the waiting list. Each step predicts the command's error in want, applies the command, and updates the model if it succeeds.
-//
-// A House is the model test of one event's sale. expect applies a command and checks its error, and its result done is true after a
-// success. follow updates the model with a command's side effects, and Seen counts the cases that the run has reached. A ticket's seat
-// is a seat's number, or the variable place for standing room. places converts tickets to the box office's form, in which a booking's
-// standing places are numbered in order.
-
-// move gives some tickets of a booking other seats, at their present prices.
 func (h *House) move() error {
 	n, b := h.someBooking()
 	if b == nil || len(b.tickets) == 0 {
 		return nil
 	}
 
-	// Choose the tickets and their new seats, and skip a move to seats that the booking already has.
 	going, staying := h.split(b.tickets)
 	coming := h.priced(h.randomSeats(len(going)))
 	alreadyHas := func(t ticket) bool {
@@ -45,7 +35,6 @@ func (h *House) move() error {
 		}
 	}
 
-	// Pair each old ticket with its new one, and apply the move. more is the price difference, which may be negative.
 	mv := &move{booking: n, has: sorted(slices.Concat(staying, coming)), take: codes(coming)}
 	from := placesAfter(staying, going)
 	to := placesAfter(staying, coming)
@@ -86,12 +75,11 @@ func (h *House) move() error {
 	return h.follow()
 }
 
-// placesAfter returns tickets in the box office's form, with their standing places numbered after those of the tickets that stay.
+// placesAfter numbers the standing places of tickets after those of staying.
 func placesAfter(staying, tickets []ticket) []boxoffice.Place {
 	return places(slices.Concat(staying, tickets))[len(staying):]
 }
 
-// givenBack returns what a booking has for resale.
 func (m *model) givenBack(booking uint32) (given []ticket) {
 	for _, r := range m.resale {
 		if r.booking == booking {
@@ -115,7 +103,6 @@ func (m *model) isInside(t boxoffice.TicketRef) bool {
 	return false
 }
 
-// giveBack gives some tickets of a booking back for resale.
 func (h *House) giveBack() error {
 	n, b := h.someBooking()
 	if b == nil || len(b.tickets) == 0 {
@@ -140,8 +127,7 @@ func (h *House) giveBack() error {
 	for _, t := range going {
 		h.resale = append(h.resale, forResale{booking: n, ticket: t})
 
-		// The booking may have listed this seat before and then taken it back. The office keeps the old listing with the status "taken
-		// back", and b.takenBack counts those listings. From IsolationVersion on (h.isolated), listing the seat again removes one of them.
+		// From IsolationVersion on, listing a seat again removes one of its old "taken back" listings.
 		if h.isolated() && b.takenBack[t.seat] > 0 {
 			b.takenBack[t.seat]--
 			h.Seen["given back again"]++
@@ -150,7 +136,6 @@ func (h *House) giveBack() error {
 	return h.follow()
 }
 
-// takeBack takes back all that a booking has for resale.
 func (h *House) takeBack() error {
 	if len(h.resale) == 0 {
 		return nil
@@ -180,14 +165,12 @@ func (h *House) takeBack() error {
 	return h.follow()
 }
 
-// checkIn scans a ticket of a booking at an entrance or an exit, or now and then one that it does not have.
 func (h *House) checkIn() error {
 	n, b := h.someBooking()
 	if b == nil {
 		return nil
 	}
 
-	// Choose a ticket: any code, one of the booking's, or one that was scanned before.
 	has := places(b.tickets)
 	t := boxoffice.TicketRef{Booking: n, Code: property.Pick(h.Dice, uint32(h.Roll(seats)), inventory.AreaCode(0, uint32(1+h.Roll(2))))}
 	if len(has) > 0 && !property.OneIn(h.Dice, 3) {
@@ -201,7 +184,7 @@ func (h *House) checkIn() error {
 		}
 	}
 
-	// Predict the result. Somebody who has come in can always go out.
+	// Somebody who has come in can always go out.
 	exit := property.OneIn(h.Dice, 3)
 	came := h.checkinOf(t) >= 0
 	var want error
@@ -240,19 +223,15 @@ func (h *House) undoCheckIn() error {
 	return err
 }
 
-// hasRoomFor reports whether enough seats, or enough standing places, are free for a party of this size.
 func (h *House) hasRoomFor(quantity uint32) bool {
 	return h.event().Counts().Available >= quantity || h.areFree([]uint32{inventory.AreaCode(0, quantity)})
 }
 
-// join puts a party on the waiting list that does not mind sitting apart.
 func (h *House) join() error {
 	key := h.NewKey()
 	p := &party{holder: fmt.Sprint("party ", h.Keys), quantity: uint32(1 + h.Roll(4))}
 	c := &boxoffice.JoinWaitlist{Wish: boxoffice.Wish{Quantity: p.quantity, Apart: true}, Holder: []byte(p.holder), Offer: 5 * minute, Key: key}
 
-	// isolated reports whether the replicas have been upgraded to the version in which the waiting list yields to the waiting room. A
-	// party then remembers the room's newest queue ticket, to know who was there first. Sometimes the party joins the room too (visit).
 	if h.isolated() {
 		if !h.hasRoomFor(p.quantity) && property.OneIn(h.Dice, 4) {
 			var err error

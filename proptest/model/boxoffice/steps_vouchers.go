@@ -11,21 +11,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// These steps of a House test vouchers: changing and withdrawing codes, their limits on uses and tickets, and the voucher that a party on
-// the waiting list wants for its offer. "Terms" are the pricing data that a command brings, which the log checks against the current
-// voucher.
-//
-// A House is the model test of one event's sale; the event has the number 0. Its claims use only one code, the constant voucher. A
-// party's "offer" is the hold that it gets when seats become free. expect applies a command and checks its error, and its result done
-// is true after a success. follow updates the model with a command's side effects, and Seen counts the cases that the run has reached.
-
 const (
 	voucherLimit   = 2 // how many entries the voucher list may have
 	voucherTickets = 4 // how many tickets may have the voucher, unless the list says otherwise
 )
 
-// changeVoucher changes or withdraws a voucher. An event has vouchers in its settings, and a separate voucher list whose entries add
-// codes or override the settings. Of the three codes here, only the constant voucher is in the settings.
+// changeVoucher changes the voucher list, whose entries add codes or override those of the settings. Only the constant voucher is
+// in the settings.
 func (h *House) changeVoucher() error {
 	v := boxoffice.Voucher{Code: property.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: maxVoucherUses}
 	v.InSettings = v.Code == voucher
@@ -66,11 +58,8 @@ func (h *House) changeVoucher() error {
 	return h.follow()
 }
 
-// rewriteVouchers updates the model after the event's settings have changed. The change has dropped the voucher's entry from the voucher
-// list.
-//
-// A party that already waits may have chosen the voucher from the old settings. It can now get the voucher only if the list has it again,
-// so min lowers fromSettings to fromList (see partyVoucher).
+// rewriteVouchers follows a change of settings that has dropped the voucher's entry from the list. A party that chose the voucher
+// from the old settings can now get it only from the list.
 func (h *House) rewriteVouchers() {
 	delete(h.vouchers, voucher)
 	for _, p := range h.parties {
@@ -78,8 +67,7 @@ func (h *House) rewriteVouchers() {
 	}
 }
 
-// usage counts the uses and the tickets of the voucher, over all live holds and bookings. It leaves out the hold except, unless that
-// is 0.
+// usage leaves out the hold except, unless that is 0.
 func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	for n, b := range h.holds {
 		if b.voucher && h.isHeld(n) && n != except {
@@ -96,8 +84,8 @@ func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	return u
 }
 
-// currentTerms returns the terms for buying tickets with the voucher, and the error that the log must reject them with, if any.
-// replaced is a hold whose use of the voucher does not count, or 0.
+// currentTerms returns the terms for tickets with the voucher, and the expected error. replaced is a hold whose use of the
+// voucher does not count, or 0.
 func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms, error) {
 	terms := boxoffice.EventTerms{Settings: h.settings, Voucher: voucher, VoucherUses: maxVoucherUses}
 	v, listed := h.vouchers[voucher]
@@ -125,7 +113,7 @@ func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms
 	return terms, nil
 }
 
-// voucherTerms returns a command's terms for tickets with the voucher, and the expected error. One time in ten, the terms are outdated.
+// voucherTerms is currentTerms, but sometimes returns outdated terms.
 func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, error) {
 	t, want := h.currentTerms(tickets, replaced)
 	switch {
@@ -140,9 +128,8 @@ func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, er
 	return &boxoffice.Terms{Events: []boxoffice.EventTerms{t}}, want
 }
 
-// partyVoucher says where a waiting party's voucher may come from when the party gets its offer. With fromList, the party gets the voucher
-// only if the voucher list has it at that time. With fromSettings, the voucher may come from the event's settings or from the list. The
-// values are ordered: a higher value allows everything that a lower one does.
+// partyVoucher says where a party's voucher may come from at the time of its offer. A higher value allows everything that a lower
+// one does.
 type partyVoucher int
 
 const (
@@ -161,7 +148,6 @@ func sourceOf(t boxoffice.HoldTerms) partyVoucher {
 	return fromSettings
 }
 
-// setPartyVoucher gives a party that waits or has an offer the voucher, or takes it away.
 func (h *House) setPartyVoucher() error {
 	open := slices.DeleteFunc(h.First.Office.Parties(0, 0, boxoffice.MaxWaiting), func(p boxoffice.Party) bool {
 		return p.Status != boxoffice.PartyWaiting && p.Status != boxoffice.PartyOffered
@@ -188,8 +174,8 @@ func (h *House) setPartyVoucher() error {
 	return h.resendPartyVoucher(p.Number)
 }
 
-// resendPartyVoucher tests a case that random steps rarely reach: a party's own offer has used up the voucher, so that nobody else can get
-// it. Setting the voucher for that party again must still succeed, because the new hold replaces the offer.
+// resendPartyVoucher tests a case that random steps rarely reach: a party's own offer has used up the voucher. Setting the
+// voucher again must succeed, because the new hold replaces the offer.
 func (h *House) resendPartyVoucher(number uint32) error {
 	p, _ := h.First.Office.Party(0, number)
 	tickets := int(p.Wish.Quantity)
@@ -202,7 +188,6 @@ func (h *House) resendPartyVoucher(number uint32) error {
 	return h.setPartyTerms(p, c, sourceOf(terms.HoldTerms), nil)
 }
 
-// setPartyTerms applies a command that changes a party's terms, expects the error want, and updates the model.
 func (h *House) setPartyTerms(p boxoffice.Party, c *boxoffice.SetPartyTerms, source partyVoucher, want error) error {
 	was, _ := h.event().HoldInfo(p.Hold)
 	if hold, ok := h.event().Hold(p.Hold); ok && hold.Paying() {
@@ -244,8 +229,6 @@ func (h *House) offerOf(codes []uint32, source partyVoucher) *booking {
 	return b
 }
 
-// compareVouchers checks the voucher list and the voucher's usage. It also checks that each hold keeps its discount, and its share of the
-// price if the hold was claimed as one night of several.
 func (h *House) compareVouchers(o *boxoffice.Office) error {
 	got := map[string]boxoffice.Voucher{}
 	for _, v := range o.Vouchers(0, 0) {

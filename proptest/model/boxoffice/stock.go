@@ -21,7 +21,7 @@ const (
 	products    = 3 // item i is of product i % products, so that a new item joins a product that is already on sale
 )
 
-// StockHouse is one test run of counted items in events without seats. The model keeps its own account of each unit, and takes only the
+// StockHouse tests counted items in events without seats. The model keeps its own account of each unit, and takes only the
 // numbers of holds, bookings and parties from the replicas.
 type StockHouse struct {
 	*roomHouse
@@ -31,10 +31,8 @@ type StockHouse struct {
 	sent    []command.Command
 }
 
-// units counts units by item.
 type units [stockItems]int
 
-// codes returns the units as a list of area codes.
 func (u units) codes() (codes []uint32) {
 	for item, n := range u {
 		if n > 0 {
@@ -44,7 +42,6 @@ func (u units) codes() (codes []uint32) {
 	return codes
 }
 
-// plus returns u + sign × other.
 func (u units) plus(sign int, other units) units {
 	for item, n := range other {
 		u[item] += sign * n
@@ -95,7 +92,6 @@ type stockParty struct {
 
 const anyItem = -1
 
-// NewStockHouse returns nights whose items have no units yet.
 func NewStockHouse(d property.Dice) (*StockHouse, error) {
 	h := &StockHouse{roomHouse: &roomHouse{Dice: d, twins: newTwins(machine.NewSeats(), newArchivingReplica), now: 1_800_000_000_000, Seen: map[string]int{}}}
 	err := h.do(&shard.Upgrade{Version: opcode.Newest})
@@ -112,7 +108,7 @@ func NewStockHouse(d property.Dice) (*StockHouse, error) {
 	return h, errors.Join(err, chartErr)
 }
 
-// putItems stores a chart with this many items, each in a category of its own.
+// putItems gives each item a category of its own.
 func (h *StockHouse) putItems(items int) (chart, plan [32]byte, err error) {
 	spec := seating.PlanSpec{Categories: uint16(items)}
 	for item := range uint16(items) {
@@ -124,7 +120,6 @@ func (h *StockHouse) putItems(items int) (chart, plan [32]byte, err error) {
 	return h.putPlan(h.now, fmt.Append(nil, "items ", items), &spec)
 }
 
-// productLimits returns the limits in the log's form.
 func (n *stockNight) productLimits() *inventory.ProductLimits {
 	if n.limits == [products]int{} {
 		return nil
@@ -136,7 +131,6 @@ func (n *stockNight) productLimits() *inventory.ProductLimits {
 	return &limits
 }
 
-// sum adds up the units at a night of the orders that match.
 func (h *StockHouse) sum(night int, match func(*stockOrder) bool) (sum units) {
 	for _, o := range h.orders {
 		if match(o) {
@@ -165,7 +159,6 @@ type refusal struct {
 	short      []int // of inventory.ErrSeatsUnavailable: what is left of each item that is short
 }
 
-// refuseShort predicts whether enough units are free.
 func (h *StockHouse) refuseShort(night int, wanted units) (r refusal) {
 	for item, left := range h.free(night) {
 		if wanted[item] > left {
@@ -176,7 +169,6 @@ func (h *StockHouse) refuseShort(night int, wanted units) (r refusal) {
 	return r
 }
 
-// refuseProduct predicts whether the limits allow a change of what a holder has.
 func (h *StockHouse) refuseProduct(night int, holder string, change units) refusal {
 	has := h.sum(night, func(o *stockOrder) bool { return o.holder == holder && o.state != orderExpired })
 	for item, n := range change {
@@ -205,7 +197,6 @@ func (h *StockHouse) predictOrder(o *stockOrder) (r refusal) {
 	return r
 }
 
-// run applies a command that must have the predicted result. After a success it calls done to update the model.
 func (h *StockHouse) run(what string, want refusal, c command.Command, done func(out *shard.Result)) error {
 	out, err := h.try(what, want.err, command.Envelope{Cmd: c})
 	if err != nil {
@@ -236,7 +227,6 @@ func (h *StockHouse) run(what string, want refusal, c command.Command, done func
 	return nil
 }
 
-// offerFor returns the first item that would do for a party, and that is free and within its holder's limits.
 func (h *StockHouse) offerFor(p stockParty) (offer units, ok bool) {
 	for _, offer := range h.choices(p) {
 		if h.predict(0, p.holder, offer).err == nil {
@@ -283,8 +273,7 @@ func (h *StockHouse) serveWaiting() error {
 	return nil
 }
 
-// Verify checks on both replicas that each item's free, held, sold and blocked units are the model's, whose sum is the deliveries less
-// the write-offs, and that the history adds up to the same.
+// Verify compares each item's levels, and the sum of its history, with the model on both replicas.
 func (h *StockHouse) Verify() error {
 	for _, m := range []*machine.Seats{h.First, h.Second} {
 		for no, night := range h.nights {
@@ -303,7 +292,7 @@ type stockLevels struct {
 	adjustments                        uint32
 }
 
-// levels reads a night from a replica. The units of a hold that has expired, but that no command has ended yet, count as free.
+// levels counts the units of an expired hold as free, even if no command has ended the hold yet.
 func (h *StockHouse) levels(m *machine.Seats, night uint32) (l stockLevels) {
 	e := m.State.Event(night)
 	for item := range e.Areas() {

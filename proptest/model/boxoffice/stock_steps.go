@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Actions returns the steps for property.Repeat.
 func (h *StockHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"adjust": h.adjust, "adjust too": h.adjust, "add an item": h.addItem, "limits": h.changeLimits, "block": h.block,
@@ -25,7 +24,6 @@ func (h *StockHouse) Actions() map[string]func() error {
 
 func (h *StockHouse) holder() string { return property.Pick(h.Dice, "ada", "ben", "cy", "dee") }
 
-// basket draws up to four units of one or two of a night's items.
 func (h *StockHouse) basket(night int) (u units) {
 	for range 1 + h.Roll(2) {
 		u[h.Roll(h.nights[night].items)] += property.Pick(h.Dice, 1, 1, 2)
@@ -33,7 +31,6 @@ func (h *StockHouse) basket(night int) (u units) {
 	return u
 }
 
-// someOrder returns an order that matches, or nil.
 func (h *StockHouse) someOrder(match func(*stockOrder) bool) *stockOrder {
 	found := slices.DeleteFunc(slices.Clone(h.orders), func(o *stockOrder) bool { return !match(o) })
 	if len(found) == 0 {
@@ -46,7 +43,6 @@ func (h *StockHouse) forget(order *stockOrder) {
 	h.orders = slices.DeleteFunc(h.orders, func(o *stockOrder) bool { return o == order })
 }
 
-// adjust makes a delivery, a write-off of unsold units or a stocktake, at one night or at both.
 func (h *StockHouse) adjust() error {
 	c := &boxoffice.Adjust{Key: h.NewKey()}
 	var want refusal
@@ -65,7 +61,7 @@ func (h *StockHouse) adjust() error {
 	})
 }
 
-// adjustLines draws the lines of one night, writes their deltas, and predicts that night's result.
+// adjustLines fills in deltas, and predicts the night's result.
 func (h *StockHouse) adjustLines(night int, deltas *units) (lines []boxoffice.AdjustLine, _ refusal) {
 	isOutdated := false
 	for item, drawn := range h.basket(night) {
@@ -108,7 +104,7 @@ func (h *StockHouse) addItem() error {
 	return errors.Join(err, h.run("new item", refusal{}, c, func(*shard.Result) {}))
 }
 
-// changeLimits sets, changes or removes the limit of a product, also below what its holders have.
+// changeLimits may set a limit below what holders already have.
 func (h *StockHouse) changeLimits() error {
 	no := uint32(h.Roll(stockNights))
 	night := &h.nights[no]
@@ -117,7 +113,6 @@ func (h *StockHouse) changeLimits() error {
 	return h.run("limits", refusal{}, c, func(*shard.Result) {})
 }
 
-// block blocks a basket, or unblocks all that is blocked.
 func (h *StockHouse) block() error {
 	no := h.Roll(stockNights)
 	night := &h.nights[no]
@@ -164,7 +159,6 @@ func (h *StockHouse) changeHold() error {
 	})
 }
 
-// otherSizes moves the units of a basket to the other item of their product, if the first night has one.
 func (h *StockHouse) otherSizes(basket units) (moved units) {
 	for item, n := range basket {
 		if other := (item + products) % stockItems; other < h.nights[0].items {
@@ -183,7 +177,7 @@ func (h *StockHouse) release() error {
 	return h.run("release", refusal{}, &shard.Release{Hold: o.hold, Key: h.NewKey()}, func(*shard.Result) { h.forget(o) })
 }
 
-// confirm confirms an order in any state. An expired one is sold if it could be claimed now.
+// confirm must sell an expired order if it could be claimed now.
 func (h *StockHouse) confirm() error {
 	state := property.Pick(h.Dice, orderHeld, orderHeld, orderHeld, orderExpired, orderExpired, orderSold)
 	o := h.someOrder(func(o *stockOrder) bool { return o.state == state && o.hold != 0 })
@@ -210,7 +204,7 @@ func (h *StockHouse) confirm() error {
 	})
 }
 
-// changeOfTickets returns a command for the record that a sold order has at a night. It changes some of the tickets, and at least one.
+// changeOfTickets returns a command that changes at least one of a sold order's tickets at a night.
 func (h *StockHouse) changeOfTickets(o *stockOrder, night uint32, action boxoffice.Action) (_ *boxoffice.ChangeTickets, changed units) {
 	c := &boxoffice.ChangeTickets{Event: night, Booking: o.booking, Action: action, Settings: h.First.Office.SettingsVersion(night)}
 	if o.bothNights {
@@ -218,7 +212,6 @@ func (h *StockHouse) changeOfTickets(o *stockOrder, night uint32, action boxoffi
 	}
 	c.Hold = h.First.State.Event(night).Booking(c.Booking).Hold
 
-	// The office stores no ticket list until the first change, so the command brings the list as it was sold.
 	c.From = h.First.Office.Tickets(night, c.Booking)
 	if c.From.Revision == 0 {
 		c.From.SoldAs = c.Hold
@@ -241,7 +234,6 @@ func (h *StockHouse) changeOfTickets(o *stockOrder, night uint32, action boxoffi
 	return c, changed
 }
 
-// exchange replaces some sold units by those of one item.
 func (h *StockHouse) exchange() error {
 	o := h.someOrder(func(o *stockOrder) bool { return o.state == orderSold && !o.bothNights })
 	if o == nil {
@@ -263,7 +255,6 @@ func (h *StockHouse) exchange() error {
 	return h.run("exchange", want, c, func(*shard.Result) { o.lines[0] = o.lines[0].plus(1, change) })
 }
 
-// giveBack cancels a sold order, or some of its units at one night. Half of the returns are write-offs.
 func (h *StockHouse) giveBack() error {
 	o := h.someOrder(func(o *stockOrder) bool { return o.state == orderSold })
 	if o == nil {
@@ -312,7 +303,6 @@ func (h *StockHouse) takeBack(o *stockOrder, returned [stockNights]units) {
 	}
 }
 
-// join puts a party on the first night's waiting list.
 func (h *StockHouse) join() error {
 	p := stockParty{holder: h.holder(), item: h.Roll(h.nights[0].items+1) - 1, quantity: 1 + h.Roll(2)}
 	if len(h.waiting) > 0 && !property.OneIn(h.Dice, 3) { // parties with the same criteria share a queue
@@ -337,7 +327,7 @@ func (h *StockHouse) join() error {
 	})
 }
 
-// retry sends a command again that has succeeded. Verify then finds that nothing has changed.
+// retry leaves it to Verify to find that nothing has changed.
 func (h *StockHouse) retry() error {
 	if len(h.sent) == 0 {
 		return nil
@@ -351,7 +341,7 @@ func (h *StockHouse) retry() error {
 	return err
 }
 
-// wait lets holds expire. While nobody waits for their units, it may leave them for the next command to end.
+// wait may leave expired holds for the next command to end, if nobody waits for their units.
 func (h *StockHouse) wait() error {
 	daysPass := property.OneIn(h.Dice, 10)
 	h.now += property.Pick[int64](h.Dice, minute/2, minute, 3*minute)

@@ -16,26 +16,22 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file has the harness of all models in this package: two replicas of a state machine that get the same commands, as from one
-// log. The second replica is now and then restored from its snapshot, and may evict events to its archive. Neither may make a
-// difference.
-
-// twins are two replicas of one group. The second is now and then restored from its snapshot, and the two must never differ.
+// twins are two replicas of one group that get the same commands. The second is now and then restored from its snapshot, and may
+// evict events to its archive. The two must never differ.
 type twins[M machine.Machine] struct {
-	property.Freezer // checks that the first replica's frozen copy from the last restart does not change
+	property.Freezer // holds the first replica's frozen copy from the last restart
 	First, Second    M
-	Keys             uint32 // how many idempotency keys were made
+	Keys             uint32
 
 	newSecond func() M
-	due       [2]shard.DueCache // each replica's cache of when timed work is due; like a leader's, it survives a restore
+	due       [2]shard.DueCache // by replica; like a leader's, it survives a restore
 }
 
-// newTwins calls newSecond for the second replica, and again at each restart.
 func newTwins[M machine.Machine](first M, newSecond func() M) *twins[M] {
 	return &twins[M]{First: first, Second: newSecond(), newSecond: newSecond}
 }
 
-// Apply encodes a command as a log entry, and applies it to both replicas. A rejection is no error: it is in the result.
+// Apply sends a command through a log entry to both replicas. A rejection is in the result, not the error.
 func (p *twins[M]) Apply(now int64, c command.Envelope) (shard.Result, error) {
 	if !commandtest.Fits(c) {
 		return shard.Result{}, fmt.Errorf("%T%+v cannot be proposed", c.Cmd, c.Cmd)
@@ -62,7 +58,6 @@ func (p *twins[M]) Apply(now int64, c command.Envelope) (shard.Result, error) {
 	return a, nil
 }
 
-// Expect applies a command that must be rejected with want, or succeed if that is nil.
 func (p *twins[M]) Expect(now int64, want error, c command.Command) (shard.Result, error) {
 	out, err := p.Apply(now, command.Envelope{Cmd: c})
 	if err == nil && !errors.Is(out.Err, want) {
@@ -71,18 +66,16 @@ func (p *twins[M]) Expect(now int64, want error, c command.Command) (shard.Resul
 	return out, err
 }
 
-// Check checks the invariants of the first replica, and that the second has the same digest.
 func (p *twins[M]) Check() error {
 	if a, b := p.First.Digest(), p.Second.Digest(); a != b {
 		return fmt.Errorf("the replicas differ: %016x and %016x", a, b)
 	}
 
-	// The second replica's due times are checked again, because it may have been restored or have evicted events since the last
-	// command.
+	// The second replica may have been restored, or have evicted events, since Apply checked its due times.
 	return errors.Join(p.First.Check(), checkDue(p.Second, &p.due[1]))
 }
 
-// checkDue compares the cached due times of a shard group with a walk over all its events.
+// checkDue compares the cached due times with a walk over all events.
 func checkDue(replica machine.Machine, cache *shard.DueCache) error {
 	m, ok := replica.(*machine.Seats)
 	if !ok {
@@ -99,13 +92,12 @@ func checkDue(replica machine.Machine, cache *shard.DueCache) error {
 	return nil
 }
 
-// Restart replaces the second replica by one that was restored from its snapshot, which must equal that of the first.
+// Restart restores the second replica from its snapshot, which must equal that of the first.
 func (p *twins[M]) Restart() error {
 	var first, second bytes.Buffer
 	_, errA := p.First.Freeze().WriteTo(&first)
 	_, errB := p.Second.Freeze().WriteTo(&second)
 
-	// Check the frozen copy from the last restart, and keep a new copy for the next.
 	if err := errors.Join(errA, errB, p.Thaw(), p.Keep(bytes.NewReader(first.Bytes()), p.First.Freeze())); err != nil {
 		return err
 	}
@@ -130,15 +122,14 @@ func withoutEviction(snapshot []byte) []byte {
 	return again.Bytes()
 }
 
-// NewKey returns an unused idempotency key.
 func (p *twins[M]) NewKey() (k inventory.Key) {
 	p.Keys++
 	binary.BigEndian.PutUint32(k.Hash[:], p.Keys)
 	return k
 }
 
-// PutChart stores a chart with one row of seats and areas of these capacities, and its plan. originalSeats is 0 for a new event. For
-// a change of chart, it is how many seats the event began with.
+// PutChart stores a chart with one row of seats and areas of these capacities, and its plan. originalSeats is how many seats the
+// event began with, or 0 for a new event.
 func (p *twins[M]) PutChart(now int64, seats, originalSeats uint32, capacities ...uint32) (chart, plan [32]byte, err error) {
 	spec := seating.PlanSpec{Categories: 1, Sections: 1}
 	for _, n := range capacities {
@@ -155,7 +146,7 @@ func (p *twins[M]) PutChart(now int64, seats, originalSeats uint32, capacities .
 	return p.putPlan(now, fmt.Append(nil, "chart ", seats, capacities), &spec)
 }
 
-// putPlan stores a chart, for which any distinct text will do, and its seating plan. Each fits one chunk, and is known by its hash.
+// putPlan stores a chart, for which any distinct text will do, and its plan. Each must fit one chunk.
 func (p *twins[M]) putPlan(now int64, text []byte, spec *seating.PlanSpec) (chart, plan [32]byte, err error) {
 	seats := uint32(len(spec.Seats))
 	var sums [2][32]byte

@@ -12,25 +12,20 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This is the model of what venues own, and of their quotas. The directory (group 0) records charts, drafts and events, and group 1 runs
-// the events. A caller's "scope" lists the venues that its API key may act for; an empty scope allows all venues.
-
 var (
-	venueIDs = []string{"a", "a.b", "c", "d"}
-	// callerScopes are the scopes of the callers. The first has all venues.
+	venueIDs     = []string{"a", "a.b", "c", "d"}
 	callerScopes = []directory.Scope{nil, {"a"}, {"a.b"}, {"c", "d"}}
 
-	// chartVenues maps each chart id to the venue that owns it.
 	chartVenues = map[string]string{"a": "a", "a.x": "a", "a.b": "a.b", "a.b.x": "a.b", "c": "c"}
 )
 
-// The two groups of a Venues run.
 const (
 	directoryGroup = 0
 	eventsGroup    = 1
 )
 
-// Venues is one test run of the ownership and quotas of charts, drafts and events: a directory, one group, and their model.
+// Venues tests the ownership and quotas of charts, drafts and events, with the directory and one group. Creations and deletions
+// take several steps, with other commands in between, and old commands arrive again at any time.
 type Venues struct {
 	property.Dice
 	replicas [2]*twins[machine.Machine] // by group
@@ -44,11 +39,11 @@ type Venues struct {
 	all       []*venueEvent                  // all events, including deleted ones
 	limits    map[string]directory.Amounts   // the quotas that were set, by venue
 	created   byte                           // counts the attempts to create an event, to give each its own epoch and secret
-	Seen      property.Tally                 // the cases that the run has reached
+	Seen      property.Tally
 }
 
-// venueEvent is the model of one event. The directory first assigns the event to a group, the group creates it, and the directory
-// activates it. To end it, the group deletes it, and the directory removes it.
+// venueEvent is assigned by the directory, created by its group, and activated by the directory. At its end the group deletes it,
+// and the directory removes it.
 type venueEvent struct {
 	assignment directory.PlaceEvent
 	venue      string
@@ -56,14 +51,13 @@ type venueEvent struct {
 	no         uint32      // its number in its group
 	series     *venueEvent // the first event of its series
 	seats      int64       // counted against the quota, including seats reserved for a change
-	inGroup    bool        // the group has created it
-	active     bool        // the directory has activated it
+	inGroup    bool
+	active     bool
 	booked     bool
-	deleted    bool  // the group has deleted it
+	deleted    bool
 	removedAt  int64 // when the directory removed it, or 0
 }
 
-// NewVenues returns an empty cluster, except for an API key of the venue a.b.
 func NewVenues(d property.Dice) (*Venues, error) {
 	w := &Venues{
 		Dice: d, now: 1_800_000_000_000, Seen: make(property.Tally),
@@ -82,7 +76,6 @@ func (w *Venues) directory() *directory.Directory {
 }
 func (w *Venues) group() *machine.Seats { return w.replicas[eventsGroup].First.(*machine.Seats) }
 
-// expect applies a command to both replicas of a group. It must be rejected with want, or succeed if that is nil.
 func (w *Venues) expect(group int, want error, c command.Command) (shard.Result, error) {
 	if want != nil {
 		w.Seen[want.Error()]++
@@ -90,12 +83,10 @@ func (w *Venues) expect(group int, want error, c command.Command) (shard.Result,
 	return w.replicas[group].Expect(w.now, want, c)
 }
 
-// restart replaces the second replicas by ones that were restored from their snapshots.
 func (w *Venues) restart() error {
 	return errors.Join(w.replicas[directoryGroup].Restart(), w.replicas[eventsGroup].Restart())
 }
 
-// used returns the events, seats, versions of charts and drafts that a venue has.
 func (w *Venues) used(venue string) (n directory.Amounts) {
 	for _, e := range w.events {
 		if e.venue == venue {
@@ -117,13 +108,13 @@ func (w *Venues) used(venue string) (n directory.Amounts) {
 	return n
 }
 
-// exceeds returns ErrQuotaExceeded if a caller with the scope by may not add more of resource r to a venue.
+// exceeds returns ErrQuotaExceeded if a caller with the scope by may not add more of r to a venue.
 func (w *Venues) exceeds(venue string, by directory.Scope, r directory.Resource, more int64) error {
 	limit := w.limit(venue, r)
 	total := w.used(venue)[r] + more
 
-	// A venue without a limit of its own gets the default limit. A caller that may act for all venues is exempt from it. For any other
-	// caller, the default covers the sum over all of the caller's venues that have no limit of their own.
+	// A caller with all venues is exempt from the default limit. For other callers, the default covers the sum over all their
+	// venues that have no limit of their own.
 	if limit == directory.Default {
 		limit = directory.Defaults[r]
 		if len(by) == 0 {
@@ -149,14 +140,12 @@ func (w *Venues) limit(venue string, r directory.Resource) int64 {
 	return directory.Default
 }
 
-// Verify compares the replicas with each other and with the model.
 func (w *Venues) Verify() error {
 	if err := errors.Join(w.replicas[directoryGroup].Check(), w.replicas[eventsGroup].Check()); err != nil {
 		return err
 	}
 	d := w.directory()
 
-	// Compare what each venue uses of its quotas.
 	for _, venue := range venueIDs {
 		got, _ := d.Usage(venue, nil)
 		want := w.used(venue)
@@ -165,7 +154,6 @@ func (w *Venues) Verify() error {
 		}
 	}
 
-	// Each listed event must have its chart, be as far in its creation as the model says, and be in the right series.
 	for id, e := range w.events {
 		if d.Chart(e.assignment.Create.Chart) == nil {
 			return fmt.Errorf("%s has lost its chart", id)
@@ -189,5 +177,4 @@ func (w *Venues) Verify() error {
 	return w.verifyDrafts()
 }
 
-// Thaw implements property.Run.
 func (w *Venues) Thaw() error { return w.restart() }
