@@ -8,15 +8,14 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// A span has a calendar entry for each run of consecutive nights, and any other order has one for each event. An entry stays in the
-// buyer's calendar until a file replaces or cancels it under the same id. So the mail log lists the entries that a span has had, and each
-// message uses them again, in that order, for whichever runs there are now.
+// A span has a calendar entry for each run of consecutive nights, and any other order one for each event. An entry stays in the
+// buyer's calendar until a file replaces or cancels it under the same id. So the mail log lists the entries that a span has had,
+// and each message reuses them in that order.
 //
 // In the log, 0 stands for mail.SpanEntry, and n for the id of the booking's nth event.
 
 const spanEntry = 0
 
-// addCalendar finds the gaps of a span, and names its calendar entries.
 func (b *booking) addCalendar(ctx context.Context) (err error) {
 	if err := b.markGaps(ctx); err != nil {
 		return err
@@ -42,7 +41,7 @@ func (b *booking) addCalendar(ctx context.Context) (err error) {
 	return nil
 }
 
-// markGaps sets AfterGap. An exchange or a change of a stay can give a booking nights that are far from its others.
+// markGaps sets AfterGap. An exchange or a change of a stay can add nights far from the others.
 func (b *booking) markGaps(ctx context.Context) error {
 	events := b.order.Events
 	first := b.order.ByDate()[0].EventID

@@ -18,23 +18,20 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file sends the mail that a person has just asked for and is waiting for: confirmation codes, sign-in links and links to their
-// orders. Such mail is useless after minutes, so it bypasses the log and waits in this node's memory.
-
 const (
 	maxDirect = 10_000 // messages that wait on one node
-	// Once maxDirect messages wait, only venues with fewer than directReserve messages may add more, up to twice maxDirect in all.
+	// Past maxDirect, only venues with fewer than directReserve messages may add more.
 	directReserve = 100
-	directSenders = 8               // goroutines that send at once
-	directTries   = 3               // attempts for each message
-	directBackoff = 2 * time.Second // between two attempts
+	directSenders = 8
+	directTries   = 3
+	directBackoff = 2 * time.Second
 	directLife    = 5 * time.Minute // after which the person has given up, or has asked again
 )
 
-// Compose writes a message at its turn. It returns nil if there is nothing to send.
+// Compose writes a message at its turn, or returns nil if there is nothing to send.
 type Compose = func(context.Context) (*mail.Message, error)
 
-// directQueue holds the messages that people have just asked this node for. A crash loses them.
+// directQueue holds the codes and links that people have just asked this node for. A crash loses them.
 type directQueue struct {
 	mu      sync.Mutex
 	waiting webhooks.Turns[directMessage]
@@ -46,8 +43,8 @@ type directMessage struct {
 	deadline time.Duration // by Jobs.Now
 }
 
-// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Venues take
-// turns, so that one venue cannot delay the others. For a link that is sent to staff, venue is empty. The error is mail.ErrOff or
+// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Venues
+// take turns, so that one venue cannot delay the others. venue is empty for a link to staff. The error is mail.ErrOff or
 // outcome.ErrOverload.
 func (s *Service) Post(venue string, compose Compose) error {
 	if s.Send == nil {
@@ -67,7 +64,7 @@ func (s *Service) Post(venue string, compose Compose) error {
 	return nil
 }
 
-// hasRoomFor reports whether a venue may add a message. The caller holds mu.
+// hasRoomFor needs mu held.
 func (q *directQueue) hasRoomFor(venue string) bool {
 	if q.waiting.Len() < maxDirect {
 		return true
@@ -75,7 +72,6 @@ func (q *directQueue) hasRoomFor(venue string) bool {
 	return q.waiting.Len() < 2*maxDirect && q.waiting.LenOf(venue) < directReserve
 }
 
-// next returns the next message to send. If there is none, it returns false, and the sender must end.
 func (q *directQueue) next() (m directMessage, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -95,7 +91,6 @@ func (s *Service) sendWaiting() {
 	}
 }
 
-// sendDirect composes a message and sends it, with a few retries unless the mail server rejects it permanently.
 func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	if s.Jobs.Now() > d.deadline {
 		return errors.New("it has waited too long for the mail server")
@@ -121,11 +116,10 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	}
 }
 
-// maxOrderLinks is how many orders one message lists.
 const maxOrderLinks = 50
 
-// OrderLinks returns the message for a person who has asked for links to their orders. found holds the results of the search. A booking
-// is listed if its address is q.Email and it has tickets for a coming event. The message is nil if no booking qualifies.
+// OrderLinks lists the bookings among found that have the address q.Email and tickets for a coming event. The message is nil if
+// there are none.
 func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []records.Ref) (_ *mail.Message, err error) {
 	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
 	ctx = replicas.OneRead(ctx)
@@ -134,14 +128,13 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 		if err != nil {
 			return nil, err
 		}
-		if b == nil { // the buyer gets no mail
+		if b == nil {
 			continue
 		}
-		if b.over || b.content.Tickets == 0 { // no ticket is left for a coming event
+		if b.over || b.content.Tickets == 0 {
 			continue
 		}
-		// The search may also have found bookings with a similar address. A link opens the order, so compare the address again, ignoring
-		// only letter case.
+		// The search also finds similar addresses. A link opens the order, so only letter case may differ.
 		if b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}

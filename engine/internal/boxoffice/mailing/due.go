@@ -24,16 +24,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides whether the buyer of a booking must be sent a message, and of which kind. A booking's "mail log" stores hashes of
-// what the buyer was last told: the address, the tickets and the dates. A message is due while the booking's present hashes, its
-// "content", differ from those, or its money does (money.go). "Resends" counts how often staff have asked to send the tickets
-// again.
-//
-// A booking over several events has a "part" in each. If the events are in one series, they are its "nights", and each night is also
-// compared by itself.
-
-// baseline is the kind of a log entry without a message. The buyer of an imported booking has heard of it from the earlier system,
-// and gets mail only about later changes.
+// baseline is the kind of a log entry without a message. The buyer of an imported booking gets mail only about later changes.
 const baseline mail.Kind = ""
 
 // loggedKinds lists the kinds by their numbers in mail logs, which must never change.
@@ -48,12 +39,11 @@ func kindOf(number uint8) mail.Kind {
 	return loggedKinds[number]
 }
 
-// booking is a booking whose buyer gets mail.
 type booking struct {
 	records.Ref
-	stored  boxoffice.OrderInfo     // the buyer's name, address and language, as the shop has stored them
-	log     boxoffice.MailLog       // the messages so far
-	order   mail.Order              // the booking as a message shows it
+	stored  boxoffice.OrderInfo
+	log     boxoffice.MailLog
+	order   mail.Order
 	content boxoffice.MailContent   // the hashes of a message that would be written now
 	over    bool                    // all its events have ended
 	first   mail.Kind               // the kind of its first message, if it has valid tickets then
@@ -68,12 +58,10 @@ type booking struct {
 	entries []byte         // the calendar entries of a span: see calendar.go
 }
 
-// linkSubject returns what the link to the order depends on, so that an old link stops working when the address changes or the tickets
-// are reissued.
+// linkSubject makes an old link stop working when the address changes or the tickets are reissued.
 func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
-// isFollowed reports whether the buyer of booking n gets mail. The order must have an address. A booking over several events gets its
-// mail through its first part, so the result is false for the later parts, which BookingIsShown rejects.
+// isFollowed reports whether the buyer of booking n gets mail. A bundle gets it through its first part only.
 func isFollowed(v txn.View, n uint32) bool {
 	if v.Settings.IsStock() || !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
@@ -84,7 +72,7 @@ func isFollowed(v txn.View, n uint32) bool {
 		return true
 	}
 
-	// A buyer who has had mail before, or has renewed a season ticket, keeps getting mail unless the event sends none at all.
+	// A buyer who has had mail, or has renewed a season ticket, keeps getting mail unless the event sends none.
 	expectsMail := !log.IsZero() || v.Office.RenewalOfBooking(v.No, n) != nil
 	if expectsMail && v.Settings.MailTo != eventspec.MailToNobody {
 		return true
@@ -92,17 +80,16 @@ func isFollowed(v txn.View, n uint32) bool {
 	return getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
 }
 
-// These are the values for the parameter signed of read.
 const (
 	withQRCodes    = true
 	withoutQRCodes = false
 )
 
-// read loads a booking for its mail, or returns nil if its buyer gets none. With signed, the tickets get their QR codes.
+// read returns nil if the booking's buyer gets no mail.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
 	b := &booking{Ref: ref, readAt: s.Wall()}
 
-	// Read twice: first without waiting, which rules most bookings out cheaply, and then as fresh as ctx asks.
+	// A first read without waiting rules most bookings out cheaply.
 	followed := false
 	var position uint64
 	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
@@ -128,7 +115,7 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	}
 	b.content = contentOf(&b.order, b.stored.Email, b.log.Resends)
 	b.order.Sequence = int(b.log.Accepted)
-	// So far, b.over describes only the first event. The booking is over only if its other events have ended too.
+	// So far, b.over describes only the first event.
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	b.compareNights(s.Wall())
 	if s.Catalog.Replicas.Supports(shard.RefundMailVersion) {
@@ -142,8 +129,8 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	return b, nil
 }
 
-// readOrder sets the order of a booking. That takes several reads, so it begins again if a resale, an exchange or a cancellation
-// has come between them. The message would otherwise describe a state that the booking never had. The error may be a *pausedError.
+// readOrder takes several reads, and begins again if the booking changes between them. The message would otherwise describe a
+// state that it never had. The error may be a *pausedError.
 //
 // position is where the feed had the booking before any other group was read. A call that changes other groups moves it before it
 // resumes the mail, so a new position means that this node's replicas of those groups may lack some of that call.
@@ -171,9 +158,8 @@ func (s *Service) readOrder(ctx context.Context, b *booking, position uint64, si
 	}
 }
 
-// firstKind returns the kind of the first message about booking n. A booking that Usher has sold begins with its tickets. Nothing records
-// what the buyer of an imported booking was told, so firstKind looks for a change since the import: seats that were cancelled ("trimmed")
-// or moved, or an event whose date no longer matches its id. Without such a change, no message is needed.
+// firstKind returns the kind of a booking's first message. Nothing records what the buyer of an imported booking was told, so
+// only a change since the import needs one.
 func firstKind(v txn.View, n uint32) mail.Kind {
 	switch b := v.Inventory().Booking(n); {
 	case !v.Office.Order(v.No, n).Imported:
@@ -232,10 +218,9 @@ func hash(texts ...string) uint64 {
 	return binary.BigEndian.Uint64(sum[:]) | 1
 }
 
-// isDue reports whether the buyer has yet to be told something.
 func (b *booking) isDue() bool { return b.hasTicketNews() || b.hasMoneyNews() }
 
-// hasTicketNews reports whether the tickets or dates need a message. After the event, only a resend or a cancellation does.
+// hasTicketNews is true after the event only for a resend or a cancellation.
 func (b *booking) hasTicketNews() bool {
 	told, _ := b.log.Told()
 	if b.news != nil && *b.news == (nightNews{}) { // the nights were compared, and none has news
@@ -252,30 +237,27 @@ func (b *booking) hasTicketNews() bool {
 	return staffResent || lostAllTickets
 }
 
-// wasRejected reports whether the mail server has rejected the message that is due.
 func (b *booking) wasRejected() bool {
 	last := b.log.Rejected()
 	return last != nil && last.Content == b.content
 }
 
-// floods reports whether a booking has caused too much mail: its mail log is full of messages from the last 24 hours, and staff have not
-// caused this message. The limit exists because a buyer can change an order without end by returning a ticket and taking it back, and
-// may have typed a stranger's address. now is the time of the Raft log, in unix ms.
+// floods reports whether the mail log is full of messages from the last 24 hours. A buyer can return a ticket and take it back
+// without end, and may have typed a stranger's address. now is the Raft log's time, in unix ms.
 func (b *booking) floods(now int64) bool {
 	isFilledToday := len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds()
 	return isFilledToday && !b.isFromStaff()
 }
 
-// isFromStaff reports whether staff have asked for the message that is due, or have reissued tickets since the last one. No limit may
-// defer it then: a reissue ends the last message's link too, and so leaves the buyer no other way to the new tickets.
+// isFromStaff reports whether staff have asked for the message, or have reissued tickets since the last one. No limit may defer
+// it then: a reissue ends the last message's link, the buyer's only other way to the new tickets.
 func (b *booking) isFromStaff() bool {
 	told, _ := b.log.Told()
 	return b.content.Resends > told.Resends || b.reissues > b.log.Reissues
 }
 
-// kind returns the kind of the message that is due. A corrected time zone is a special case: the local date and time are the same, but
-// the calendar entries that came with the tickets are now wrong, so the tickets are sent again. An all-day event's entry has no time
-// zone, so it needs no message.
+// kind returns the kind of the message that is due. A corrected time zone makes the calendar entries wrong, so the tickets are
+// sent again. An all-day event's entry has no time zone.
 func (b *booking) kind() mail.Kind {
 	switch {
 	case !b.hasTicketNews():
@@ -290,15 +272,13 @@ func (b *booking) kind() mail.Kind {
 	return baseline
 }
 
-// onlyZoneChanged reports whether an event starts at another instant, but still at the local date and time that the buyer was told.
+// onlyZoneChanged reports whether an event starts at another instant, but at the local time that the buyer was told.
 func (b *booking) onlyZoneChanged() bool {
 	return b.kindOfChange() == mail.EventPostponed && b.log.LocalDates == localDatesOf(&b.order)
 }
 
-// kindOfChange returns the kind that follows from the hashes of the tickets and of the instants at which the events start.
-// If several things have changed, the first case that applies wins. The loss of all tickets comes first. A buyer who has had no message
-// gets the booking's first kind, and a new address gets the tickets. If both tickets and dates differ and an event is cancelled, the
-// cancellation is taken to be the cause. If nothing differs, staff have asked to resend the tickets.
+// kindOfChange takes the first case that applies. If both tickets and dates differ and an event is cancelled, the cancellation is
+// taken to be the cause. If nothing differs, staff have asked for a resend.
 func (b *booking) kindOfChange() mail.Kind {
 	current := b.content
 	told, wasToldBefore := b.log.Told()

@@ -24,13 +24,6 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file writes the mail that follows from news of an event in the "feed", the ordered list of the changes of bookings and events.
-// Three kinds of news go to one person: an offer from the waiting list, a turn in a ballot, and a renewal of a season ticket. The feed
-// entry's field About then holds the number of the offer's party, the admission or the renewal.
-//
-// Other news, such as a postponement, can concern every booking, so queueAffected puts those bookings back into the feed.
-
-// DescribeEvent returns an event in the form in which messages show it, without tickets.
 func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err error) {
 	if err = txn.Read(ctx, ref, func(v txn.View) error {
 		c := v.Office.Cancellation(v.No)
@@ -46,7 +39,6 @@ func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err 
 	return ev, err
 }
 
-// AboutEvent returns a message that has an event and its venue.
 func AboutEvent(ctx context.Context, ref *catalog.Event, kind mail.Kind) (*mail.Message, error) {
 	ev, err := DescribeEvent(ctx, ref)
 	m := &mail.Message{Kind: kind, Event: &ev}
@@ -56,8 +48,7 @@ func AboutEvent(ctx context.Context, ref *catalog.Event, kind mail.Kind) (*mail.
 	return m, err
 }
 
-// offer returns the message for a party, which is one entry of a waiting list. It returns nil if the party's offer has ended, or if the
-// party gets no mail.
+// offer returns the message for a party on a waiting list, or nil if none is due.
 func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks.Entry) (*webhooks.Message, error) {
 	var party boxoffice.Party
 	due := false
@@ -75,7 +66,6 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks
 	m.ExpiresAt = time.UnixMilli(party.Expires).In(m.Event.StartsAt.Location())
 	m.Quantity = int(party.Wish.Quantity)
 	m.TypesDropped = party.TypesLost
-	// Only a guest, a buyer without an account, needs a link. The link contains the public id of the party.
 	if err == nil && guests.IsHolder(party.Holder) { // a shop's buyer signs in at the shop
 		ciphers := ref.Ciphers.At(party.FirstHold, party.Salt)
 		m.Link, err = s.Link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, party.Number), m.To)
@@ -86,15 +76,14 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks
 	return s.unlogged(entry, m, party.Mark), nil
 }
 
-// Turn is a waiting room's admission of a buyer who has left an address. In a ballot, buyers have an hour or more to use their admission,
-// so they are told by mail.
+// Turn is the admission of a buyer who has left an address. In a ballot, buyers have an hour or more to use it, so they are told
+// by mail.
 type Turn struct {
 	Ticket, Holder string
 	Mark           network.Mark
 	Message        *mail.Message // without ID and Link
 }
 
-// turn returns the message for an entrant of a ballot, or nil if the admission has ended or the entrant gets no mail.
 func (s *Service) turn(ctx context.Context, ref *catalog.Event, entry *webhooks.Entry) (*webhooks.Message, error) {
 	admission, err := s.Turn(ctx, ref, entry.About)
 	if err != nil || admission == nil {
@@ -116,7 +105,6 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, entry *webhooks.
 	return s.unlogged(entry, admission.Message, admission.Mark), nil
 }
 
-// renewal returns the message about a renewal, or nil if none is due. f.About holds the renewal's number plus the offset RenewalSubject.
 func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
 	m, err := s.renewalOffer(ctx, ref, f.About-boxoffice.RenewalSubject)
 	if m == nil || err != nil {
@@ -126,7 +114,6 @@ func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.E
 	return s.unlogged(f, m, noGuest), nil
 }
 
-// renewalOffer returns the message that offers renewal n to its subscriber, or nil if none is due.
 func (s *Service) renewalOffer(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error) {
 	stored, campaign, err := renewals.Find(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.Renewal(n) })
 	if err != nil || stored.Status != boxoffice.RenewalHeld {
@@ -159,16 +146,14 @@ func (s *Service) renewalOffer(ctx context.Context, ref *catalog.Event, n uint32
 	return message, err
 }
 
-// unlogged prepares the message for an offer, a turn or a renewal. These are not about a booking, so no mail log records them. Mail that
-// a guest causes without paying is limited for each IP network. by is the "mark" that identifies that network, or 0 if no guest has asked
-// for the message.
+// unlogged prepares a message that is not about a booking, so no mail log records it. by is 0 if no guest has caused it.
 func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message, by network.Mark) *webhooks.Message {
 	m.ID = strings.ReplaceAll(f.ID(), "_", "")
 	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.sendCounted(ctx, m, by) }}
 }
 
-// queueAffected puts an event's bookings into the feed again if the change of the event at feed position seq has made a message due
-// for them. It is safe to repeat. It works in batches, and reports a halted group only after it has done all of them.
+// queueAffected puts an event's bookings into the feed again if the event's change at feed position seq has made a message due.
+// It is safe to repeat, and reports a halted group only at the end.
 func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uint64) (failed error) {
 	for n, more := uint32(1), true; more; {
 		var candidates []uint32
@@ -181,7 +166,7 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 			}
 			more = n <= e.Bookings()
 			if v.Office.Cancellation(v.No).Refund {
-				// The event was cancelled with refunds. Each booking is about to be cancelled too, which puts it into the feed anyway.
+				// Each booking is about to be cancelled, which puts it into the feed anyway.
 				candidates = nil
 				more = false
 			}
@@ -190,7 +175,6 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 			return err
 		}
 
-		// Skip the bookings whose last message already had the event as it is now.
 		candidates = slices.DeleteFunc(candidates, func(n uint32) bool { return knowsNight(ctx, ref, n) })
 		if err := s.queueIfDue(ctx, ref, candidates); errors.Is(err, outcome.ErrHalted) {
 			failed = err
@@ -201,7 +185,6 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 	return failed
 }
 
-// mayBeAffected reports whether booking n may need a message about the change of its event at feed position seq.
 func mayBeAffected(v txn.View, n uint32, seq uint64) bool {
 	b := v.Inventory().Booking(n)
 	if b.State != inventory.BookingBooked {
@@ -210,13 +193,12 @@ func mayBeAffected(v txn.View, n uint32, seq uint64) bool {
 	if records.IsLaterPart(v.Seats(), v.No, n) { // only the first part tells whether the buyer gets mail
 		return true
 	}
-	// A booking that has changed after seq is later in the feed already, and needs no new entry. isFollowed checks that the buyer gets
-	// mail.
+	// A booking that has changed after seq is later in the feed already.
 	return b.Seq < seq && isFollowed(v, n)
 }
 
-// queueIfDue puts the given bookings of an event into the feed if a message is due for them. A multi-event booking is queued under its
-// first event. If some bookings have a part in a halted group, it queues the others before it fails.
+// queueIfDue puts the bookings with a message due into the feed, a bundle under its first event. If some have a part in a halted
+// group, it queues the others before it fails.
 func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []uint32) (halted error) {
 	var due []records.Ref
 	for _, n := range numbers {
@@ -234,7 +216,7 @@ func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []
 			due = append(due, whole)
 		}
 	}
-	for len(due) > 0 { // one command for each first event
+	for len(due) > 0 {
 		first := due[0].Event
 		cmd := &boxoffice.QueueMail{Event: first.No}
 		for _, b := range due {

@@ -1,12 +1,12 @@
 // Package mailing decides which mail is due, and hands it to the engine's mail.Sender.
 //
-// No message is stored. A booking's mail log has hashes of what its buyer was last told, and a message is due while the booking differs
-// from them (due.go). The outbox of package webhooks asks about each booking that appears in the feed, and retries. This has three
-// effects. Several quick changes cause only one message. A restored cluster does not repeat the mail that its backup records as sent. And
-// an erased order gets no mail.
+// No message is stored. A booking's mail log has hashes of what its buyer was last told, and a message is due while the booking
+// differs from them (due.go). The outbox of package webhooks asks about each booking that appears in the feed, and retries. So
+// several quick changes cause one message, a restored cluster does not repeat the mail that its backup records as sent, and an
+// erased order gets no mail.
 //
-// Codes and sign-in links are useless after minutes, and anybody can ask for them, so they bypass the log (direct.go).
-// All mail that a visitor causes without paying counts against the visitor's network (count.go).
+// Codes and sign-in links are useless after minutes, and anybody can ask for them, so they bypass the log (direct.go). All mail
+// that a visitor causes without paying counts against the visitor's network (count.go).
 package mailing
 
 import (
@@ -33,9 +33,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file turns entries of the feed into mail. The feed lists each change of a booking, and each piece of "news" about an event, such
-// as a postponement or an offer from the waiting list.
-
 const (
 	// sendTimeout includes the wait for a connection. It is long because a message that is cut off may arrive twice.
 	sendTimeout = 10 * time.Minute
@@ -43,32 +40,29 @@ const (
 	giveUpAfter = 7 * 24 * time.Hour // for a deferred message about an event that has ended
 )
 
-// Service sends the mail of an engine.
 type Service struct {
 	Catalog *catalog.Catalog
 	Jobs    *jobs.Runner
 	Logger  *slog.Logger
 	Wall    func() time.Time
-	Limits  guest.MailLimits // see count.go
-	// Send hands a message to the mail server. It is nil if the engine sends no mail.
+	Limits  guest.MailLimits
+	// Send is nil if the engine sends no mail.
 	Send func(context.Context, *mail.Message) error
-	// Order returns a booking's ids, money, events and tickets, and its ledger, which may be nil. The tickets have QR codes only if
-	// signed is true.
+	// Order returns a booking as a message shows it, and its ledger, which may be nil. signed adds the QR codes.
 	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, *ledger.Ledger, error)
 	// Turn returns the admission that an entry of the feed is about, or nil if it has ended.
-	Turn func(ctx context.Context, ref *catalog.Event, about uint32) (*Turn, error)
-	// Renewals describes the renewals that are offered to subscribers.
+	Turn     func(ctx context.Context, ref *catalog.Event, about uint32) (*Turn, error)
 	Renewals *renewals.Reporter
 
-	direct directQueue            // the codes and links that wait to be sent
+	direct directQueue
 	runs   webhooks.RejectionRuns // detects that the mail server rejects many messages in a row
 }
 
-// compose returns the mail that is due for an entry of the feed, or nil if there is none. The error may be a *pausedError.
+// compose returns nil if no mail is due. The error may be a *pausedError.
 func (s *Service) compose(ctx context.Context, entry *webhooks.Entry) (*webhooks.Message, error) {
 	// Most entries need no mail. Rule them out under one lock, without waiting for the leader.
 	var relevant, laterPart bool
-	// Pin loads an evicted event and keeps it in memory, so that it is not parsed under the lock.
+	// Load an evicted event first, so that it is not parsed under the lock.
 	defer s.Catalog.Replicas.Reader(entry.Group).Pin(entry.Event)()
 	if err := s.Catalog.Replicas.Reader(entry.Group).ViewOffice(func(o *boxoffice.Office) {
 		relevant, laterPart = classify(o, entry)
@@ -76,7 +70,6 @@ func (s *Service) compose(ctx context.Context, entry *webhooks.Entry) (*webhooks
 		return nil, err
 	}
 
-	// Write the message that belongs to the entry's kind.
 	ref, err := s.Catalog.ByNumber(ctx, entry.Group, entry.Event)
 	// A replica that is behind, or a leader that was deposed, would send old news or send them twice.
 	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
@@ -99,8 +92,7 @@ func (s *Service) compose(ctx context.Context, entry *webhooks.Entry) (*webhooks
 	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: entry.Booking}, entry)
 }
 
-// classify reports whether an entry of the feed may need mail, and whether it is about a later part of a booking. A booking over several
-// events has a record, or "part", in each. Only the first part is shown to callers and stores the order.
+// classify reports whether an entry may need mail, and whether it is about a bundle's later part, which has no order.
 func classify(o *boxoffice.Office, entry *webhooks.Entry) (relevant, laterPart bool) {
 	seats := o.Seats()
 	switch {
@@ -114,15 +106,12 @@ func classify(o *boxoffice.Office, entry *webhooks.Entry) (relevant, laterPart b
 		return o.Order(entry.Event, entry.Booking).Email != "", false
 	}
 
-	// A change of a later part normally puts the first part into the feed too. The exceptions are tickets that another Raft group has
-	// reissued or checked in, so only those changes need attention here.
+	// A change of a later part puts the first part into the feed too, unless another group has reissued or checked in its tickets.
 	laterPart = records.IsLaterPart(seats, entry.Event, entry.Booking)
 	isReissueOrCheckin := entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn
 	return laterPart && isReissueOrCheckin, laterPart
 }
 
-// getsMail reports whether an event's settings give mail to a holder, the owner of a hold or a booking. Unless the settings say everyone
-// or nobody, only guests get mail. Guests are the buyers without an account at a shop.
 func getsMail(ref *catalog.Event, holder string) bool {
 	switch ref.Settings.MailTo {
 	case eventspec.MailToEveryone:
@@ -133,7 +122,6 @@ func getsMail(ref *catalog.Event, holder string) bool {
 	return guests.IsHolder(holder)
 }
 
-// aboutBooking returns the message that is due for a booking, or nil. Sending the message also records it in the booking's mail log.
 func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webhooks.Entry) (*webhooks.Message, error) {
 	b, err := s.read(ctx, ref, withQRCodes)
 	if b == nil || !b.isDue() {
@@ -143,7 +131,6 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 		return nil, err
 	}
 	kind := b.kind()
-	// The kind "baseline" records the booking's state in its mail log without sending a message.
 	if kind == baseline {
 		return nil, s.note(ctx, b, kind, accepted)
 	}
@@ -158,9 +145,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 		return nil, err
 	}
 
-	// The outbox calls SendMail, which records the server's acceptance or rejection in the mail log.
 	return &webhooks.Message{ID: entry.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
-		// Defer the message if the booking's changes have filled its mail log within a day.
 		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(entry.Group).Now()) {
 			return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its booking has changed too often today"}
 		}
@@ -187,8 +172,8 @@ func (s *Service) send(ctx context.Context, m *mail.Message) error {
 // accepted is the reply that a mail log stores for a message that was not rejected.
 const accepted = 0
 
-// note adds a message to a booking's mail log. reply is the SMTP code of a rejection, or 0 if the message was accepted. A message that is
-// missing from the log would be sent again. So note retries until ctx ends, and makes one attempt even if ctx has already ended.
+// note logs a message with the SMTP code of its rejection, or 0. An unlogged message would be sent again, so note retries until
+// ctx ends, and makes one attempt even after that.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
 	cmd.LocalDates = localDatesOf(&b.order)
@@ -215,8 +200,7 @@ func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply in
 	}
 }
 
-// Link returns the signed token for a link in a message. id names what the link opens, such as a booking. The signature covers the
-// recipient's address, so the link stops working when that address changes.
+// Link returns the signed token for a link to id. It stops working when the recipient's address changes.
 func (s *Service) Link(ctx context.Context, id, email string) (string, error) {
 	secret, err := guests.EnsureSecret(ctx, s.Catalog.Replicas, s.Wall())
 	if err != nil {
@@ -273,7 +257,6 @@ func logEntry(m *boxoffice.Mail, bookingID, email string) mail.LogEntry {
 	return entry
 }
 
-// FailureStatus returns the status of a message that failed with an SMTP reply code.
 func FailureStatus(code int) mail.Status {
 	if webhooks.RetriesMail(code) {
 		return mail.Deferred

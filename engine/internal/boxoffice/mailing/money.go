@@ -10,11 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Money can move while the tickets stay as they are: staff pay a refund out, a provider refuses one, or a dispute ends. A booking's mail
-// log has a hash of the amounts in its last message, and a message of the kind RefundChanged is due once those are no longer true.
+// Money can move while the tickets stay, as when a provider refuses a refund. So a mail log has a hash of the amounts in its last
+// message, and RefundChanged is due once those are no longer true.
 
-// amounts is what a message says about an order's money, in minor units. A refund that was requested counts like one that was made,
-// since the message that announces it stays true when it arrives.
+// amounts is what a message says about an order's money, in minor units. A requested refund counts as made, since the message
+// that announces it stays true when it arrives.
 type amounts struct {
 	paid, refunded, onHold, refused, owed, chargedBack, kept int64
 	// promised means that an event's cancellation is about to refund more, so refunded is not final.
@@ -36,7 +36,7 @@ func minorUnits(m *payment.Money) int64 {
 	return m.Amount
 }
 
-// hash returns what a mail log stores, so what goes into it never changes.
+// hash is stored, so what goes into it never changes.
 func (a amounts) hash() uint64 {
 	if a.promised {
 		a.refunded = 0
@@ -62,7 +62,6 @@ func stillTrue(o *mail.Order) []amounts {
 	return all
 }
 
-// hasMoneyNews reports whether what the last message said about money is no longer true.
 func (b *booking) hasMoneyNews() bool {
 	switch {
 	case b.money == 0 || b.log.Accepted == 0 || b.money == b.log.Money:
@@ -76,9 +75,8 @@ func (b *booking) hasMoneyNews() bool {
 // recentRefund is long enough for the retries of a message during an outage of the mail server.
 const recentRefund = 3 * 24 * time.Hour
 
-// wasRefundedSinceMessage is for a last message from before shard.RefundMailVersion, whose amounts are unknown. It reports whether staff
-// have paid a refund out since then, or have refunded money that was kept. Only a recent refund counts: any later change of the event
-// would otherwise mail buyers about money that they got months ago.
+// wasRefundedSinceMessage is for a last message from before shard.RefundMailVersion, whose amounts are unknown. Only a recent
+// refund counts: any later change of the event would otherwise mail buyers about money that they got months ago.
 func (b *booking) wasRefundedSinceMessage() bool {
 	if b.ledger == nil {
 		return false

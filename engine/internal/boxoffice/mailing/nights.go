@@ -16,23 +16,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking can cover several events of one series, its "nights", which change independently. Its mail log, which records what the
-// buyer was last told, therefore also stores hashes for each night. This file computes and compares those hashes, so that a message is
-// only about the nights that differ.
-
 // part is what a booking has in one event, besides its tickets.
 type part struct {
-	forResale int    // how many tickets are listed for resale
-	resold    bool   // a listed ticket has been sold
-	exchanged bool   // the night was exchanged for another
-	endsAll   bool   // the event's cancellation cancels the whole booking
-	inSeries  bool   // the event is in the series of the booking's first event
-	stamp     uint32 // a hash of the event's chart, start and cancellation
-	reissues  uint32 // how often the tickets were reissued
+	forResale int
+	resold    bool // a listed ticket has been sold
+	exchanged bool
+	endsAll   bool // the event's cancellation cancels the whole booking
+	inSeries  bool // the event is in the series of the booking's first event
+	stamp     uint32
+	reissues  uint32
 	change    uint64 // the position of its last change in the feed
 }
 
-// readParts returns the parts of a booking by event id. The error may be a *pausedError.
+// readParts returns a booking's parts by event id. The error may be a *pausedError.
 func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) {
 	parts := make(map[string]part)
 	var paused error
@@ -43,8 +39,7 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
 		p.change = v.Inventory().Booking(n).Seq
 		p.reissues = v.Office.Reissues(v.No, n)
-		// A cancellation leaves the records of its listings open, so they count only while the night is booked. end is 0 until the night
-		// leaves the booking.
+		// A cancellation leaves its listings open, so they count only while the night is booked.
 		booked := end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
 		for _, r := range v.Office.Resales(v.No, n) {
 			if r.Status == boxoffice.ResaleOpen && booked && !v.Office.IsCancelled(v.No) {
@@ -63,20 +58,18 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 	return parts, cmp.Or(err, paused)
 }
 
-// stampOf hashes everything about an event that can make a message due: its chart, its start, and whether it is cancelled.
+// stampOf hashes everything about an event that can make a message due.
 func stampOf(v txn.View) uint32 {
 	return uint32(hash(v.ChartSHA, fmt.Sprint(v.Settings.StartsAt.Unix(), v.Office.IsCancelled(v.No))))
 }
 
-// knowsNight reports whether the buyer of booking record n has already been told the present chart, start and cancellation of the event
-// ref. If so, the caller skips the booking. A mere change of prices would otherwise make it read every season ticket with all its nights.
-// The result is false if the mail log has hashes for fewer than two nights.
+// knowsNight reports whether the buyer of record n was told the event's present stamp. Without this shortcut, a change of prices
+// would read every season ticket with all its nights.
 func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
-	// The mail log is stored with the booking's first record, which at.Event and at.Booking locate. at.Index is the index of this night
-	// in the booking.
+	// The mail log is stored with the booking's first record.
 	at, err := txn.Get(ctx, ref, func(v txn.View) (shard.Night, error) { return v.Seats().NightOf(v.No, n), nil })
 	if err != nil {
-		return false // the caller then reads the booking, and meets the error there
+		return false
 	}
 	defer ref.Replicas.Reader(ref.Group).Pin(at.Event)()
 	knows, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) {
@@ -87,8 +80,7 @@ func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	return knows
 }
 
-// addParts completes the order with the resales and exchanges of each part. It also sums up b.reissues and, if all events are in one
-// series, computes the hashes in b.nights. The hash of the passes, the codes that admit on all nights, is stored with the first night.
+// addParts completes the order from its parts. The hash of the passes is stored with the first night.
 func (b *booking) addParts(parts map[string]part) {
 	endsAll := false
 	inSeries := true
@@ -121,7 +113,6 @@ func (b *booking) addParts(parts map[string]part) {
 	}
 }
 
-// nightNews says what has changed in at least one night: its event was cancelled, its tickets differ, or its date has moved.
 type nightNews struct{ calledOff, tickets, date bool }
 
 func (n *nightNews) kind(hasTickets bool) mail.Kind {
@@ -136,13 +127,13 @@ func (n *nightNews) kind(hasTickets bool) mail.Kind {
 	return mail.EventPostponed
 }
 
-// compareNights compares each night with the mail log. It sets b.news to what has changed, and marks the other nights as Unchanged.
-// Once a night is over, only its cancellation is news.
+// compareNights compares each night with the mail log, so that a message is only about those that differ. Once a night is over,
+// only its cancellation is news.
 func (b *booking) compareNights(now time.Time) {
 	told, _ := b.log.Told()
-	// In two cases b.news stays nil, so that the booking is treated as a whole.
+	// A nil b.news treats the booking as a whole.
 	hasNightsToCompare := len(b.nights) >= 2 && len(b.log.Nights) > 0
-	needsAllTickets := told.Address != b.content.Address || told.Resends != b.content.Resends // a new address, or a request to resend
+	needsAllTickets := told.Address != b.content.Address || told.Resends != b.content.Resends
 	if !hasNightsToCompare || needsAllTickets {
 		return
 	}

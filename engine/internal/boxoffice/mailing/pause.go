@@ -27,7 +27,7 @@ func PauseBooking(ctx context.Context, whole records.Ref) (resume func(), _ erro
 	return pause(ctx, whole.Event, bookingSubject(whole.Event, whole.Number))
 }
 
-// PauseSeries pauses the mail about bookings of several events that have a night in ref's series, until resume is called.
+// PauseSeries pauses the mail about bundles that have a night in ref's series.
 func PauseSeries(ctx context.Context, ref *catalog.Event) (resume func(), _ error) {
 	return pause(ctx, ref, seriesSubject(ref))
 }
@@ -40,7 +40,7 @@ func seriesSubject(ref *catalog.Event) uint64 {
 	return hash("series", ref.Settings.Series, fmt.Sprint(ref.SeriesNo))
 }
 
-// pause pauses a subject's mail in the group of ref. It does nothing until all nodes support that.
+// pause does nothing until all nodes support it.
 func pause(ctx context.Context, ref *catalog.Event, subject uint64) (resume func(), _ error) {
 	if !ref.Replicas.Supports(boxoffice.MailPauseVersion) {
 		return func() {}, nil
@@ -60,14 +60,12 @@ func pause(ctx context.Context, ref *catalog.Event, subject uint64) (resume func
 	return resume, nil
 }
 
-// pausedError means that a booking cannot be read for its mail, because a call is changing its events.
 type pausedError struct {
 	age time.Duration // of the pause
 }
 
 func (*pausedError) Error() string { return "usher: a call is still changing the booking's events" }
 
-// checkPauses returns a *pausedError if the booking record n, or its event's series, has a pause.
 func checkPauses(v txn.View, n uint32) error {
 	for _, subject := range []uint64{bookingSubject(v.Event, n), seriesSubject(v.Event)} {
 		if since, paused := v.Office.MailPausedSince(subject, v.Now); paused {
@@ -77,8 +75,7 @@ func checkPauses(v txn.View, n uint32) error {
 	return nil
 }
 
-// Message returns the mail that is due for an entry of the feed, or nil if there is none. The outbox of package webhooks calls it for
-// each entry. If the mail is paused for long, the message defers itself.
+// Message returns the mail that is due for an entry of the feed, or nil. If the mail is paused for long, the message defers itself.
 func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks.Message, error) {
 	for waited := time.Duration(0); ; {
 		message, err := s.compose(ctx, entry)

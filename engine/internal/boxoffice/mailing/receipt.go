@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// SetReceipt sets what was paid for an order and what comes back, each with its tax.
 func SetReceipt(o *mail.Order, l *ledger.Ledger) {
 	show := func(sum account.Sum) (*payment.Money, *tax.Breakdown) {
 		if sum.Amount <= 0 {

@@ -6,8 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// SetRefunds copies from a ledger what has become of the money of an order and of each of its events. disputed says whether a
-// chargeback is open.
+// SetRefunds copies the state of an order's money from a ledger. disputed says whether a chargeback is open.
 func SetRefunds(o *mail.Order, l *ledger.Ledger, disputed bool) {
 	unlessZero := func(amount int64) *payment.Money {
 		if amount == 0 {

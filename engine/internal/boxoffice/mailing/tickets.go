@@ -11,8 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// DescribeTicket converts a ticket, with the text of its QR code if it needs one. It replaces the names of the category, the section and
-// the area by those that buyers see.
+// DescribeTicket converts a ticket, with the names that buyers see. signed is the text of its QR code, if it needs one.
 func DescribeTicket(ref *catalog.Event, t tickets.Ticket, signed string) mail.Ticket {
 	out := mail.Ticket{
 		TicketID: t.TicketID, QRCode: signed, SeatID: t.SeatID, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,
@@ -38,7 +37,6 @@ func DescribeTicket(ref *catalog.Event, t tickets.Ticket, signed string) mail.Ti
 	return out
 }
 
-// DescribeHeld describes each place of a hold.
 func DescribeHeld(ref *catalog.Event, seats []uint32) (all []mail.Ticket) {
 	for _, seat := range seats {
 		count := uint32(1)
@@ -51,7 +49,6 @@ func DescribeHeld(ref *catalog.Event, seats []uint32) (all []mail.Ticket) {
 	return all
 }
 
-// DescribePackage adds the name that buyers see to that of a package.
 func DescribePackage(ref *catalog.Event, name string) mail.Package {
 	return mail.Package{Name: name, DisplayName: cmp.Or(ref.Settings.Packages[name].DisplayName, name)}
 }

@@ -13,17 +13,16 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Reporter describes single renewals, for staff, for mail and for the page that a subscriber's link opens.
+// Reporter describes single renewals.
 type Reporter struct {
 	Catalog *catalog.Catalog
-	// Link signs a link to the record with this id. The link works while the record has this subject.
+	// Link signs a link to id, which works while the record has this subject.
 	Link func(ctx context.Context, id, subject string) (string, error)
-	// AddHold adds the renewal's places to item, and either its booking or its active hold. ref is the event of that hold.
+	// AddHold adds the renewal's places to item, with its booking or its active hold. ref is that hold's event.
 	AddHold func(ctx context.Context, item *renewal.Item, ref *catalog.Event, stored *boxoffice.Renewal) error
 }
 
-// Item describes one renewal of group groupNo, and returns its subscriber. Only a caller with the permission access.Run gets the
-// subscriber's link.
+// Item describes a renewal and its subscriber. Only a caller with access.Run gets the link.
 func (r *Reporter) Item(ctx context.Context, groupNo int, stored *boxoffice.Renewal) (item renewal.Item, person Person, err error) {
 	person, err = PersonOf(ctx, r.Catalog, stored.From)
 	if err != nil {
@@ -51,7 +50,7 @@ func (r *Reporter) Item(ctx context.Context, groupNo int, stored *boxoffice.Rene
 	return item, person, err
 }
 
-// link returns a subscriber's link. It names the renewal's first hold, so it survives changes of seats and of the deadline.
+// link names the renewal's first hold, so it survives changes of seats and of the deadline.
 func (r *Reporter) link(ctx context.Context, groupNo int, stored *boxoffice.Renewal, subscriber *Person) (string, error) {
 	first, err := r.Catalog.ByNumber(ctx, groupNo, stored.FirstEvent)
 	if err != nil {
@@ -60,7 +59,7 @@ func (r *Reporter) link(ctx context.Context, groupNo int, stored *boxoffice.Rene
 	return r.Link(ctx, first.HoldID(stored.FirstHold), subscriber.LinkSubject())
 }
 
-// Find returns copies of the renewal that find returns and of its campaign, or guest.ErrLinkInvalid.
+// Find returns copies of a renewal and its campaign, or guest.ErrLinkInvalid.
 func Find(ctx context.Context, ref *catalog.Event, find func(*boxoffice.Office) *boxoffice.Renewal) (stored boxoffice.Renewal, campaign boxoffice.Campaign, err error) {
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		found := find(v.Office)

@@ -17,22 +17,15 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file holds last season's seats for its subscribers, in the background. A "campaign" is the stored request to do so for one
-// package, which is a set of events ("nights") sold together. Each time that staff start it is a "round". The group's leader holds
-// seats for a few subscribers per command, until the log shows every subscriber as settled.
-//
-// A subscriber is "settled" once a round has nothing more to do for them.
-
 const (
 	pollInterval = 250 * time.Millisecond
 	retryBackoff = 5 * time.Second
-	// seatsAtOnce is how many seats one command holds, over all nights. Applying it takes about a millisecond.
+	// seatsAtOnce is for one command, over all nights. Applying it takes about a millisecond.
 	seatsAtOnce = 512
 	// bytesAtOnce leaves room in a command for one more subscriber, and for the terms.
 	bytesAtOnce = boxoffice.MaxCommand / 4
 )
 
-// errStopped means that a round cannot be completed.
 var errStopped = errors.New("the deadline has passed, or the package is no longer on offer")
 
 // round is one attempt to complete a round of a campaign. It needs no cursor: the log knows who is settled.
@@ -43,7 +36,6 @@ type round struct {
 	number  uint32 // of the campaign
 }
 
-// Start starts the job that works on a group's campaigns during one term of its leader.
 func Start(term *jobs.Runner, c *catalog.Catalog, g int) {
 	retryAt := make(map[uint32]time.Duration)
 	term.Poll(pollInterval, func() (next time.Duration) {
@@ -68,7 +60,6 @@ func Start(term *jobs.Runner, c *catalog.Catalog, g int) {
 	})
 }
 
-// run completes the round, and records whether it is done or had to stop. After any other error the round is retried.
 func (r *round) run(ctx context.Context) error {
 	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
 	end := &boxoffice.Renew{Status: boxoffice.CampaignDone}
@@ -90,7 +81,6 @@ func (r *round) commit(ctx context.Context, cmd *boxoffice.Renew) error {
 	return err
 }
 
-// holdAll finds last season's subscribers, and holds seats for all that are not settled yet.
 func (r *round) holdAll(ctx context.Context) error {
 	p, err := r.findPackage(ctx)
 	if err != nil {
@@ -111,12 +101,11 @@ func (r *round) holdAll(ctx context.Context) error {
 	return err
 }
 
-// findPackage returns the new season's package, which it looks up through the first night that still exists. The error is errStopped
-// if no night is left, or if the deadline has passed.
+// findPackage returns errStopped if no night is left, or if the deadline has passed.
 func (r *round) findPackage(ctx context.Context) (*catalog.Package, error) {
 	for _, no := range r.Nights {
 		ref, err := r.catalog.ByNumber(ctx, r.group, no)
-		if errors.Is(err, shard.ErrUnknownEvent) { // deleted
+		if errors.Is(err, shard.ErrUnknownEvent) {
 			continue
 		} else if err != nil {
 			return nil, err
@@ -157,16 +146,13 @@ func (r *round) step(ctx context.Context, pkg *catalog.Package, left []*Subscrib
 		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{planned}}))
 	}
 
-	// Add two facts for each night: what its holds must record about the package, and the version of its settings that the plan is based
-	// on.
 	for i, ref := range pkg.Nights {
 		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, Package: pkg.Share(i)})
 	}
 	return left, r.commit(ctx, cmd)
 }
 
-// plan lists the places to hold for one subscriber. A place that the settings or the charts rule out gets a Reason. The state machine
-// later checks which seats are free.
+// plan gives a Reason to each place that the settings or the charts rule out. The state machine later checks which seats are free.
 func (r *round) plan(ctx context.Context, pkg *catalog.Package, sub *Subscriber) (boxoffice.Subscriber, error) {
 	person, err := PersonOf(ctx, r.catalog, sub.from)
 	planned := boxoffice.Subscriber{From: sub.from, Holder: []byte(person.Holder)}
@@ -193,9 +179,7 @@ func (r *round) plan(ctx context.Context, pkg *catalog.Package, sub *Subscriber)
 	return planned, err
 }
 
-// resolve looks one of last season's places up in the chart of each night. It sets a Reason if a night lacks the place, or if the
-// package does not sell it.
-// The result has one "code" for each night: the seat's number in that night's chart, or a standing area's number packed with a quantity.
+// resolve returns the code of one of last season's places in each night's chart, or a Reason.
 func resolve(pkg *catalog.Package, had place) (wanted boxoffice.WantedPlace) {
 	wanted.ID, wanted.InArea = had.id, had.inArea
 	for _, ref := range pkg.Nights {
@@ -213,7 +197,6 @@ func resolve(pkg *catalog.Package, had place) (wanted boxoffice.WantedPlace) {
 	return wanted
 }
 
-// codeIn returns the code of a place in a night's chart, and whether the chart has that place.
 func codeIn(ref *catalog.Event, p place) (code uint32, found bool) {
 	if p.inArea {
 		area, found := ref.Chart.FindArea(p.id)
@@ -229,8 +212,7 @@ func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
 	return m.ID, ""
 }
 
-// offersType reports whether all nights of a package sell a ticket type. Renewals come before the public sale, so a type whose sale has
-// yet to begin counts as sold.
+// offersType counts a ticket type whose sale has yet to begin, because renewals come before the public sale.
 func offersType(p *catalog.Package, name string, now int64) bool {
 	lacksType := func(ref *catalog.Event) bool {
 		_, known := ref.Settings.TicketTypes[name]

@@ -14,10 +14,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A renewal holds last season's seats for a subscriber. It stores no personal data, only a reference to last season's booking. This
-// file reads the subscriber's details from that booking.
-
-// Person is a subscriber's present details, as last season's booking stores them.
+// Person is a subscriber's present details, from last season's booking. A renewal itself stores no personal data.
 type Person struct {
 	records.Ref
 	boxoffice.Order
@@ -25,7 +22,6 @@ type Person struct {
 	Erased bool
 }
 
-// PersonOf reads last season's booking.
 func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (p Person, err error) {
 	p.Ref, err = recordOf(ctx, c, from)
 	if err != nil {
@@ -38,19 +34,18 @@ func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscripti
 		}
 		p.Order = v.Office.Order(v.No, p.Number).Order
 		p.Holder = b.Holder
-		// An erasure of the buyer's data replaces the holder id with a pseudonym.
 		_, p.Erased = group.PseudonymOf([]byte(p.Holder))
 		return nil
 	})
 	return p, err
 }
 
-// LinkSubject returns what the person's link depends on, so that it stops working when the address is corrected or erased.
+// LinkSubject makes the link stop working when the address is corrected or erased.
 func (p *Person) LinkSubject() string { return p.Holder + "\x00" + p.Email }
 
-// Complete fills in the name, address and language that the order of a renewed booking lacks, from the person's details. It changes
-// nothing and returns false in two cases: the person's data was erased, or the order has another address. Such an order may be somebody
-// else's, and an erasure of the person would not find the details that were copied to it.
+// Complete fills in the name, address and language that a renewed booking's order lacks. It does nothing and returns false if the
+// person was erased, or the order has another address. Such an order may be somebody else's, where an erasure of the person would
+// not find the copied details.
 func (p *Person) Complete(o *boxoffice.Order) bool {
 	otherAddress := o.Email != "" && p.Email != "" && mail.Mailbox(o.Email) != mail.Mailbox(p.Email)
 	if p.Erased || otherAddress {

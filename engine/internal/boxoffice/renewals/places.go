@@ -5,10 +5,6 @@ import (
 	"slices"
 )
 
-// This file decides which of last season's places each subscriber is offered for the new season. A ticket may have moved during the
-// season, so it prefers the place that it had on most nights (events). If two subscribers prefer one seat, the one who had it later
-// wins. assignPlaces is the entry point.
-
 // assignPlaces sets each subscriber's places. A seat that several subscribers want goes to the last one who had it.
 func assignPlaces(all []*Subscriber) {
 	var candidates []*candidate
@@ -23,7 +19,6 @@ func assignPlaces(all []*Subscriber) {
 		}
 	}
 
-	// Each candidate gets its first remaining choice. A candidate without one is reported as having lost its favorite seat.
 	for _, c := range candidates {
 		s := all[c.subscriber]
 		lost := placeToHold{place: c.favorite, lost: true}
@@ -31,7 +26,7 @@ func assignPlaces(all []*Subscriber) {
 		case len(c.choices) > 0:
 			s.places = append(s.places, placeToHold{place: c.choices[0].place})
 		case owners[lost.id].subscriber == c.subscriber: // another ticket of this subscriber has got the seat, so nothing is lost
-		case !slices.Contains(s.places, lost): // each lost seat is reported once
+		case !slices.Contains(s.places, lost):
 			s.places = append(s.places, lost)
 		}
 	}
@@ -43,17 +38,17 @@ type place struct {
 	inArea         bool
 }
 
-// stay records the nights on which a ticket had one place. Nights are indexes into the season's nights.
+// stay records the nights, by index in the season, on which a ticket had one place.
 type stay struct {
 	place
 	nights, last int // how many nights, and the last of them; both include nights offered for resale
-	// until is a score that decides between two subscribers who want one seat: the higher score wins. If night n is the last on which the
-	// subscriber kept the seat, the score is 2n+1. If the subscriber offered the seat for resale on all nights, the score is 2n, where n
-	// is the first of them. So on the same night, keeping a seat beats offering it for resale.
+	// until decides between two subscribers who want one seat: the higher wins. It is 2n+1 if n is the last night on which the
+	// subscriber kept the seat, or 2n if they offered it for resale on all nights from n. So on the same night, keeping a seat
+	// beats offering it.
 	until int
 }
 
-// note adds a night to a ticket's stays. kept is false if the subscriber has offered that night for resale.
+// note adds a night to a ticket's stays. kept is false if it was offered for resale.
 func (s *Subscriber) note(ticket, night int, p place, kept bool) {
 	for len(s.tickets) <= ticket {
 		s.tickets = append(s.tickets, nil)
@@ -71,16 +66,14 @@ func (s *Subscriber) note(ticket, night int, p place, kept bool) {
 	}
 }
 
-// placeToHold is the place that the new season offers in return for one of last season's tickets. If lost is set, the place is only
-// reported, and not held.
+// placeToHold is the place for one of last season's tickets. If it is lost to another subscriber, it is only reported.
 type placeToHold struct {
 	place
-	lost bool // another subscriber had the seat later
+	lost bool
 }
 
-// candidate is a ticket that asks for a place.
 type candidate struct {
-	subscriber int    // an index into the subscribers, who are in the order of their first nights, and then of their sales
+	subscriber int    // an index; subscribers are in the order of their first nights, and then of their sales
 	favorite   place  // the ticket's place on most nights
 	choices    []stay // the places that it has not lost yet, the preferred one first
 }
@@ -92,16 +85,14 @@ func newCandidate(subscriber int, stays []stay) *candidate {
 	return &candidate{subscriber: subscriber, favorite: most.place, choices: slices.Compact([]stay{most, latest})}
 }
 
-// hadItAfter reports whether the candidate had its preferred seat later than another candidate that prefers the same seat.
 func (c *candidate) hadItAfter(other *candidate) bool {
 	return cmp.Or(c.choices[0].until-other.choices[0].until, c.subscriber-other.subscriber) > 0
 }
 
-// seatOwners maps a seat's id to the candidate that gets the seat.
 type seatOwners map[string]*candidate
 
-// add gives a candidate its preferred seat, unless another one had that seat later. The loser of the two goes on to its next choice.
-// Nobody competes for an area.
+// add gives a candidate its preferred seat, unless another had it later. The loser goes on to its next choice. Nobody competes
+// for an area.
 func (owners seatOwners) add(c *candidate) {
 	if len(c.choices) == 0 || c.choices[0].inArea {
 		return

@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file reports what has become of renewals, which hold last season's seats for its subscribers. A "campaign" is the stored
-// request to renew one package.
-
-// Statuses maps the stored states of a renewal to their public names.
 var Statuses = [...]renewal.Status{
 	boxoffice.RenewalNotHeld: renewal.NotHeld, boxoffice.RenewalHeld: renewal.Held, boxoffice.RenewalPaid: renewal.Renewed,
 	boxoffice.RenewalDeclined: renewal.Declined, boxoffice.RenewalExpired: renewal.Expired,
@@ -29,8 +25,7 @@ var reasons = [...]renewal.Reason{
 	boxoffice.MissBlocked: renewal.Blocked, boxoffice.MissChannel: renewal.InChannel, boxoffice.MissTaken: renewal.Taken, boxoffice.MissWhole: renewal.Whole,
 }
 
-// Read returns the report on the campaign for a package with these nights. The report has its counts, but no items yet: page holds the
-// stored renewals from which the caller makes them.
+// Read returns the report on a package's campaign, without items. The caller makes them from page.
 func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []Listed, err error) {
 	start := 0
 	if at, ok := publicid.OpenPosition(q.After, listOf(q)...); ok && len(at) == 4 {
@@ -40,7 +35,6 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 	}
 	out = renewal.Report{Package: q.Package, Status: renewal.None, Items: []renewal.Item{}}
 
-	// Count all renewals, and collect the page.
 	var campaign boxoffice.Campaign
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		number, found := v.Office.FindCampaign(q.Package, nights)
@@ -51,10 +45,10 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 			r := v.Office.Renewal(n)
 			count(&out.Counts, r)
 			switch {
-			case i < start || !selects(q.Status, r): // it is not for this page
+			case i < start || !selects(q.Status, r):
 			case len(page) < q.Limit:
 				page = append(page, Listed{*r, i})
-			case out.Next == "" && q.Limit > 0: // it begins the next page
+			case out.Next == "" && q.Limit > 0:
 				out.Next = Cursor(q, i)
 			}
 		}
@@ -70,13 +64,12 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 	return out, page, err
 }
 
-// Listed is a renewal with its index in the campaign.
 type Listed struct {
 	boxoffice.Renewal
 	Index int
 }
 
-// Cursor returns the cursor of the page that starts at an index. It is valid only for this query.
+// Cursor returns a cursor that is valid only for this query.
 func Cursor(q *renewal.Query, index int) string {
 	return publicid.SealPosition(binary.BigEndian.AppendUint32(nil, uint32(index)), listOf(q)...)
 }
@@ -85,7 +78,6 @@ func listOf(q *renewal.Query) []string {
 	return []string{"renewals", q.EventID, q.Package, string(q.Status)}
 }
 
-// selects reports whether a renewal matches the status that a query asks for. An empty status matches all renewals.
 func selects(s renewal.Status, r *boxoffice.Renewal) bool {
 	if s == "" || s == Statuses[r.Status] {
 		return true
@@ -105,7 +97,6 @@ func count(c *renewal.Counts, r *boxoffice.Renewal) {
 	}
 }
 
-// Missed describes the places that a renewal in group g could not hold.
 func Missed(ctx context.Context, c *catalog.Catalog, g int, r *boxoffice.Renewal) (all []renewal.Missed, err error) {
 	for _, m := range r.Missed {
 		out := renewal.Missed{Reason: reasons[m.Reason]}

@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates a request for renewals, which holds last season's seats for its subscribers in a package of the new season. A
-// package is a set of events ("nights") of a series that are sold together. The log stores the request as a "campaign".
-
 // Nights returns the event numbers of a package in ref's series, including past nights. It fails unless all of them are in the
 // caller's scope.
 func Nights(ctx context.Context, ref *catalog.Event, name string, caller *access.Identity) (nights []uint32, _ error) {
@@ -52,7 +49,6 @@ func checkScope(caller *access.Identity, eventID string) error {
 	return nil
 }
 
-// Check validates a request for ref's series, and converts it to its form in the log.
 func Check(ctx context.Context, ref *catalog.Event, request *renewal.Request, caller *access.Identity) (campaign boxoffice.Campaign, _ *Season, _ error) {
 	nights, err := Nights(ctx, ref, request.Package, caller)
 	if err != nil {
@@ -77,8 +73,6 @@ func Check(ctx context.Context, ref *catalog.Event, request *renewal.Request, ca
 	return campaign, last, txn.Local(ctx, ref, func(v txn.View) error { return checkCampaign(v, &campaign, pkg) })
 }
 
-// checkCampaign checks a campaign against the present state: its deadline, the package's nights, its channel, and any campaign that is
-// still running for the package.
 func checkCampaign(v txn.View, c *boxoffice.Campaign, p *catalog.Package) error {
 	_, old := v.Office.FindCampaign(c.Package, c.Nights)
 	hasChannel := func(ref *catalog.Event) bool { return v.Seats().Event(ref.No).KeyOf(c.Channel) != [16]byte{} }
@@ -95,13 +89,12 @@ func checkCampaign(v txn.View, c *boxoffice.Campaign, p *catalog.Package) error 
 	return nil
 }
 
-// renewSameSeason reports whether two campaigns take their subscribers from the same event and package.
 func renewSameSeason(a, b *boxoffice.Campaign) bool {
 	return a.FromGroup == b.FromGroup && a.FromEvent == b.FromEvent && a.FromPackage == b.FromPackage
 }
 
-// lastSeason returns the season that the request renews. A request need not name last season's package. If last season is another series
-// and has a package with the same name as the new one, that package is used.
+// lastSeason returns the season that the request renews. If that is another series, its package defaults to the one with the new
+// package's name.
 func lastSeason(ctx context.Context, ref *catalog.Event, request *renewal.Request, caller *access.Identity) (*Season, error) {
 	if err := checkScope(caller, request.FromEventID); err != nil {
 		return nil, err

@@ -1,5 +1,5 @@
-// Package renewals holds last season's seats for its subscribers. subscribers.go finds the subscribers, places.go decides who gets
-// which seat, job.go makes the holds in small steps, and report.go reads what has become of them.
+// Package renewals holds last season's seats for its subscribers. A "campaign" is the stored request to renew one package, and
+// each time that staff start it is a "round". A subscriber is "settled" once a round has nothing more to do for them.
 package renewals
 
 import (
@@ -19,9 +19,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds last season's subscribers, and the places that they had on each night. A "night" is one event of the season.
-
-// scanAtOnce is how many of last season's bookings are read under one lock. That takes about a millisecond.
+// scanAtOnce bookings are read under one lock, in about a millisecond.
 const scanAtOnce = 256
 
 // Subscriber is one of last season's bookings.
@@ -31,14 +29,12 @@ type Subscriber struct {
 	places  []placeToHold // set by assignPlaces
 }
 
-// Season is last season.
 type Season struct {
 	From    *catalog.Event
 	Nights  []*catalog.Event // the events of From's series by date, or only From
 	Package string           // if empty, the subscribers are the multi-event bookings that include From
 }
 
-// SeasonOf returns the season that an event belongs to.
 func SeasonOf(ctx context.Context, from *catalog.Event, name string) (*Season, error) {
 	nights, err := from.SeriesEvents(ctx)
 	if len(nights) == 0 {
@@ -47,7 +43,6 @@ func SeasonOf(ctx context.Context, from *catalog.Event, name string) (*Season, e
 	return &Season{from, nights, name}, err
 }
 
-// Offers reports whether the season has a package.
 func (s *Season) Offers(name string) bool {
 	return slices.ContainsFunc(s.Nights, func(ref *catalog.Event) bool {
 		_, has := ref.Settings.Packages[name]
@@ -55,8 +50,7 @@ func (s *Season) Offers(name string) bool {
 	})
 }
 
-// Subscribers returns the season's subscribers with the places to hold for them. It reads one night (event) after the other, since
-// most are no longer in memory.
+// Subscribers reads one night after the other, since most are no longer in memory.
 func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	known := make(map[boxoffice.Subscription]*Subscriber)
 	subscriberOf := func(from boxoffice.Subscription) *Subscriber {
@@ -74,11 +68,9 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	return s.complete(ctx, all)
 }
 
-// scanBookings calls visit for each booking record of an event, with scanAtOnce records under one lock.
 func scanBookings(ctx context.Context, ref *catalog.Event, visit func(v txn.View, n uint32) error) error {
 	for n, more := uint32(1), true; more; {
-		// Yield between batches. While the garbage collector uses another core, each step of a sale could otherwise wait a whole time
-		// slice for this loop.
+		// While the garbage collector uses another core, each step of a sale could otherwise wait a whole time slice for this loop.
 		runtime.Gosched()
 		readErr := txn.Local(ctx, ref, func(v txn.View) (err error) {
 			last := v.Inventory().Bookings()
@@ -96,7 +88,7 @@ func scanBookings(ctx context.Context, ref *catalog.Event, visit func(v txn.View
 	return nil
 }
 
-// visit notes the places of booking record n, if it is a subscriber's. It includes the tickets that were offered for resale.
+// visit notes a subscriber's places, including the tickets offered for resale.
 func (s *Season) visit(v txn.View, night int, n uint32, subscriberOf func(boxoffice.Subscription) *Subscriber) error {
 	first, ok := s.firstRecord(v, n)
 	if !ok {
@@ -117,7 +109,7 @@ func (s *Season) visit(v txn.View, night int, n uint32, subscriberOf func(boxoff
 	return err
 }
 
-// isResale reports whether the ticket with an index and a place is on resale, or was resold. A listing's Ticket is the index plus 1.
+// isResale reports whether a ticket is on resale, or was resold. A listing's Ticket counts from 1.
 func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 	return slices.ContainsFunc(listings, func(l boxoffice.Listing) bool {
 		ofTicket := int(l.Ticket) == index+1
@@ -128,11 +120,8 @@ func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 	})
 }
 
-// firstRecord returns the first record that booking n has in this Raft group, and whether the booking is a subscriber's. A booking over
-// several events is a "bundle", with a record, or "part", in each.
-//
-// If the season names a package, a subscriber's booking is one that was sold in that package. Otherwise it is any booking over several
-// events that includes s.From. Nights that exchanges have added do not count (AsSold).
+// firstRecord returns the first record that booking n has in this group, and whether the booking is a subscriber's. Nights that
+// exchanges have added do not count.
 func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 	b := v.Seats().BundleOf(v.No, n).AsSold()
 	first = shard.Part{Event: v.No, Booking: n}
@@ -146,14 +135,13 @@ func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 		sold := v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Package
 		return first, sold != nil && sold.Name == s.Package
 	}
-	// Home is not 0 if the bundle's first event is in another group. A part's Group is 0 if the part is in this group.
+	// Home and Group are 0 for this group.
 	hasOtherEvents := len(b.Parts) > 1 || b.Home != 0
 	return first, hasOtherEvents && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
 }
 
-// complete finishes the list of subscribers, and assigns their places. A booking's order is stored with its first event, which may be in
-// another Raft group, so each subscriber's field from is set to the record there. A booking is left out if that event belongs to both
-// another series and another venue.
+// complete points each subscriber at the record with the booking's order, which may be in another group, and assigns the places.
+// It leaves a booking out if that record is of both another series and another venue.
 func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subscriber, _ error) {
 	for _, sub := range found {
 		whole, err := recordOf(ctx, s.From.Catalog, sub.from)

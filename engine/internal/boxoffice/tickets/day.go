@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// CheckDay returns ErrForeign if a scan that names no event would use up a ticket for another day. keyHash is that of the scan's
-// idempotency key: the retry of a check-in gets its first response, however late it comes.
+// CheckDay returns ErrForeign if a scan that names no event would use up a ticket for another day. A retry, recognized by
+// keyHash, gets its first response however late it comes.
 func CheckDay(ctx context.Context, ref *catalog.Event, at time.Time, keyHash [16]byte) error {
 	if isDayOf(ref, at) || onlyEventInScope(ctx, ref) == ref.ID {
 		return nil
@@ -23,8 +23,8 @@ func CheckDay(ctx context.Context, ref *catalog.Event, at time.Time, keyHash [16
 	})
 }
 
-// CheckPostponed returns ErrForeign if an offline scan was for the former date of an event that has been postponed since. The
-// postponement has undone the scans that it knew of, and a late one must not use the ticket up either.
+// CheckPostponed returns ErrForeign if an offline scan was for the former date of a postponed event. The postponement has undone
+// the scans that it knew of, and a late one must not use the ticket up either.
 func CheckPostponed(ref *catalog.Event, at time.Time) error {
 	s := &ref.Settings
 	beforeFirstDate := s.Local(at).Format(time.DateOnly) < ref.FirstDate()
@@ -34,7 +34,6 @@ func CheckPostponed(ref *catalog.Event, at time.Time) error {
 	return fmt.Errorf("%w: the scan is from before %s was postponed to %s", ErrForeign, ref.ID, s.When())
 }
 
-// onlyEventInScope returns the id of the one event to which the caller is limited, or "".
 func onlyEventInScope(ctx context.Context, ref *catalog.Event) string {
 	if caller := ref.Catalog.Identity(ctx); caller.Limited() && len(caller.Events) == 1 {
 		return caller.Events[0]
@@ -42,8 +41,7 @@ func onlyEventInScope(ctx context.Context, ref *catalog.Event) string {
 	return ""
 }
 
-// isDayOf reports whether a scan at a time belongs to an event: on the event's date, or from 3 hours before its show time to 10 hours
-// after it, which may cross midnight. A night that is sold to late arrivals also lasts until its sale ends.
+// isDayOf reports whether a scan's time belongs to an event. The window around the show time may cross midnight.
 func isDayOf(ref *catalog.Event, at time.Time) bool {
 	s := &ref.Settings
 	since := at.Sub(s.StartsAt)

@@ -35,8 +35,7 @@ func Describe(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	return out
 }
 
-// ForPlace returns a ticket with only its event, and its seat or area. seat is either a seat's number, or a code that stands
-// for a place in an area.
+// ForPlace returns a ticket with only its event and its place. seat may be an area's code.
 func ForPlace(ref *catalog.Event, seat uint32) Ticket {
 	if no, _, inArea := inventory.SplitCode(seat); inArea {
 		a := &ref.Chart.Areas()[no]
@@ -46,17 +45,17 @@ func ForPlace(ref *catalog.Event, seat uint32) Ticket {
 	return Ticket{EventID: ref.ID, SeatID: s.SeatID, Section: ref.Chart.Section(seat), Row: ref.Chart.Row(seat), Number: s.Number, Category: s.Category}
 }
 
-// AtDoor returns a ticket with what the staff at a door checks: its type and its name.
+// AtDoor is Describe with the attendee's name.
 func AtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	out := Describe(v, booking, t)
 	out.Name = v.Office.NameOn(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key})
 	return out
 }
 
-// WithCode returns the ticket that has or had ref.Code, with its type and its name.
+// WithCode returns the ticket that has or had ref.Code.
 func WithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
 	all, err := billing.Tickets(v, ref.Booking)
-	t := boxoffice.SoldTicket(ref.Code) // the fallback, for a ticket that ended before the booking began to keep a list of its tickets
+	t := boxoffice.SoldTicket(ref.Code) // for a ticket that ended before the booking began to keep a list
 	if i := all.List.Find(ref.Code); i >= 0 && !all.List[i].Succeeds(ref.Code) {
 		t = all.List[i]
 	}

@@ -11,21 +11,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds the orders of an event's bookings, which hold the names that a door list shows. A booking over several events, a
-// "bundle", has one record in each event, but only the record in its first event stores the order.
-//
-// A txn.View is a read of one event, and v.No is that event's number in its Raft group. Booking records are numbered from 1 in each
-// event.
-
-// OrderOf returns the order for a booking record of the view's event. It cannot find the order if the booking's first event is in another
-// Raft group.
+// OrderOf cannot find the order if the booking's first event is in another group.
 func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
 	at := orderRecordOf(v, booking)
 	return v.Office.Order(at.Event, at.Booking)
 }
 
-// orderRecordOf returns the record that stores a booking's order. For a booking over several events, that is its record in the first
-// event, if that event is in this group. Otherwise it is the given record.
+// orderRecordOf returns a booking's record in its first event if that is in this group, and otherwise the given record.
 func orderRecordOf(v txn.View, booking uint32) boxoffice.OrderAt {
 	if first := v.Seats().NightOf(v.No, booking); first.Booking != 0 {
 		return boxoffice.OrderAt{Event: first.Event, Booking: first.Booking}
@@ -33,22 +25,21 @@ func orderRecordOf(v txn.View, booking uint32) boxoffice.OrderAt {
 	return boxoffice.OrderAt{Event: v.No, Booking: booking}
 }
 
-// recordOn returns the number of a booking's record in the view's event, given the booking's first record. It returns 0 if there is
-// none.
+// recordOn returns a booking's record in the view's event, or 0.
 func recordOn(v txn.View, first boxoffice.OrderAt) uint32 {
 	if first.Event == v.No {
 		return first.Booking
 	}
 	bundle, _ := v.Seats().Bundle(v.Seats().Event(first.Event).Booking(first.Booking).Bundle)
 	for _, part := range bundle.Parts {
-		if part.Group == 0 && part.Event == v.No { // Group is 0 for a record in this group
+		if part.Group == 0 && part.Event == v.No {
 			return part.Booking
 		}
 	}
 	return 0
 }
 
-// eventsWithOrders returns the numbers of the events that store the orders of the view's bookings, beginning with the view's own event.
+// eventsWithOrders returns the events that store the orders of the view's bookings, its own first.
 func eventsWithOrders(v txn.View) []uint32 {
 	events := []uint32{v.No}
 	for n := range v.Inventory().Bookings() {
@@ -59,9 +50,8 @@ func eventsWithOrders(v txn.View) []uint32 {
 	return events
 }
 
-// EventToList returns the target that looks an event up for a page of its door list. The list shows names, and the order of a season
-// ticket is stored with its first event, which may have been evicted from memory. So for the first page of an event in a series, the
-// target also loads the events that store the orders.
+// EventToList returns the target for a page of a door list. A season ticket's names are stored with its first event, which may be
+// evicted, so the first page also loads those events.
 func EventToList(eventID, cursor string) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		ref, _, err := catalog.EventID(eventID)(ctx, c)
@@ -79,11 +69,9 @@ func EventToList(eventID, cursor string) catalog.Target {
 	}
 }
 
-// maxSearched is how many orders a search by name compares.
 const maxSearched = 2000
 
-// Named yields the bookings of the view's event that have tickets, and whose buyer or one of whose attendees matches name. It stops
-// when yield returns false.
+// Named yields the bookings with tickets whose buyer or an attendee matches name.
 func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
 	ev := v.Inventory()
 	for _, event := range eventsWithOrders(v) {

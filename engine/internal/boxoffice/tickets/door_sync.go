@@ -14,38 +14,26 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file keeps a door scanner's offline copy of an event's valid tickets up to date. The scanner reads in "rounds": the first round
-// returns all valid bookings, and each later round only the bookings that have changed. Changes are ordered by their sequence numbers
-// in the "feed", the list of all changes of bookings in a Raft group.
-//
-// For each page, the caller calls Resume, Changed and Cursor with a txn.View, which is a read of the event with the number v.No.
-// Bookings are numbered from 1. An event's "epoch" changes with its chart and when a backup is restored, and makes older cursors
-// worthless.
-
-// maxScanned is how many bookings one page checks for changes.
 const maxScanned = 1 << 16
 
-// Round goes once through an event's bookings, page by page, and finds those that have changed since the round before. Each page
-// may be read on another node.
+// Round keeps a scanner's offline copy of an event's tickets up to date. The first round returns all valid bookings, and each
+// later one those that have changed. For each page, call Resume, Changed and Cursor. Each page may be read on another node.
 type Round struct {
-	Reset bool // the round has begun again with all bookings, so the reader must forget its copy
-	Done  bool // the page that was just read is the round's last
+	Reset bool // the reader must forget its copy
+	Done  bool
 
 	at roundPosition
 }
 
-// roundPosition is where a round stands.
 type roundPosition struct {
-	Epoch [16]byte // the event's epoch when the round began
+	Epoch [16]byte // of the event; it changes with the chart and with a restore, which voids the cursor
 	First bool     // the reader has nothing, and needs all valid bookings
-	Since uint64   // unless First: the reader has all changes up to this sequence number of the feed
-	// Until becomes the next round's Since. It is the event's last change at the start of this round. Resume lowers it on a node that
-	// lags.
+	Since uint64   // unless First: the reader has all changes up to this position of the feed
+	// Until, the event's last change at the start of the round, becomes the next round's Since.
 	Until   uint64
-	Booking uint32 // the last booking that this round has checked; 0 before it has begun
+	Booking uint32 // the last one checked, or 0
 }
 
-// roundCursor is a roundPosition in the form that a cursor encodes.
 type roundCursor struct {
 	Epoch   [16]byte
 	First   bool
@@ -54,14 +42,13 @@ type roundCursor struct {
 	Booking uint32
 }
 
-// cursorCipher returns the cipher for roundCursor.Range, whose key is derived from the feed's key.
 func cursorCipher(key shard.FeedKey) cipher.Block {
 	own := sha256.Sum256(append([]byte("door list"), key.Secret[:]...))
 	block, _ := aes.NewCipher(own[:]) // the size is valid
 	return block
 }
 
-// Resume returns the round that a cursor of [Round.Cursor] continues, or the first one.
+// Resume continues the round of a cursor, or begins the first one.
 func Resume(v txn.View, cursor string) (*Round, error) {
 	var saved roundCursor
 	if cursor != "" {
@@ -73,7 +60,6 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 	key := v.Seats().FeedKey()
 	epoch := v.Inventory().Epoch()
 
-	// A cursor is worthless after a restore or a change of the chart, which change the epoch, or if its key has changed.
 	hasKey := !key.IsZero()
 	keyChanged := saved.Keyed != hasKey
 	round := &Round{Reset: cursor == "" || saved.Epoch != epoch || keyChanged, at: roundPosition{Epoch: epoch, First: true}}
@@ -85,8 +71,8 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 		}
 	}
 
-	// Set Until, where the next round will begin, to the event's last change. That is done on a round's first page. It is done again if
-	// this node lags behind the node that served an earlier page, because the changes that this node lacks would otherwise be skipped.
+	// Set Until on a round's first page, and again if this node lags behind the node of an earlier page. The changes that it
+	// lacks would otherwise be skipped.
 	if round.at.Booking == 0 || v.Seats().FeedEnd() < round.at.Until {
 		round.at.Until = 0
 		for n := range v.Inventory().Bookings() {
@@ -96,14 +82,11 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 	return round, nil
 }
 
-// neverExact, as the parameter exactAfter, lets lastChange always return an upper bound for an archived event.
 const neverExact = math.MaxUint64
 
-// lastChange returns the sequence number of the last change of booking n. A result above exactAfter is exact. Any other result may be too
-// high, which does no harm to a caller that only asks whether the booking has changed after exactAfter.
-//
-// That shortcut keeps the scanners' polls from reading the disk. The changes of a multi-event booking are recorded in its first event,
-// which may have been archived. The last change of any booking in that event is known without loading it, and is used instead.
+// lastChange returns the feed position of booking n's last change. A result above exactAfter is exact, and any other may be too
+// high. That keeps the scanners' polls from the disk: a bundle's changes are recorded in its first event, and if that is
+// archived, only its overall last change is known without loading it.
 func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	b := v.Inventory().Booking(n)
 	orderAt := orderRecordOf(v, n)
@@ -116,7 +99,6 @@ func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	return max(b.Seq, v.Seats().Event(orderAt.Event).Booking(orderAt.Booking).Seq)
 }
 
-// Changed yields the changed bookings of one page, until the caller has enough.
 func (p *Round) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 	ev := v.Inventory()
 	for scanned, more := 0, true; more && p.at.Booking < ev.Bookings() && scanned < maxScanned; scanned++ {
@@ -131,7 +113,6 @@ func (p *Round) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 	}
 }
 
-// wants reports whether the round returns booking n: in the first round if the booking is valid, and later if it has changed.
 func (p *Round) wants(v txn.View, n uint32) bool {
 	var wanted bool
 	if p.at.First {
@@ -139,7 +120,7 @@ func (p *Round) wants(v txn.View, n uint32) bool {
 	} else {
 		wanted = lastChange(v, n, p.at.Since) > p.at.Since
 	}
-	// The surcharge for a move to other seats is stored as a booking record of its own, without tickets. PaidFor is not 0 for those.
+	// The payment for a move is a booking record without tickets.
 	return wanted && v.Seats().PaidFor(v.No, n) == 0
 }
 

@@ -17,29 +17,23 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file pages through a door list: the valid tickets of an event, first the seats in the order of the chart, and then the standing
-// areas. A seat has two integers. Its "number" is permanent, and is what bookings store. Its "chart index" is where the present chart
-// shows it, and determines the order.
-//
-// The codes of standing areas lie above all seat numbers: inventory.AreaCode packs an area and a count into one uint32, and
-// inventory.SplitCode unpacks them. A ticket has "ended" when it is no longer valid, but it stays in its booking's list. Bookings are
-// numbered from 1, so 0 means no booking. A txn.View is a read of the event with the number v.No.
+// A door list has the seats in chart order, and then the areas. A seat's "number" is permanent, and is what bookings store. Its
+// "chart index" is where the present chart shows it. The codes of areas lie above both.
 
-// Listed is a valid ticket in a door list, with the number of its booking.
 type Listed struct {
 	position
 	boxoffice.Ticket
 }
 
-// position identifies a ticket in a door list. A cursor encodes the position of a page's last ticket.
+// position identifies a ticket in a door list. The zero position comes before all tickets.
 type position struct {
 	Booking uint32
 	// place is the seat's number. For the booking's nth ticket in an area, counting ended tickets, it is inventory.AreaCode(area, n).
 	place uint32
 }
 
-// List returns one page of an event's valid tickets, and the cursor of the next page, or "" after the last page. sections names the
-// sections and areas to list, or is empty for all. A cancelled event has no valid tickets.
+// List returns a page of an event's valid tickets, and the next page's cursor, or "". sections names sections and areas, or is
+// empty for all.
 func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (page []Listed, next string, err error) {
 	var last position
 	if cursor != "" {
@@ -54,7 +48,7 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 		return nil, "", err
 	}
 
-	// Bring the event's index up to date, and collect one ticket more than fits, to learn whether there is a next page.
+	// Collect one ticket more than fits, to learn whether there is a next page.
 	bookings := l.index(v)
 	bookings.mu.Lock()
 	defer bookings.mu.Unlock()
@@ -70,22 +64,19 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 		return page, "", lister.err
 	}
 
-	// There is a next page, so encode the position of this page's last ticket as the cursor.
 	last = page[limit-1].position
 	b := binary.BigEndian.AppendUint32(nil, last.Booking)
 	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.place), "guests", v.ID), nil
 }
 
-// lister makes one page. Its index maps seats and areas to their bookings.
 type lister struct {
 	*index
 	v       txn.View
-	tickets map[uint32]boxoffice.TicketList // the tickets read so far, by booking
-	err     error                           // the first error of ticketsOf
+	tickets map[uint32]boxoffice.TicketList
+	err     error // the first error of ticketsOf
 }
 
-// ticketsOf returns the tickets of a booking, and caches them. The list is empty if the booking is cancelled. An error is kept in
-// l.err.
+// ticketsOf returns no tickets for a cancelled booking.
 func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
 	list, known := l.tickets[booking]
 	if !known && booking != 0 && l.v.Inventory().Booking(booking).State == inventory.BookingBooked {
@@ -97,8 +88,7 @@ func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
 	return list
 }
 
-// after yields the valid tickets in the given ranges of seats and areas that follow the position last, in the list's order. The zero
-// position comes before all tickets. seatRanges and areas must be ascending.
+// after yields the valid tickets that follow last. seatRanges and areas must be ascending.
 func (l *lister) after(last position, seatRanges []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
 		for _, seats := range seatRanges {
@@ -107,7 +97,6 @@ func (l *lister) after(last position, seatRanges []span, areas []uint32) iter.Se
 			}
 		}
 
-		// List the areas, from the area in which the previous page ended, if any.
 		lastArea, _, endedInArea := inventory.SplitCode(last.place)
 		for _, area := range areas {
 			if endedInArea && area < lastArea {
@@ -124,7 +113,6 @@ func (l *lister) after(last position, seatRanges []span, areas []uint32) iter.Se
 	}
 }
 
-// inSeats yields the valid tickets for a range of seats that follow a position. It returns false if yield does.
 func (l *lister) inSeats(seats span, last position, yield func(Listed) bool) bool {
 	ev := l.v.Inventory()
 	// The previous page's last seat is checked again, because a newer booking may have got it since.
@@ -144,13 +132,12 @@ func (l *lister) inSeats(seats span, last position, yield func(Listed) bool) boo
 	return true
 }
 
-// inArea yields the valid tickets for an area that follow a position, by booking. It returns false if yield does.
 func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) bool {
 	from, _ := slices.BinarySearch(l.byArea[area], last.Booking)
 	for _, booking := range l.byArea[area][from:] {
 		nth := uint32(0) // counts ended tickets too, so that positions stay the same when a ticket ends
 		for _, t := range l.ticketsOf(booking) {
-			if t.Seat != inventory.AreaCode(area, 1) { // the Seat of every ticket in this area
+			if t.Seat != inventory.AreaCode(area, 1) {
 				continue
 			}
 			nth++
@@ -167,21 +154,20 @@ func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) boo
 	return true
 }
 
-// chartIndexOf returns the chart index from which to continue after a position. For a position in an area, or on a seat that was
-// removed, the result is beyond all seats.
+// chartIndexOf is beyond all seats for a position in an area, or on a removed seat.
 func chartIndexOf(c *chart.Index, at position) uint32 {
 	isStart := at.Booking == 0
 	isArea := int(at.place) >= c.Len()
 	if isStart || isArea {
-		return at.place // 0 at the start, and an area's code is higher than any chart index
+		return at.place
 	}
-	return c.Place(at.place) // converts a seat's number to its chart index
+	return c.Place(at.place)
 }
 
-// span is a range of seats by their chart indexes, with from ≤ index < to.
+// span is the chart indexes from ≤ index < to.
 type span struct{ from, to uint32 }
 
-// inSections returns the seat ranges and areas with these names, both ascending. Without names it returns the whole chart.
+// inSections returns the named seat ranges and areas, both ascending, or the whole chart without names.
 func inSections(c *chart.Index, names []string) (spans []span, areas []uint32, err error) {
 	names = splitSections(c, names)
 	if len(names) == 0 {
@@ -211,7 +197,6 @@ const maxCommas = 8
 func splitSections(c *chart.Index, lists []string) (names []string) {
 	for _, list := range lists {
 		for pieces := strings.Split(list, ","); len(pieces) > 0; {
-			// Take the longest run of pieces that is the name of a section, or else one piece.
 			n := min(len(pieces), maxCommas+1)
 			for ; n > 1; n-- {
 				if _, _, ok := c.Shown().SectionRange(strings.TrimSpace(strings.Join(pieces[:n], ","))); ok {

@@ -15,18 +15,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking can cover several events. It then has one "part" in each event: a record with its own number and its own tickets. An
-// ordinary booking has a single part. This file finds the parts of a booking for the requests that reissue tickets or put names on
-// them. Callers identify the booking by its first event and its number there.
-
-// Part is a booking's share in one of its events.
 type Part struct {
 	Event     *catalog.Event
-	Booking   uint32   // the part's number in Event; 0 if the part was lost or never booked
-	TicketIDs []string // the tickets of this part that a request names
+	Booking   uint32   // 0 if the part was lost or never booked
+	TicketIDs []string // those that a request names
 }
 
-// partsOf returns all parts of a booking, in order.
 func partsOf(ctx context.Context, first *catalog.Event, booking uint32) (parts []Part, err error) {
 	var layout records.Layout
 	if err := txn.Read(ctx, first, func(v txn.View) error {
@@ -45,18 +39,14 @@ func partsOf(ctx context.Context, first *catalog.Event, booking uint32) (parts [
 	return parts, err
 }
 
-// ByPart returns the parts of a booking that a request is about. If eventIDs is not empty, only the parts in those events are
-// considered.
-//
-// With ticketIDs, it returns the parts that those tickets belong to, each with its own TicketIDs. Without, it returns the parts that
-// have valid tickets, or all parts if none has. countResales makes tickets that are listed for resale count as valid.
+// ByPart returns the parts of a booking that a request is about, limited to eventIDs if there are any. Without ticketIDs, those
+// are the parts that have valid tickets, or all if none has. countResales counts tickets listed for resale as valid.
 func ByPart(ctx context.Context, first *catalog.Event, booking uint32, eventIDs, ticketIDs []string, countResales bool) ([]Part, error) {
 	parts, err := partsOf(ctx, first, booking)
 	if err != nil {
 		return nil, err
 	}
 
-	// Narrow the parts to the requested events.
 	for _, id := range eventIDs {
 		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Event.ID == id }) {
 			return nil, input.Invalid("event_ids", "has %s, which is not an event of the booking", id)
@@ -71,7 +61,6 @@ func ByPart(ctx context.Context, first *catalog.Event, booking uint32, eventIDs,
 		return withTickets(ctx, parts, countResales)
 	}
 
-	// Give each ticket to its part. A ticket's id contains its event.
 	for _, id := range ticketIDs {
 		ticket, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
 		i := slices.IndexFunc(parts, func(p Part) bool { return p.Event.Group == ticket.Group && p.Event.No == ticket.Event })
@@ -83,7 +72,6 @@ func ByPart(ctx context.Context, first *catalog.Event, booking uint32, eventIDs,
 	return slices.DeleteFunc(parts, func(p Part) bool { return len(p.TicketIDs) == 0 }), nil
 }
 
-// withTickets returns the parts that have tickets for an event that is not cancelled, or all parts if none has.
 func withTickets(ctx context.Context, parts []Part, countResales bool) (partsWithTickets []Part, _ error) {
 	for _, p := range parts {
 		qualifies, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) {
@@ -118,8 +106,7 @@ func Nameable(ctx context.Context, first *catalog.Event, booking uint32) ([]bill
 	return seats, err
 }
 
-// keysOf maps each way of referring to a part's valid tickets to the ticket's Key, under which its attendee's name is stored. A
-// request can give a ticket's id, its seat's id, or for a standing area "AREA#N".
+// keysOf maps each valid ticket's id, and its seat's id or "AREA#N", to the Key under which its attendee's name is stored.
 func keysOf(v txn.View, partNumber uint32) (map[string]uint32, error) {
 	all, err := billing.Tickets(v, partNumber)
 	keys := make(map[string]uint32)

@@ -15,12 +15,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file chooses the event that a scanned pass is meant for. A pass is the one code for the same seat on several events ("nights")
-// of a series, which were sold together as a named package or as a span, such as a hotel stay. The parameter first is the first event
-// of the pass's booking.
-
-// NightAt returns the event for which a pass is scanned at a time. pass is a result of FindPass. The event is the first of these that
-// applies: the one with eventID, the only event in the caller's scope, or the booking's night at the time of the scan.
+// NightAt returns the event for which a pass is scanned: eventID, else the only event in the caller's scope, else the booking's
+// night at that time. first and pass are results of FindPass.
 func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
 	eventID = cmp.Or(eventID, onlyEventInScope(ctx, first))
 	if eventID == "" {
@@ -34,9 +30,8 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 	return ref, err
 }
 
-// nightOfDay returns the night of a pass that takes place at the time of a scan. It does not guess between two nights, since a wrong
-// guess would use up the other night's ticket. A span can give up single nights, as when a stay is shortened. Such a night is returned
-// only if no other night fits.
+// nightOfDay does not guess between two nights, since a wrong guess would use up the other's ticket. A night that a span has
+// given up is returned only if no other fits.
 func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
 	clock := localtime.Clock(first.Settings.Local(at))
 	day := func(offset int) string { return clock.AddDate(0, 0, offset).Format(time.DateOnly) }
@@ -45,7 +40,6 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 		return nil, err
 	}
 
-	// Among the series' events from yesterday to tomorrow, find those that take place now and that the booking includes.
 	var givenUp *catalog.Event
 	for listing := range near {
 		if !listing.Active || listing.SeriesNo != first.SeriesNo || !first.Catalog.Identity(ctx).Reaches(listing.ID) {
@@ -80,7 +74,6 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 	return found, nil
 }
 
-// passCovers reports whether a booking's passes include the view's night, and whether the booking has since given that night up.
 func passCovers(v txn.View, booking uint32) (included, isGivenUp bool) {
 	// The night was either sold in the package or span, or added to the passes by a change of the stay.
 	soldIn := saleTerms(v, booking).Package
@@ -90,5 +83,5 @@ func passCovers(v txn.View, booking uint32) (included, isGivenUp bool) {
 	if soldIn.IsNamed() { // only a span, which has no name, can give up a night
 		return true, false
 	}
-	return true, v.Seats().NightOf(v.No, booking).End != 0 // End is set once the night has left the booking
+	return true, v.Seats().NightOf(v.No, booking).End != 0
 }

@@ -14,28 +14,25 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Pass is one code for a place on all nights of a booking. It is not stored: it is derived from the booking, the place's position
-// among the booking's tickets, and an issue number that grows when the booking is reissued.
+// Pass is not stored, but derived from the booking, a position and an issue: see passes.go.
 type Pass struct {
 	Ticket    // the pass's own id, and the place, type and name that it shows
 	Signed    string
 	Package   string
 	EventIDs  []string // the nights that it admits to
-	TicketIDs []string // its tickets on these nights
+	TicketIDs []string
 }
 
-// Passes returns the signed passes of a booking that admit to some night, and for which wanted is true. first is the booking's
-// first event. There are none unless the booking is of a package or a span.
+// Passes returns the wanted passes of a booking that admit to some night. Only a package or a span has any.
 func Passes(ctx context.Context, secrets *access.Access, first *catalog.Event, booking uint32, wanted func(boxoffice.Pass) bool) (all []Pass, _ error) {
 	soldAs, err := PackageOf(ctx, first, booking)
 	if soldAs == nil {
 		return nil, err
 	}
 
-	// Collect, for each position, the tickets that a pass still stands for. t.Reissue is a ticket's issue number. IsPassIssue is
-	// false for a ticket that was reissued alone, and so has a code of its own.
+	// Collect, for each position, the tickets that a pass still stands for. A ticket that was reissued alone has a code of its own.
 	byPosition := make(map[int][]passTicket)
-	var issue uint32 // the newest issue number; nights that are long over may still have an earlier one
+	var issue uint32 // the newest; nights that are long over may have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
 		night, err := NightOf(v, n)
 		issue = max(issue, night.Issue())
@@ -52,7 +49,6 @@ func Passes(ctx context.Context, secrets *access.Access, first *catalog.Event, b
 		return nil, err
 	}
 
-	// Build and sign one pass for each position.
 	key, err := Key(ctx, secrets, first.ID)
 	if err != nil {
 		return nil, err
@@ -77,16 +73,14 @@ func Passes(ctx context.Context, secrets *access.Access, first *catalog.Event, b
 	return all, nil
 }
 
-// passTicket is a pass's ticket on one night.
 type passTicket struct {
 	Ticket
 	event *catalog.Event
-	// weight is the ticket's vote in the choice of the place that the pass shows, in case the place differs between nights.
+	// weight is the ticket's vote for the place that the pass shows, which may differ between nights.
 	weight int
 }
 
-// passWeight returns passTicket.weight for a ticket of the night in v. A night that is still on sale weighs most. Having the place
-// that was originally sold only breaks a tie.
+// passWeight favours nights that are still on sale. Having the place originally sold only breaks a tie.
 func passWeight(v txn.View, t *boxoffice.Ticket) (weight int) {
 	if t.Seat == boxoffice.TicketPlace(t.Key) {
 		weight++
@@ -97,7 +91,7 @@ func passWeight(v txn.View, t *boxoffice.Ticket) (weight int) {
 	return weight
 }
 
-// passFor returns a pass that lists the given tickets, and shows the place whose tickets weigh most together.
+// passFor shows the place whose tickets weigh most together.
 func passFor(nights []passTicket) (pass Pass) {
 	weights := make(map[[3]string]int)
 	bestWeight := 0
@@ -121,7 +115,7 @@ func passFor(nights []passTicket) (pass Pass) {
 	return pass
 }
 
-// PassTarget locates the booking of a scanned or typed pass. Resolving it also stores the pass's event, booking and code in *t.
+// PassTarget locates a pass's booking. Resolving it also stores the result of FindPass in *t.
 func PassTarget(secrets *access.Access, text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
 		ref, *t, err = FindPass(ctx, c, secrets, text)

@@ -20,16 +20,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A pass is the one code for the same seat on every event ("night") of a package, such as a season, or of a span of consecutive
-// events, such as a hotel stay. Each night still has its own booking record, and its own ticket for that seat. This file finds the
-// ticket that a scanned pass stands for on a given night.
-//
-// A pass consists of its "position" among the booking's passes and its "issue", a number that rises when the passes are replaced.
-// A ticket can also be reissued alone, which gives it a higher issue too. boxoffice.IsPassIssue tells the two kinds of issue apart.
-// A ticket stores the issue of its present code in Reissue. It also stores an earlier issue in Revoked: codes below that one were
-// already invalid before the last reissue.
-//
-// A txn.View is a read of the event with the number v.No. A parameter named first is the booking's first event.
+// A pass consists of its "position" among the booking's passes and its "issue", which rises when the passes are replaced. Each
+// night has its own booking record, with a ticket for the pass. A ticket that is reissued alone gets a higher issue too, and
+// boxoffice.IsPassIssue tells the two kinds apart. A ticket's Reissue is the issue of its present code. Codes below its Revoked
+// were already invalid before the last reissue.
 
 // PassAudience is Payload.EventID of a pass. It is no event's id, so a scanner that does not know passes rejects them.
 const PassAudience = "season"
@@ -46,7 +40,7 @@ const (
 
 var errOtherNight = fmt.Errorf("%w: the pass does not include this one", ErrForeign)
 
-// PassID returns the id of the pass in a scanned or typed text, without verifying it. ok is false if the text is not a pass.
+// PassID returns the id of the pass in a text, without verifying it.
 func PassID(text string) (id string, ok bool) {
 	text, _ = keyboard.Recover(strings.TrimSpace(text))
 	id = strings.ToLower(text)
@@ -66,9 +60,8 @@ func PassHash(id string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// ResolvePass returns the ticket that a pass stands for in the view's event, and the reason why the pass does not admit, if any. pass is
-// a result of FindPass. A refusal is not final, because the state machine decides. It still accepts a retried scan, an exit, and a scan
-// that was made while the code was valid.
+// ResolvePass returns the ticket that a result of FindPass stands for in the view's event. A refusal is not final: the state
+// machine still accepts a retried scan, an exit, and a scan that was made while the code was valid.
 func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, refusal string, _ error) {
 	booking, err := recordOfPass(v, pass)
 	if booking == 0 {
@@ -81,8 +74,8 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	}
 	refusal = night.Refusal(scanned)
 
-	// Replacing the passes also raises the issue of their tickets. So if the pass has a higher issue than its ticket, a restore from a
-	// backup has lost the replacement. That does not follow on a night that is long over, because a replacement leaves its tickets alone.
+	// Replacing the passes raises the issue of their tickets, except on nights that are long over. So a pass that is newer than
+	// its ticket means that a restore has lost the replacement.
 	isNewerThanTicket := refusal == "" && scanned.Issue > night.Ticket(scanned).Reissue
 	if isNewerThanTicket && v.Inventory().WasRestored() && !LongOver(v) {
 		return t, "", lostError{boxoffice.ErrTicketEnded}
@@ -90,7 +83,7 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: night.List.CodeFor(night.Indexes[scanned.Position], scanned)}, refusal, nil
 }
 
-// recordOfPass returns the number of the pass's booking record in the view's event, or 0 if it has none. pass is a result of FindPass.
+// recordOfPass returns the pass's booking record in the view's event, or 0.
 func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
 	if pass.Booking > v.Seats().Event(pass.Event).Bookings() {
 		return 0, boxoffice.ErrTicketEnded // this replica is behind
@@ -98,13 +91,12 @@ func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
 	return recordOn(v, boxoffice.OrderAt{Event: pass.Event, Booking: pass.Booking}), nil
 }
 
-// saleTerms returns the terms that a booking's record was sold on. Terms are stored by hold. SoldAs names the hold of the original
-// sale. If it is not set, the present hold of the record is used.
+// saleTerms returns the terms of a record's original sale, which are stored by hold.
 func saleTerms(v txn.View, booking uint32) boxoffice.PriceTerms {
 	return v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, booking).SoldAs, v.Inventory().Booking(booking).Hold))
 }
 
-// PackageOf returns the package or span that a booking was sold in, or nil if it was not sold in one.
+// PackageOf returns the package or span that a booking was sold in, or nil.
 func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (share *boxoffice.PackageShare, _ error) {
 	err := txn.Read(ctx, first, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
@@ -116,14 +108,13 @@ func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (share
 	return share, err
 }
 
-// LongOver reports whether an event's day and its sale ended over a week ago. Replacing passes leaves the tickets of such nights
-// as they are, since a change would reload them from the archive.
+// LongOver reports whether replacing passes leaves a night's tickets alone, since a change would reload it from the archive.
 func LongOver(v txn.View) bool {
 	weekAgo := v.Now - (7 * 24 * time.Hour).Milliseconds()
 	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) < weekAgo
 }
 
-// Night holds a booking's tickets on one night, and links them to its passes. It is valid as long as its view.
+// Night links a booking's tickets on one night to its passes. It is valid as long as its view.
 type Night struct {
 	List    boxoffice.TicketList
 	Indexes []int // by pass position: the index in List, or -1 if the night has no ticket for that pass
@@ -132,8 +123,7 @@ type Night struct {
 	booking uint32
 }
 
-// NightOf reads a booking's record in the view's event. The result is empty unless the record was sold in a package or a span, or was
-// added to a span.
+// NightOf returns an empty Night unless the record belongs to a package or a span.
 func NightOf(v txn.View, booking uint32) (Night, error) {
 	terms := saleTerms(v, booking)
 	added := v.Office.OnPasses(v.No, booking) // by pass position: 1 + the index of a ticket that a change of the stay added, or 0
@@ -149,15 +139,15 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 		return Night{}, err
 	}
 
-	// The passes stand for the tickets of the original sale, and not for those that arrived later.
+	// The passes stand for the tickets of the original sale.
 	night := Night{List: all.List, v: v, booking: booking}
 	for i, t := range night.List {
 		if !t.Arrived() {
 			night.Indexes = append(night.Indexes, i)
 		}
 	}
-	// Order the sold tickets by the seat ids at the time of the sale, which gives their positions. Nights may number their seats
-	// differently, and rename them later, so only those ids are the same on all nights.
+	// Positions follow the seat ids at the time of the sale. Nights may number their seats differently, and rename them later, so
+	// only those ids are the same on all nights.
 	soldAs := func(i int) (id string, ordinal uint32) {
 		if area, ordinal, ok := inventory.SplitCode(night.List[i].Key); ok {
 			return sale.Chart.Areas()[area].AreaID, ordinal
@@ -182,7 +172,6 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 	return night, nil
 }
 
-// Tickets yields the position of each pass that has a ticket on the night, with that ticket.
 func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 	for position, i := range n.Indexes {
 		if i >= 0 && !yield(position, &n.List[i]) {
@@ -191,10 +180,9 @@ func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 	}
 }
 
-// PositionOf returns the position of the pass for the ticket with an index in List, or -1 if the ticket is on no pass.
+// PositionOf returns the position of the pass for List[index], or -1.
 func (n *Night) PositionOf(index int) int { return slices.Index(n.Indexes, index) }
 
-// Issue returns the highest issue of a pass that is recorded in the night's tickets.
 func (n *Night) Issue() (issue uint32) {
 	for _, t := range n.Tickets {
 		for _, known := range [...]uint32{t.Revoked, t.Reissue} {
@@ -206,12 +194,11 @@ func (n *Night) Issue() (issue uint32) {
 	return issue
 }
 
-// Ticket returns the ticket that a pass stands for. The night must have a ticket for the pass.
+// Ticket needs the night to have a ticket for the pass.
 func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Indexes[p.Position]] }
 
-// Refusal returns why a pass does not admit to the night, as one of the Pass constants. It returns "" if the pass admits.
-// A newer issue revokes the pass in one of two ways. If it is an issue of passes, the booking's passes were replaced. Otherwise only this
-// night's ticket was reissued, which matters only while that ticket is still valid.
+// Refusal returns one of the Pass constants, or "" if the pass admits. The reissue of a single ticket matters only while that
+// ticket is valid.
 func (n *Night) Refusal(p boxoffice.Pass) string {
 	isReplacedBy := func(issue uint32) bool { return p.Issue < issue && boxoffice.IsPassIssue(issue) }
 	switch t := n.Ticket(p); {
@@ -227,7 +214,6 @@ func (n *Night) Refusal(p boxoffice.Pass) string {
 	return ""
 }
 
-// whyEnded returns the refusal for the ticket List[index], which is no longer valid.
 func (n *Night) whyEnded(index int) string {
 	for _, r := range n.v.Office.Resales(n.v.No, n.booking) {
 		switch {
@@ -239,8 +225,7 @@ func (n *Night) whyEnded(index int) string {
 		}
 	}
 
-	// The state records an exchange for a whole night, and not for each ticket. So if any ticket of the night was exchanged, a
-	// cancelled ticket is reported as exchanged too.
+	// The state records an exchange for a whole night, so a cancelled ticket of that night is reported as exchanged too.
 	at := n.v.Seats().NightOf(n.v.No, n.booking)
 	exchanged := at.End == shard.NightExchanged
 	for e := range n.v.Office.Journal(at.Event, at.Booking) {
@@ -254,7 +239,7 @@ func (n *Night) whyEnded(index int) string {
 	return PassCancelled
 }
 
-// Passes yields the passes that are recorded in the night's tickets, with their ids: the present passes, and those that they replaced.
+// Passes yields the present passes of the night's tickets, and those that they replaced.
 func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
 	if len(n.Indexes) == 0 {
 		return

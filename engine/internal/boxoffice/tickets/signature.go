@@ -13,15 +13,12 @@ import (
 	"sync/atomic"
 )
 
-// This file signs and verifies the text in a ticket's QR code, which scanners can also verify offline.
-//
-// The text is a JWT with an Ed25519 signature (JWS, RFC 7515 and RFC 8037). Any JWT library can verify it with the
-// event's public key, which is a JWK (RFC 7517). Its QR code is 61 to 69 modules wide. A custom format would need only
-// 41, but every scanner would then need custom code.
+// The text in a ticket's QR code is a JWT with an Ed25519 signature (JWS, RFC 7515 and RFC 8037). Any JWT library can verify it
+// offline with the event's public key, which is a JWK (RFC 7517). Its QR code is 61 to 69 modules wide. A custom format would
+// need only 41, but every scanner would then need custom code.
 //
 // The signature is deterministic: all nodes give a ticket the same text, also after a restart.
 
-// SigningKey signs the tickets of one event.
 type SigningKey struct {
 	private ed25519.PrivateKey
 	id      string
@@ -30,7 +27,6 @@ type SigningKey struct {
 // recentKeys caches keys by the first bytes of their secrets, since deriving one takes as long as a signature.
 var recentKeys [1024]atomic.Pointer[SigningKey]
 
-// signingKeyOf returns the key of a secret.
 func signingKeyOf(secret [32]byte) SigningKey {
 	slot := &recentKeys[int(binary.LittleEndian.Uint16(secret[:]))%len(recentKeys)]
 	k := slot.Load()
@@ -41,7 +37,6 @@ func signingKeyOf(secret [32]byte) SigningKey {
 	return *k
 }
 
-// newSigningKey derives the key from a secret.
 func newSigningKey(secret [32]byte) SigningKey {
 	k := SigningKey{private: ed25519.NewKeyFromSeed(secret[:])}
 	sum := sha256.Sum256(k.public())
@@ -55,18 +50,17 @@ func (k *SigningKey) public() ed25519.PublicKey { return k.private.Public().(ed2
 type JWK struct {
 	KeyType   string `json:"kty"`
 	Curve     string `json:"crv"`
-	X         string `json:"x"` // the key in base64url
+	X         string `json:"x"`
 	KeyID     string `json:"kid"`
 	Algorithm string `json:"alg"`
 	Use       string `json:"use"`
 }
 
-// JWK returns the public key.
 func (k *SigningKey) JWK() JWK {
 	return JWK{KeyType: "OKP", Curve: "Ed25519", X: base64.RawURLEncoding.EncodeToString(k.public()), KeyID: k.id, Algorithm: "EdDSA", Use: "sig"}
 }
 
-// Payload is the payload of the signed text. Its JSON names are short, because each character makes the code larger.
+// Payload has short JSON names, because each character makes the code larger.
 type Payload struct {
 	TicketID string `json:"jti"`
 	EventID  string `json:"aud"`
@@ -80,7 +74,6 @@ type header struct {
 	KeyID     string `json:"kid"`
 }
 
-// Sign returns the signed text.
 func (k *SigningKey) Sign(payload Payload) (string, error) {
 	head, err := json.Marshal(header{"EdDSA", k.id})
 	if err != nil {
@@ -95,10 +88,9 @@ func (k *SigningKey) Sign(payload Payload) (string, error) {
 	return text + "." + base64.RawURLEncoding.EncodeToString(signature), nil
 }
 
-// errForged means that a text is not a signed ticket, or that this key did not sign it.
 var errForged = errors.New("the text is not signed with the event's key")
 
-// signedTicketID returns the ticket id in a signed text, without verifying the signature. Use Check for that.
+// signedTicketID does not verify the signature.
 func signedTicketID(text string) (string, error) {
 	_, rest, _ := strings.Cut(text, ".")
 	encoded, _, _ := strings.Cut(rest, ".")

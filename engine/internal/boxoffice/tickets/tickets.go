@@ -1,6 +1,4 @@
 // Package tickets finds the ticket that a scanned or typed text names, and lists an event's valid tickets for the door.
-// signature.go has the signed format, and passes.go resolves a season pass to the ticket of one night.
-// describe.go and pass_sign.go describe tickets and passes as callers see them.
 package tickets
 
 import (
@@ -20,16 +18,14 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// ErrInvalid means that a text is neither a signed ticket nor a ticket's id, or that this cluster did not issue it.
+// ErrInvalid means that a text is no ticket, or that this cluster did not issue it.
 var ErrInvalid = errors.New("usher: this ticket was not issued by this server")
 
 // ErrLost means that a ticket is genuine, but from after the backup that was restored.
 var ErrLost = errors.New("usher: this ticket is genuine, but its sale or its last change was lost when the data was restored from a backup")
 
-// ErrForeign means that a ticket is not for the event that a door admits to.
 var ErrForeign = errors.New("usher: the ticket is for a different event")
 
-// Foreign returns an ErrForeign that names the ticket's event. Its text ends with advice.
 func Foreign(ref *catalog.Event, advice string) error {
 	return &invalid.ForeignTicketError{EventID: ref.ID, Err: fmt.Errorf("%w: %s (%s)%s", ErrForeign, ref.ID, ref.Settings.Title(), advice)}
 }
@@ -40,7 +36,6 @@ type lostError struct{ kind error }
 func (lostError) Error() string     { return ErrLost.Error() }
 func (e lostError) Unwrap() []error { return []error{ErrLost, e.kind} }
 
-// Key returns the key that signs an event's tickets.
 func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKey, error) {
 	secret, known, err := secrets.EventSecret(ctx, eventID, "ticket signature")
 	if err == nil && !known {
@@ -49,20 +44,18 @@ func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKe
 	return signingKeyOf(secret), err
 }
 
-// Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
+// Find verifies a signed ticket or a ticket's id. The ticket may have ended.
 func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (*catalog.Event, boxoffice.TicketRef, error) {
 	return find(ctx, c, secrets, text, publicid.ParseTicket)
 }
 
-// FindPass verifies a signed season pass or a pass's id. It returns the booking's first event and record, with a boxoffice.Pass.Code
-// as the code.
+// FindPass is Find for a pass. It returns the booking's first event and record, with a boxoffice.Pass.Code.
 func FindPass(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (*catalog.Event, boxoffice.TicketRef, error) {
 	return find(ctx, c, secrets, text, publicid.ParsePass)
 }
 
-// find verifies a scanned or typed text. parse decodes the id of a ticket or of a pass.
 func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string, parse func(string) (publicid.TicketID, bool)) (event *catalog.Event, none boxoffice.TicketRef, err error) {
-	// A scanner types like a keyboard, and a wrong layout garbles the text. Repair that if possible, and mention it in the error.
+	// A scanner types like a keyboard, and a wrong layout garbles the text.
 	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners append Enter or Tab
 	defer func() {
 		if fault != "" && errors.Is(err, ErrInvalid) && !errors.Is(err, ErrLost) {
@@ -73,7 +66,6 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 		return nil, none, input.Missing("ticket", ErrInvalid)
 	}
 
-	// The text is a signed token that contains an id, or a bare id. The id names its event.
 	signed := strings.Contains(text, ".")
 	id := strings.ToLower(text) // people type ids in capitals
 	if signed {
@@ -83,15 +75,13 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 		}
 	}
 	parsed, ok := parse(id)
-	// Owner looks up the event that the id names. It returns ErrInvalid if the id could not be parsed, or if there is no such event.
 	event, err = c.Owner(ctx, parsed.Group, parsed.Event, ok, ErrInvalid)
 	if err != nil {
 		return nil, none, err
 	}
 
-	// Verify the id and the signature. An id is made with the event's ciphers, and a restore from a backup gives later sales new
-	// ciphers. So an id that is not current is either forged, or belongs to a sale that a restore has lost. The signature or an
-	// earlier cipher tells the two apart.
+	// A restore gives later sales new ciphers. So an id that is not current is forged, or belongs to a sale that a restore has
+	// lost. The signature or an earlier cipher tells the two apart.
 	current := parsed.MadeWith(&event.Ciphers)
 	if signed {
 		key, err := Key(ctx, secrets, event.ID)
@@ -104,23 +94,21 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	} else if !current && !parsed.MadeEarlier(&event.Ciphers) {
 		return nil, none, ErrInvalid
 	}
-	if !current { // the ticket is genuine, so a restore has lost its sale
+	if !current {
 		return nil, none, lostError{ErrInvalid}
 	}
 	return event, boxoffice.TicketRef{Event: event.No, Booking: parsed.Booking, Code: parsed.Code}, nil
 }
 
-// Explain returns rejection, wrapped as an ErrLost if the ticket comes from a move or a reissue that a restore has lost.
+// Explain wraps rejection as an ErrLost if a restore has lost the ticket's move or reissue.
 func Explain(v txn.View, t boxoffice.TicketRef, rejection error) error {
-	// Lacks reports that the ticket's code was made by a change that the restored booking does not have.
 	if errors.Is(rejection, boxoffice.ErrTicketEnded) && v.Inventory().WasRestored() && v.Office.Tickets(v.No, t.Booking).List.Lacks(t.Code) {
 		return lostError{rejection}
 	}
 	return rejection
 }
 
-// CheckinID returns a catalog.Target, a function that looks up the event and the number of the check-in with the id text. When that
-// function succeeds, it also stores the number of the ticket's booking in *booking.
+// CheckinID returns the target for a check-in's id. Resolving it also stores the ticket's booking in *booking.
 func CheckinID(text string, booking *uint32) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		if text == "" {
@@ -133,7 +121,6 @@ func CheckinID(text string, booking *uint32) catalog.Target {
 		}
 		return ref, id.Number, txn.Read(ctx, ref, func(v txn.View) error {
 			in, known := v.Office.Checkin(id.Event, id.Number)
-			// Names verifies the id's signature against the stored check-in.
 			if !known || !id.Names(&v.Ciphers, in.Ticket.Booking, in.At) {
 				return boxoffice.ErrUnknownCheckin
 			}

@@ -8,18 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file lists the sales that were in flight when a backup was taken. The old cluster may have finished them and sent out tickets,
-// whose ids the restored cluster does not accept.
-
-// Sale identifies a purchase or a paid move that was in flight in a restored backup. It has either a HoldID or a BookingID.
+// Sale is a purchase or a paid move. It has either a HoldID or a BookingID.
 type Sale struct{ EventID, HoldID, BookingID, HolderID, Email, OrderReference string }
 
-// Unfinished returns a Raft group's sales whose tickets do not all exist yet. There are two kinds: a purchase or a move whose payment has
-// no result, and a multi-event booking that other groups have yet to confirm. The restored cluster completes these sales, but gives their
-// tickets different ids than the old cluster did.
+// Unfinished returns a group's sales that were in flight when a backup was taken. The old cluster may have finished them and sent
+// out tickets. The restored cluster completes them too, but with other ticket ids, and does not accept the old ones.
 func Unfinished(group int, office *boxoffice.Office) (all []Sale) {
-	// add appends a sale. If booking is not 0, the sale is that booking, with its stored order. Otherwise it is the hold, with the
-	// given order, which may be nil. Public ids are made from numbers with the event's ciphers.
+	// The sale is the booking unless that is 0, and otherwise the hold, whose order may be nil.
 	add := func(event, booking, hold uint32, order *boxoffice.Order) {
 		e := office.Seats().Event(event)
 		ciphers, _ := publicid.NewCiphers(e.Secret(), e.Eras()) // the keys have a valid size
@@ -40,8 +35,6 @@ func Unfinished(group int, office *boxoffice.Office) (all []Sale) {
 		all = append(all, sale)
 	}
 
-	// Add the checkouts whose payment has no result yet. move.Booking is 0 unless the checkout pays for moving a booking to other
-	// seats.
 	for checkout := range office.Seats().OpenCheckouts(0) {
 		if checkout.State == shard.CheckoutPaying || checkout.State == shard.CheckoutLapsed {
 			move, _ := office.MovePaidBy(checkout.Number)
@@ -49,8 +42,6 @@ func Unfinished(group int, office *boxoffice.Office) (all []Sale) {
 		}
 	}
 
-	// Add the bookings over several events ("bundles") that other groups have yet to confirm. A bundle's first part, its record in the
-	// first event, identifies it.
 	bundles := office.Seats().BusyBundles(nil)
 	slices.SortFunc(bundles, func(a, b shard.BundleInfo) int { return int(a.Number) - int(b.Number) })
 	for _, b := range bundles {

@@ -15,19 +15,15 @@ import (
 )
 
 const (
-	// shareEvery is the shortest time between two calls of Turns.share.
 	shareEvery = 100 * time.Millisecond
-	// minShare is the minimum share of a node, even one that should make no calls, because webhooks can still tell it
-	// about payments.
+	// minShare applies even to a node that should make no calls, because webhooks can still tell it about payments.
 	minShare = 0.05
 	// While buyers wait, one in backgroundEvery turns goes to other calls.
 	backgroundEvery = 10
 )
 
-// Priority says which of the waiting calls go first.
 type Priority uint8
 
-// The priorities. Background, Buyer and Paid rise in this order, and Idle is below all of them.
 const (
 	Background Priority = iota // nobody waits for the response
 	Buyer                      // a buyer waits to pay
@@ -35,42 +31,39 @@ const (
 	Idle                       // the call will probably fail, so it gets a turn only while no other call waits
 )
 
-// Turns gives out the turns for one provider on one node. Its methods are safe for concurrent use.
+// Turns gives out the turns for one provider on one node. It is safe for concurrent use.
 type Turns struct {
 	limits payment.Limits
-	share  func() float64 // this node's share of the limits, 0…1
+	share  func() float64
 
 	// mu guards the remaining fields.
 	mu sync.Mutex
 
-	// The rate limits: one for all requests together, and one for each kind of request.
 	all         *rate.Limiter
 	kinds       map[string]*rate.Limiter
-	current     float64   // the share that the limiters are set to
-	shareReadAt time.Time // when share was last called
+	current     float64 // the share that the limiters are set to
+	shareReadAt time.Time
 
-	// The waiting calls, by priority, and the state of their scheduling.
 	queues      [Idle + 1]queue
-	inFlight    int         // turns that have not ended
-	buyerStreak int         // turns in a row that went to buyers while others waited
-	arrivals    uint64      // numbers the calls in the order of their arrival
+	inFlight    int // turns that have not ended
+	buyerStreak int // turns in a row that went to buyers while others waited
+	arrivals    uint64
 	wake        *time.Timer // runs dispatch when the limits allow the next call
 }
 
-// A queue holds the waiting calls of one priority, by name. They are served in FIFO order, but a call whose kinds of requests are at
-// their limit lets later calls go first.
+// A queue holds the waiting calls of one priority, by name. It is FIFO, but a call whose kinds of requests are at their limit
+// lets later calls go first.
 type queue map[string][]*call
 
-// call is a call that waits for its turn.
 type call struct {
 	name     string
 	priority Priority
 	arrival  uint64
-	kinds    []string      // the requests that the call makes; each kind has a rate limit of its own
-	turn     chan struct{} // closed when it is its turn
+	kinds    []string // the requests that the call makes; each kind has a rate limit of its own
+	turn     chan struct{}
 }
 
-// New returns the turns for a provider, or nil if it has no limits. share returns this node's share of the limits, 0…1.
+// New returns nil if the provider has no limits. share returns this node's share of them, 0…1.
 func New(l payment.Limits, share func() float64) *Turns {
 	if l.PerSecond <= 0 {
 		return nil
@@ -87,12 +80,11 @@ func New(l payment.Limits, share func() float64) *Turns {
 
 // Turn is the permission to make one call. The call counts as in flight until End.
 type Turn struct {
-	Waited bool // the call had to wait
+	Waited bool
 	owner  *Turns
 }
 
-// Take waits until a call may be made, and returns ctx's error if ctx ends first. name is a key of
-// payment.Limits.Kinds. Take on a nil *Turns returns at once.
+// Take waits until a call may be made, or ctx ends. name is a key of payment.Limits.Kinds. On a nil *Turns it returns at once.
 func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error) {
 	if t == nil {
 		return Turn{}, nil
@@ -102,7 +94,6 @@ func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error)
 		c.kinds = []string{name}
 	}
 
-	// Join the queue. If the limits allow, dispatch gives the call its turn at once.
 	t.mu.Lock()
 	t.arrivals++
 	c.arrival = t.arrivals
@@ -138,8 +129,7 @@ func (u *Turn) End() {
 	t.dispatch()
 }
 
-// Wait waits for a turn and ends it at once, for a call that does not count as in flight. It returns whether the call had to wait. The
-// priority is Buyer if buyer is true, and otherwise Background.
+// Wait is for a call that does not count as in flight.
 func (t *Turns) Wait(ctx context.Context, name string, buyer bool) (waited bool, err error) {
 	p := Background
 	if buyer {
@@ -150,10 +140,8 @@ func (t *Turns) Wait(ctx context.Context, name string, buyer bool) (waited bool,
 	return turn.Waited, err
 }
 
-// Lists reports whether the provider's limits list a call by this name.
 func (t *Turns) Lists(name string) bool { return t != nil && len(t.limits.Kinds[name]) > 0 }
 
-// Waiting returns how many calls wait for their turn.
 func (t *Turns) Waiting() int {
 	if t == nil {
 		return 0
@@ -170,7 +158,6 @@ func (l queue) length() (n int) {
 	return n
 }
 
-// leave removes a call that no longer waits.
 func (t *Turns) leave(c *call) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -189,7 +176,7 @@ func (l queue) remove(name string, i int) {
 	}
 }
 
-// dispatch lets all calls go whose turn it is, and sets a timer for the next ones. The caller holds mu.
+// dispatch needs mu held.
 func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)
@@ -201,7 +188,6 @@ func (t *Turns) dispatch() {
 		return
 	}
 
-	// Come back when the limits allow the next call.
 	if t.wake != nil {
 		t.wake.Stop()
 	}
@@ -212,16 +198,13 @@ func (t *Turns) dispatch() {
 	})
 }
 
-// dispatchOne lets one call go, chosen by priority, and returns 0. If none can go, it returns how long it takes until one can, or
-// noCallWaits if all queues are empty.
+// dispatchOne lets one call go and returns 0, or returns how long until one can, or noCallWaits.
 func (t *Turns) dispatchOne(now time.Time) (wait time.Duration) {
-	// After a long streak of buyers, a background call gets the first chance.
 	order := [...]Priority{Paid, Buyer, Background}
 	if t.buyerStreak >= backgroundEvery-1 {
 		order = [...]Priority{Background, Paid, Buyer}
 	}
 
-	// A queue that is held up only by the limits of some kinds of requests lets the next queue try.
 	wait = noCallWaits
 	for _, p := range order {
 		delay, exhausted := t.dispatchFirst(t.queues[p], now)
@@ -231,21 +214,17 @@ func (t *Turns) dispatchOne(now time.Time) (wait time.Duration) {
 		}
 	}
 
-	// An idle call goes only while no other call waits.
 	if wait == noCallWaits {
 		wait, _ = t.dispatchFirst(t.queues[Idle], now)
 	}
 	return wait
 }
 
-// noCallWaits is the wait that dispatchFirst returns if no call waits.
 const noCallWaits = time.Duration(1<<63 - 1)
 
-// dispatchFirst gives a turn to the oldest call in a queue that the limits allow, and returns 0. If no call can go, it returns how long
-// that will last. exhausted is true if the obstacle is a limit that all calls share. The caller must then not try a queue of lower
-// priority, whose calls would take the capacity that this queue is waiting for.
+// dispatchFirst is dispatchOne for one queue. exhausted means that the obstacle is a limit that all calls share. The caller must
+// then not try a lower priority, whose calls would take the capacity that this queue is waiting for.
 func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhausted bool) {
-	// Among the first calls of each name, find the oldest whose kinds of requests are all below their limits.
 	wait = noCallWaits
 	var next *call
 	for _, calls := range l {
@@ -265,7 +244,6 @@ func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhau
 		return wait, false
 	}
 
-	// Check the limits that all calls share: the total rate, and the number in flight.
 	if delay := untilTokens(t.all, now, len(next.kinds)); delay > 0 {
 		return delay, true
 	}
@@ -274,7 +252,6 @@ func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhau
 		return shareEvery, true // or until a turn ends
 	}
 
-	// Give the call its turn.
 	t.inFlight++
 	t.all.AllowN(now, len(next.kinds))
 	for _, kind := range next.kinds {
@@ -289,7 +266,6 @@ func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhau
 	return 0, false
 }
 
-// untilTokens returns how long it takes until a limiter has n tokens, or 0 if it has them.
 func untilTokens(l *rate.Limiter, now time.Time, n int) time.Duration {
 	missing := float64(n) - l.TokensAt(now)
 	if missing <= 0 {
@@ -298,7 +274,6 @@ func untilTokens(l *rate.Limiter, now time.Time, n int) time.Duration {
 	return max(time.Duration(missing/float64(l.Limit())*float64(time.Second)), time.Millisecond)
 }
 
-// kind returns the rate limiter for a kind of request, and creates it on first use.
 func (t *Turns) kind(name string) *rate.Limiter {
 	l := t.kinds[name]
 	if l == nil {
@@ -308,7 +283,6 @@ func (t *Turns) kind(name string) *rate.Limiter {
 	return l
 }
 
-// updateLimits adapts the limiters to the current share.
 func (t *Turns) updateLimits(now time.Time) {
 	if !t.shareReadAt.IsZero() && now.Sub(t.shareReadAt) < shareEvery {
 		return
