@@ -74,6 +74,7 @@ type NewWebhook struct {
 func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
 	s := serviceOf(svc)
 
+	// The id is derived from the idempotency key, so a retry finds the webhook that the first request stored.
 	request, invalid := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	create := func(w *directory.Webhook) (changed bool, err error) {

@@ -36,7 +36,6 @@ func (t *ownTicket) mayBeGuestOf(other *ownTicket) bool {
 	return t.pass == other.pass || t.pass == noPass || other.pass == noPass
 }
 
-// readTickets sets p.open, and notes the booking's passes.
 func (p *stayPlanner) readTickets(open []Night) (err error) {
 	passes := make([]tickets.Night, len(p.records))
 	for i, night := range p.records {
@@ -84,8 +83,8 @@ func (p *stayPlanner) ticketByID(id string) (*ownTicket, error) {
 	return night.tickets[slices.IndexFunc(night.tickets, func(t *ownTicket) bool { return t.index == int(found.number) })], nil
 }
 
-// findGuests decides whose the new tickets of a night are, if the request has only listed their places. They go to the guests of
-// another night who have no ticket on this one, if possible in the same places. That night becomes the model.
+// findGuests assigns new tickets, of which the request lists only the places, to the guests of another night who have none on
+// this one. That night becomes the model.
 func (p *stayPlanner) findGuests(w *wantedNight, d difference) {
 	if len(d.arriving) == 0 || d.arriving[0].like != nil {
 		return
@@ -143,7 +142,7 @@ func (p *stayPlanner) copiesOf(w *wantedNight, d difference) (copies []boxoffice
 	return copies, soldThrough
 }
 
-// newPass returns the position of the pass for the nth guest who joins the stay, or noPass if the booking cannot have one.
+// newPass returns the position of the nth newcomer's pass, or noPass if the booking cannot have one.
 func (p *stayPlanner) newPass(n int) int {
 	if p.passes == 0 || p.passes+n >= seating.MaxSeatsPerHold {
 		return noPass

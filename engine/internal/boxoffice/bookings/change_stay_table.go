@@ -17,7 +17,7 @@ import (
 // wantedNight is a row of the table of what a stay is to have.
 type wantedNight struct {
 	Night
-	own     *ownNight // what the stay has on this night now; nil if it lacks the night
+	own     *ownNight // nil if the stay lacks the night
 	model   *ownNight // the night whose guests the tickets are for; nil only if there are no tickets
 	tickets []wantedTicket
 }
@@ -131,7 +131,7 @@ func (p *stayPlanner) tableOfEnds() (table []*wantedNight, err error) {
 	return table, p.applyNamed(table)
 }
 
-// positioned is a night of the stay with an index in the new span. The index is out of range if the night is not in the span.
+// positioned is a night with its index in the new span, which is out of range if the night is outside it.
 type positioned struct {
 	night    *ownNight
 	position int
@@ -139,7 +139,6 @@ type positioned struct {
 
 func (s *Stay) hasPosition(position int) bool { return 0 <= position && position < len(s.span) }
 
-// isShift reports whether both ends of a stay move in the same direction.
 func (s *Stay) isShift(first, last *catalog.Event) bool {
 	byFirst := catalog.InOrder(s.span[0], first)
 	byLast := catalog.InOrder(s.span[len(s.span)-1], last)
@@ -223,7 +222,6 @@ func (p *stayPlanner) applyNamed(table []*wantedNight) error {
 	return nil
 }
 
-// nightsMeant returns the nights that Seats, Areas and Types apply to.
 func (p *stayPlanner) nightsMeant(table []*wantedNight) ([]*wantedNight, error) {
 	for _, id := range p.EventIDs {
 		if !slices.ContainsFunc(table, func(w *wantedNight) bool { return w.ID == id }) {

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Buyers complete payments even when the provider's webhooks do not arrive, and looking up each pending payment would exceed its
-// rate limit. So one request lists the provider's recent webhooks (notices), and each wakes the driver of its checkout.
+// A provider's webhooks may not arrive, and looking up each pending payment would exceed its rate limit. So one request lists the
+// provider's recent webhooks (notices), and each wakes the driver of its checkout.
 
 const (
 	// The interval between lists grows with the age of the newest pending payment, because providers limit the reads per payment,
