@@ -31,7 +31,6 @@ func main() {
 	}
 }
 
-// sweep runs every mutant that matches the pattern against its suite, and fails unless all are killed.
 func sweep(pattern *regexp.Regexp) error {
 	dir, err := os.MkdirTemp("", "mutants")
 	if err != nil {

@@ -12,16 +12,10 @@ import (
 	"github.com/usherhq/usher/proptest/internal/mutation"
 )
 
-// This file builds and runs the suites of model tests with their mutants. A mutant is a deliberate bug, and a suite kills it by failing.
-// The suite plays random seeds in batches until it fails, and the same batch must then pass without the mutant, as a control.
-//
-// Most mutants are "switched": they are compiled into one test binary together, and an environment variable turns one on. A mutant that
-// cannot be switched gets a build of its own.
-
 // suite is the tests of one model, which must kill its mutants.
 type suite struct {
 	name  string
-	dir   string // the directory of its package, below proptest
+	dir   string
 	tests string // a pattern for its tests, which leaves out those that use rapid, because shrinking takes time
 
 	// seeds matches what the first of the suite's tests plays in an ordinary run with the build tag slow.
@@ -54,8 +48,6 @@ var suites = []suite{
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 
-// mutantsFile returns the file that lists the suite's mutants. That is testdata/mutants.diff if the suite is named after its package, and
-// otherwise testdata/NAME_mutants.diff, where NAME is the suite's name.
 func (s suite) mutantsFile() string {
 	file := "mutants.diff"
 	if s.name != filepath.Base(s.dir) {
@@ -64,7 +56,6 @@ func (s suite) mutantsFile() string {
 	return filepath.Join("proptest", s.dir, "testdata", file)
 }
 
-// runner runs the mutants of a suite.
 type runner struct {
 	suite
 	bin      string                       // the tests, with all mutants that can be switched
@@ -72,7 +63,6 @@ type runner struct {
 	passed   map[int]bool                 // the batches that have passed without a mutant, by their first seed
 }
 
-// newRunner builds a suite in the directory dir.
 func newRunner(s suite, dir string, mutants []mutation.Mutant) (*runner, error) {
 	r := &runner{s, filepath.Join(dir, s.name), map[string]map[string][]byte{}, map[int]bool{}}
 	module, err := mutation.Open(".")
@@ -98,12 +88,13 @@ func newRunner(s suite, dir string, mutants []mutation.Mutant) (*runner, error) 
 	return r, s.build(r.bin, changed)
 }
 
-// build compiles the suite's tests into bin. changed maps the files that mutants change to their new contents.
+// build compiles the suite's tests into bin. changed maps files to their mutated contents.
 func (s suite) build(bin string, changed map[string][]byte) error {
 	return mutation.BuildWith(".", changed, bin, "./proptest/"+s.dir, "test", "-c", "-vet=off")
 }
 
-// kill plays seeds until the tests fail with a mutant, and returns how. The same seeds must pass without it.
+// kill plays batches of seeds until the tests fail with a mutant, and returns how. As a control, the same batch must pass without
+// the mutant.
 func (r *runner) kill(m mutation.Mutant) (how string, err error) {
 	bin := r.bin
 	if changed := r.ownBuild[m.Name]; changed != nil {
@@ -123,7 +114,6 @@ func (r *runner) kill(m mutation.Mutant) (how string, err error) {
 	return "", fmt.Errorf("it has survived %d seeds", r.seeds)
 }
 
-// control checks that the batch of seeds that begins at first passes without any mutant.
 func (r *runner) control(first int) error {
 	if r.passed[first] {
 		return nil
@@ -136,7 +126,7 @@ func (r *runner) control(first int) error {
 	return err
 }
 
-// play plays a batch of seeds, and returns its verdict. A batch takes seconds: the timeout only ends one that hangs.
+// play's timeout only ends a batch that hangs: a batch takes seconds.
 func (s suite) play(bin, mutant string, first int) (failure string, err error) {
 	cmd := exec.Command(bin, "-test.run", "^Test("+s.tests+")$", "-test.failfast", "-test.timeout", "5m")
 	cmd.Env = append(cmd.Environ(), mutation.Switch+"="+mutant,
@@ -152,8 +142,8 @@ var (
 	noise = regexp.MustCompile(`--- FAIL: |\([\d.]+s\)|\w+\.go:\d+: (USHER_PROPTEST_\w+=\d+)?`)
 )
 
-// verdict runs a test binary, and returns its failure in one line, or "" if it has passed. A timeout or a signal is errNoVerdict: if
-// it counted as a failure, a slow machine would kill every mutant.
+// verdict returns a test binary's failure in one line, or "" if it has passed. A timeout or a signal is errNoVerdict: if it
+// counted as a failure, a slow machine would kill every mutant.
 func verdict(cmd *exec.Cmd) (failure string, err error) {
 	out, err := cmd.CombinedOutput()
 	endedAbnormally := err != nil && !bytes.Contains(out, []byte("--- FAIL: "))

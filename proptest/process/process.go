@@ -18,7 +18,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-// scratch is a directory for files that several tests share.
 var scratch string
 
 // Main runs a package's tests, and removes the binary that they have built.
@@ -35,10 +34,8 @@ func Main(m *testing.M) int {
 	return code
 }
 
-// buildFlags are further flags for go build.
 var buildFlags []string
 
-// build builds the binary, once for all tests of a package.
 var build = sync.OnceValues(func() (string, error) {
 	if built := os.Getenv("USHER_PROPTEST_BINARY"); built != "" {
 		return built, nil
@@ -52,8 +49,8 @@ var build = sync.OnceValues(func() (string, error) {
 	return path, err
 })
 
-// Binary returns the path of the real binary. The binary is built with the race detector if the test is. If USHER_PROPTEST_BINARY is
-// set, it is the path of a binary that was already built from this source. That saves each test package from linking its own.
+// Binary returns the path of the real binary, built with the race detector if the test is. USHER_PROPTEST_BINARY may name one
+// already built from this source, so that each test package need not link its own.
 func Binary(t testing.TB) string {
 	t.Helper()
 	needLinux(t)
@@ -70,7 +67,6 @@ func Patched(t testing.TB, file, old, new string) string {
 	return buildPatched(t, ".", file, old, new, buildFlags...)
 }
 
-// buildPatched is Patched for the source in the directory dir.
 func buildPatched(t testing.TB, dir, file, old, new string, flags ...string) string {
 	t.Helper()
 	needLinux(t)
@@ -95,7 +91,6 @@ func buildPatched(t testing.TB, dir, file, old, new string, flags ...string) str
 	return binary
 }
 
-// Released returns the path of the latest release's binary. It builds that unless it is cached.
 func Released(t testing.TB) string {
 	needLinux(t)
 	build := exec.Command(filepath.Join(Repository(t), ".ci/released/build"))
@@ -119,7 +114,6 @@ func TooOld(t testing.TB) string {
 	return buildPatched(t, filepath.Dir(Released(t)), "raftfsm/membership.go", version, version+" - 1", "-buildvcs=false", "-trimpath")
 }
 
-// Repository returns the absolute path of the repository's root.
 func Repository(t testing.TB) string {
 	t.Helper()
 	out, err := exec.Command("go", "env", "GOMOD").Output()

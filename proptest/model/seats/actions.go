@@ -8,19 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lists the random actions of a Run, which compares a group's real state machine with its model. Most actions generate one
-// command, and hand it to Do, which applies it to both and compares the results. The actions that move the clock or send many commands
-// follow the list.
-//
-// x.m is the model, x.last is the result of the last command, and x.Roll(n) draws a number below n. x.now is the time of the last command,
-// and x.stamp is the leader's clock, both in milliseconds. Records that have ended are "forgotten" (dropped) after inventory.Retention.
-
 // Actions returns all possible actions by name. An action that is listed under several names is that much more likely.
 func (x *Run) Actions() map[string]func() error {
-	// one turns a generator of commands into an action.
 	one := func(make func() Op) func() error { return func() error { return x.Do(make()) } }
 
-	// paid wraps an action that needs checkouts. While the run plays a version without them, the action books a hold instead.
+	// While the run plays a version without checkouts, a paid action books a hold instead.
 	paid := func(do func() error) func() error {
 		return func() error {
 			if x.isOldVersion() {
@@ -37,31 +29,24 @@ func (x *Run) Actions() map[string]func() error {
 		"block": one(x.block), "expire": one(x.expire), "create": one(x.create), "illegal": one(x.illegal), "illegal more": one(x.illegal),
 		"choose": one(x.claim), "choose again": one(x.claim), "choose more": one(x.claim), "allot": one(x.allot),
 
-		// These actions are the steps of the two-phase commit for bundles, which are holds over several events.
 		"begin": one(x.begin), "prepare": x.prepare, "prepare more": x.prepare, "decide": one(x.decide),
 		"decide more": one(x.decide), "resolve": one(x.resolve), "resolve more": one(x.resolve), "ack": one(x.ack),
 
-		// These actions send a command again with its idempotency key.
 		"retry": one(x.retry), "retry more": one(x.retry), "repeat": one(x.repeat),
 
-		// These actions concern payments, partial cancellations ("trim") and webhooks.
 		"pay": paid(one(x.pay)), "pay again": paid(one(x.payAgain)), "checkout": paid(x.checkout), "checkout more": paid(x.checkout),
 		"checkout again":  paid(x.checkout),
 		"untimely report": one(x.anyReport), "untimely report more": one(x.anyReport), "untimely reports": one(x.anyReport), "trim": paid(one(x.cancelSome)), "trim more": paid(one(x.cancelSome)),
 		"deliver": paid(one(x.deliver)), "set dead letter": paid(one(x.setAside)), "set dead letter more": paid(one(x.setAside)), "end": paid(one(x.endPayment)),
 
-		// These actions move the clock, let records expire, and test snapshots.
 		"time": x.Wait, "clock back": x.clockBack, "sweep": x.Sweep, "grind": x.churnHolds, "grind bundles": x.churnBundles, "grind checkouts": paid(x.churnCheckouts),
 		"reload": x.reload, "restore": x.restore, "freeze": x.freeze, "thaw": x.Thaw,
 	}
 }
 
-// isOldVersion reports whether the run still plays a version without checkouts in the log. Some runs do so for their first x.oldBookings
-// bookings, unless a command starts the feed of bookings earlier.
 func (x *Run) isOldVersion() bool { return !x.m.Feed.Begun && len(x.m.bookings()) < x.oldBookings }
 
-// Wait lets time pass: not at all, a little, until about the moment when something is due, or more than a
-// day.
+// Wait lets time pass: a little, until about when something is due, or beyond the retention.
 func (x *Run) Wait() error {
 	from := max(x.now, x.stamp)
 	to := from
@@ -106,13 +91,12 @@ func (x *Run) Sweep() error {
 	return nil
 }
 
-// prepare claims seats for a bundle (a multi-event hold) that is not decided yet, in this group or another.
 func (x *Run) prepare() error {
 	c := *x.claim().(*shard.Claim)
 	c.Any = false
 	c.Key = inventory.Key{}
 
-	// Txn names the bundle. Prefer an open one that this group decides (Home is 0) and that has no holds yet.
+	// Prefer an open bundle that this group decides and that has no holds yet.
 	c.Txn = x.txn()
 	for _, b := range x.m.Bundles {
 		unprepared := b.State == shard.BundleOpen && b.Home == 0 && len(b.Parts) == 0
@@ -123,8 +107,7 @@ func (x *Run) prepare() error {
 	return x.Do(&c)
 }
 
-// churnHolds grants and releases up to 70 holds of one event, so that some are forgotten, which happens 64 at a
-// time.
+// churnHolds grants and releases enough holds that some are forgotten, which happens 64 at a time.
 func (x *Run) churnHolds() error {
 	no, e := x.event()
 	for range x.Roll(70) {
@@ -139,7 +122,7 @@ func (x *Run) churnHolds() error {
 	return nil
 }
 
-// churnBundles grants and releases up to 70 claims on two events, so that their bundles (multi-event holds) are forgotten.
+// churnBundles is churnHolds for claims on two events.
 func (x *Run) churnBundles() error {
 	for range x.Roll(70) {
 		c := &shard.Claim{TTL: inventory.MinTTL, Holder: []byte("grinder"), Admitted: true}

@@ -10,19 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// These actions test the limits on buyers, the untrusted callers who claim seats for themselves: how many places they may hold, how long
-// a hold may live with its extensions, and how many idempotency keys they may use. Do applies each command to the real state machine and
-// to its model, and compares the results.
-//
-// A place is room for one person: a seat, or one unit of a standing area. inventory.AreaCode packs an area's number and a count of places
-// into one entry of a list of seats. Each buyer may fill only a share of an event's table of idempotency keys. x.last is the result of the
-// last command. gen is the Run's generator of commands, and no is an event's number.
-
 // BuyerRun is a Run in which half of the commands come from buyers. Its events have limits on holds, and an area that is
 // larger than what a buyer may hold.
 type BuyerRun struct{ *Run }
 
-// NewBuyerRun creates three events that share one random chart with a large standing area.
 func NewBuyerRun(d property.Dice) (BuyerRun, error) {
 	x := newRun(d)
 	x.buyers = true
@@ -42,7 +33,6 @@ func NewBuyerRun(d property.Dice) (BuyerRun, error) {
 	return BuyerRun{x}, err
 }
 
-// Actions returns the actions of a Run, with more weight on those that meet the limits on buyers.
 func (x BuyerRun) Actions() map[string]func() error {
 	all := x.Run.Actions()
 	maps.Copy(all, map[string]func() error{
@@ -56,7 +46,6 @@ func (x BuyerRun) Actions() map[string]func() error {
 	return all
 }
 
-// crowd returns a claim's request for up to 100 places in the standing area of one of the first three events.
 func (g *gen) crowd() inventory.Item {
 	no, _ := g.event()
 	if no > 2 { // created later, perhaps without a plan
@@ -78,8 +67,7 @@ func (x BuyerRun) stand() error {
 	return x.Do(&shard.Claim{Items: []inventory.Item{x.item(item.Event, x.m.Events[item.Event])}, TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
 }
 
-// spendKeys makes one buyer send six commands, each with a new idempotency key. In an event with a small idempotency table, that exceeds
-// the buyer's share of the table. SetBuyer marks a key as that buyer's.
+// spendKeys makes one buyer use six new idempotency keys, which exceeds the buyer's share of a small idempotency table.
 func (x BuyerRun) spendKeys() error {
 	no, e := x.event()
 	buyer := uint64(1 + x.Roll(4))
@@ -110,9 +98,8 @@ func (x BuyerRun) offer() error {
 	return x.Do(&Offer{Item: x.crowd(), Holder: x.Holder(), TTL: x.TTL()})
 }
 
-// commit makes a multi-event hold with one part here and one in another group, and sometimes extends it as far as it can.
+// commit makes a bundle with a made-up part in another group, and sometimes extends it as far as it can.
 func (x BuyerRun) commit() error {
-	// Play the two-phase commit. Begin opens the hold, and Claim prepares the seats in this group.
 	item := x.crowd()
 	if err := x.Do(&shard.Begin{Event: item.Event, Groups: []uint16{2}, Wait: 3_000, Key: x.key()}); err != nil || x.last.Bundle != shard.BundleOpen {
 		return err
@@ -122,7 +109,6 @@ func (x BuyerRun) commit() error {
 		return err
 	}
 
-	// Decide commits it, with a made-up part in group 2 whose event has a random limit on the life of holds.
 	elsewhere := inventory.HoldLimits{Life: x.life()}
 	hold := x.last.Number
 	parts := []shard.Part{{Event: x.last.Event, Hold: hold}, {Group: 2, Hold: 1}}
@@ -158,10 +144,9 @@ func (x BuyerRun) prolong(event, hold uint32) error {
 // life returns a random limit on the life of holds, in seconds. 0 leaves the default.
 func (g *gen) life() uint32 { return property.Pick[uint32](g.Dice, 0, 0, 2, 5, 5_000, 10_000) }
 
-// buyer reports whether a command comes from a buyer.
 func (g *gen) buyer() bool { return g.buyers && g.Roll(2) == 0 }
 
-// buyerTTL returns the most milliseconds by which a buyer may extend a hold, or 0 if the command is not a buyer's.
+// buyerTTL returns a buyer's longest extension in milliseconds, or 0 if the command is not a buyer's.
 func (g *gen) buyerTTL() int64 {
 	if !g.buyer() {
 		return 0
@@ -169,8 +154,6 @@ func (g *gen) buyerTTL() int64 {
 	return property.Pick[int64](g.Dice, inventory.MinTTL, 3_000, inventory.MaxTTL, inventory.MaxTTL)
 }
 
-// key returns the zero key, which means none, or a new idempotency key, or rarely a key that another command has used. In a run with
-// buyers, most keys are marked as those of one of four buyers.
 func (g *gen) key() inventory.Key {
 	k := g.plainKey()
 	if !k.IsZero() && g.buyers && g.Roll(4) > 0 {

@@ -29,7 +29,6 @@ func NewGuestRun(d property.Dice) (GuestRun, error) {
 	}))
 }
 
-// Actions returns the actions of the run.
 func (x GuestRun) Actions() map[string]func() error {
 	return map[string]func() error{
 		"hold": x.holdPlaces, "hold more": x.holdPlaces, "claim": x.claimPlaces, "claim more": x.claimPlaces, "release": x.releaseAny,

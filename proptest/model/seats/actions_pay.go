@@ -8,17 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These actions of a Run take payments through their states. A Pay command starts a checkout, and each Settle command brings a "report"
-// of what the payment provider did. Do applies each command to the real state machine and to its model, compares the results, and leaves
-// the result in x.last.
-//
-// x.m is the model. A ModelCheckout (k) keeps its hold until k.Until, which is the hold's own end, k.Own, plus a grace period. A checkout
-// is CheckoutLapsed if its hold expired during the payment. A bundle is a hold over several events. Setting x.stamp moves the leader's
-// clock, and x.Roll(n) draws a number below n.
-
-// checkout pays for a hold, and then sends some reports that a provider may give. Now and then time passes in between.
 func (x *Run) checkout() error {
-	// Choose a hold, and often make a new one.
 	event, e, hold := x.target()
 	if x.needsNewHold(e.Find(hold)) {
 		if err := x.Do(&shard.Hold{Event: event, Seats: x.Places(e, 6), TTL: x.TTL(), Holder: x.Holder(), Admitted: true}); err != nil {
@@ -29,7 +19,6 @@ func (x *Run) checkout() error {
 		}
 	}
 
-	// Start its checkout.
 	c := x.payFor(event, e, hold)
 	c.Token = e.token(hold)
 	if err := x.Do(c); err != nil || x.last.Checkout != shard.CheckoutPaying || x.last.Err != nil {
@@ -57,7 +46,6 @@ func (x *Run) checkout() error {
 	return x.reportOnCheckout(checkout)
 }
 
-// needsNewHold decides whether to pay for a new hold instead of h, which may be nil. A bundle that is still held is always used.
 func (x *Run) needsNewHold(h *ModelHold) bool {
 	if h == nil || h.State != inventory.HoldHeld {
 		return true
@@ -65,8 +53,7 @@ func (x *Run) needsNewHold(h *ModelHold) bool {
 	return h.Bundle == nil && x.Roll(3) > 0
 }
 
-// holdMore prepares a late payment that must fail. The hold gone has ended, and its holder now takes other seats, up to the event's limit
-// per holder. When the payment for gone arrives, booking it would exceed that limit.
+// holdMore makes a late payment for the hold gone fail: its holder takes other seats, up to the event's limit per holder.
 func (x *Run) holdMore(no uint32, e *ModelEvent, gone *ModelHold) error {
 	limit := int(e.Create.Rules.PerHolder) - int(e.holderSeats(gone.Holder))
 	if limit < 1 || x.Roll(3) == 0 {
@@ -93,7 +80,6 @@ func (x *Run) fillKeys(no uint32, e *ModelEvent) error {
 	return nil
 }
 
-// reportOnCheckout applies up to six reports of the provider for a checkout, mostly ones that change its state.
 func (x *Run) reportOnCheckout(n uint32) error {
 	for range x.Roll(7) {
 		k := x.m.checkout(n)
@@ -131,8 +117,6 @@ func (x *Run) reportOnCheckout(n uint32) error {
 	return nil
 }
 
-// chooseReport usually returns a report that fits the checkout's state. Sometimes it picks any of the first seven kinds of report instead.
-// It does so more often once the checkout's hold has expired.
 func (x *Run) chooseReport(k *ModelCheckout) shard.Report {
 	likely := x.likelyReport(k)
 	anyKind := property.OneIn(x.Dice, 5)
@@ -145,8 +129,8 @@ func (x *Run) chooseReport(k *ModelCheckout) shard.Report {
 	return likely
 }
 
-// reserveAgain claims the seats of an expired multi-event hold again when its payment arrives late, and puts the outcome into the report
-// c. Now and then it skips that or does it wrongly: for other seats, for another holder, or too early.
+// reserveAgain claims an expired bundle's seats again for a late payment, and puts the outcome into c. Now and then it skips
+// that, or does it wrongly on purpose.
 func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	h := x.m.Events[k.Event].Find(k.Hold)
 	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
@@ -175,7 +159,6 @@ func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 		return err
 	}
 
-	// Anew names the new hold, and Gone says that the seats could not be had.
 	c.Anew = x.last.Number
 	c.Gone = x.last.Err != nil
 	if property.OneIn(x.Dice, 3) {
@@ -184,7 +167,6 @@ func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	return nil
 }
 
-// cancelSeat mostly cancels one seat of a checkout's booking, and refunds a third of its money.
 func (x *Run) cancelSeat(k *ModelCheckout) Op {
 	e := x.m.Events[k.Event]
 	b := e.Bookings[k.Booking-1]
@@ -196,7 +178,6 @@ func (x *Run) cancelSeat(k *ModelCheckout) Op {
 	}
 }
 
-// likelyReport returns a report that has an effect in the checkout's present state.
 func (x *Run) likelyReport(k *ModelCheckout) shard.Report {
 	switch k.State {
 	case shard.CheckoutPaying:
@@ -215,8 +196,7 @@ func (x *Run) likelyReport(k *ModelCheckout) shard.Report {
 	return shard.Report(1 + x.Roll(7))
 }
 
-// churnCheckouts pays for one hold many times without success, so that some checkouts are forgotten, which
-// happens 64 at a time.
+// churnCheckouts fails enough payments that some checkouts are forgotten, which happens 64 at a time.
 func (x *Run) churnCheckouts() error {
 	no, e := x.event()
 	hold := &shard.Hold{Event: no, Seats: x.seats(e, 1), TTL: inventory.MaxTTL, Holder: []byte("grinder"), Admitted: true}
@@ -236,8 +216,7 @@ func (x *Run) churnCheckouts() error {
 	return x.finishOldCheckouts()
 }
 
-// finishOldCheckouts now and then completes all open checkouts, because a group of 64 can be forgotten only if all
-// are complete.
+// finishOldCheckouts now and then completes all open checkouts, because a chunk of 64 can be forgotten only if all are complete.
 func (x *Run) finishOldCheckouts() error {
 	if x.Roll(2) == 0 {
 		return nil
@@ -265,7 +244,6 @@ func (x *Run) finishOldCheckouts() error {
 	return nil
 }
 
-// payAgain repeats the payment of a hold that is being paid, with the same key or another one.
 func (x *Run) payAgain() Op {
 	for i := len(x.m.Checkouts) - 1; i >= max(0, len(x.m.Checkouts)-10); i-- {
 		k := x.m.Checkouts[i]
@@ -281,7 +259,7 @@ func (x *Run) payAgain() Op {
 			c.Key = k.Key
 		}
 
-		// Sometimes change the key's fingerprint, as a different request with the same key would.
+		// A different request with the same key has another fingerprint.
 		if !c.Key.IsZero() && property.OneIn(x.Dice, 4) {
 			c.Key.Print[30] ^= 1
 		}

@@ -10,21 +10,17 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// These actions of a Run test snapshots and restores from a backup. A restore loses all later changes and begins a new "era". A fencing
-// token, the number that rises with each grant, must never be given twice, even if the restore has lost the hold that had it.
-//
-// A hold's token is its number plus the base of its era, so a restore must raise the base. It also gives each event a new epoch, the id
-// under which its versions count. x.state is the real state machine, and x.m is its model. x.highest is nil in runs that must not restore
-// a backup.
+// A restore from a backup begins a new era. A hold's fencing token is its number plus the base of its era, so a restore must
+// raise the base: no token may be given twice, even if the hold that had it was lost.
 
-// backup is the state at one moment. Later changes may be lost.
 type backup struct {
 	bytes []byte
 	m     *Model
 	now   int64
 }
 
-// tokensGiven records the highest fencing token ever given for each event id, including tokens that a restore has lost.
+// tokensGiven records the highest fencing token ever given for each event id, including tokens that a restore has lost. highest
+// is nil in runs that must not restore a backup.
 type tokensGiven struct {
 	highest map[string]uint64
 	floor   map[string]uint64 // a copy of highest, taken at the last restore
@@ -47,7 +43,6 @@ func (x *Run) restore() error {
 		return err
 	}
 
-	// Restore the state machine, in a time slot that no other restore uses.
 	x.restores++
 	seed := [32]byte{9}
 	binary.LittleEndian.PutUint64(seed[1:], uint64(x.restores))
@@ -61,7 +56,7 @@ func (x *Run) restore() error {
 		return err
 	}
 
-	// Take the model back too, and check that every event has a new epoch.
+	// Take the model back too.
 	x.m = x.saved.m.clone()
 	x.state = s
 	x.now = x.saved.now
@@ -75,11 +70,9 @@ func (x *Run) restore() error {
 	}
 	x.raiseFloor()
 
-	// The feed of bookings, which webhooks read, has an era id too. newEra checks that this id is new.
 	return x.newEra()
 }
 
-// epochs maps the epoch of each event to the event's id.
 func (x *Run) epochs() map[[16]byte]string {
 	all := make(map[[16]byte]string)
 	s := x.state
@@ -89,17 +82,15 @@ func (x *Run) epochs() map[[16]byte]string {
 	return all
 }
 
-// restored begins a new era in the model of an event. The era's tokens are higher than the tokens of all earlier holds, including lost
-// ones, and higher than the tokens of earlier restores of the same backup.
+// restored begins a new era, whose tokens exceed those of lost holds and of earlier restores of the same backup.
 func (e *ModelEvent) restored(at int64) {
-	// The upper 32 bits of a base count slots of time. The new base is at least one slot above the present one.
+	// The upper 32 bits of a base count slots of time.
 	base := max(e.base()+1<<32, uint64((at-slot0)/slotLength)<<32)
 	e.Eras = append(e.Eras[:len(e.Eras):len(e.Eras)], ModelEra{len(e.Holds), base})
 }
 
-// raiseFloor runs after a restore. It notes the highest token that each event has ever given, which all later tokens must exceed. It skips
-// events that were created after the backup, and so no longer exist. Whoever creates such an event again is responsible for choosing a high
-// enough first token.
+// raiseFloor sets the token that each event must exceed after a restore. It skips events created after the backup: whoever
+// creates one again must choose a high enough first token.
 func (x *Run) raiseFloor() {
 	x.floor = make(map[string]uint64)
 	for _, e := range x.m.Events {
@@ -109,7 +100,6 @@ func (x *Run) raiseFloor() {
 	}
 }
 
-// holds returns the number of holds ever made.
 func (m *Model) holds() (n int) {
 	for _, e := range m.Events {
 		n += len(e.Holds)
@@ -117,8 +107,8 @@ func (m *Model) holds() (n int) {
 	return n
 }
 
-// checkTokens checks that every new grant has a higher token than all grants before the last restore. A claim with a Txn is exempt. It
-// prepares a multi-event hold (a bundle), and if it is repeated, it returns holds that may date from before the restore.
+// checkTokens checks that every new grant has a higher token than all grants before the last restore. A claim that prepares a
+// bundle is exempt, because its retry returns holds that may date from before the restore.
 func (x *Run) checkTokens(op Op, out *shard.Result) error {
 	if out.Err != nil || out.Replayed || x.highest == nil {
 		return nil
@@ -134,14 +124,13 @@ func (x *Run) checkTokens(op Op, out *shard.Result) error {
 	case *shard.Claim:
 		for _, g := range out.Granted {
 			if err := x.checkToken(g.Event, g.Token); err != nil && c.Txn == (shard.Txn{}) {
-				return err // a bundle's token may have been given before the restore
+				return err
 			}
 		}
 	}
 	return nil
 }
 
-// checkToken records a new hold's token, and checks that it is above all tokens from before the last restore.
 func (x *Run) checkToken(event uint32, token uint64) error {
 	id := x.m.Events[event].Create.ID
 	x.highest[id] = max(x.highest[id], token)
@@ -151,7 +140,6 @@ func (x *Run) checkToken(event uint32, token uint64) error {
 	return nil
 }
 
-// reload restores a snapshot, and checks that the digest and the bytes stay the same.
 func (x *Run) reload() error {
 	digest := x.state.Digest()
 	before, err := property.Snapshot(x.state.Freeze())
@@ -172,10 +160,9 @@ func (x *Run) reload() error {
 	return err
 }
 
-// freeze captures the state twice. Keep writes one copy now, and Thaw later checks that the other copy still gives the same bytes.
+// freeze captures the state twice: one copy is written now, and Thaw later expects the same bytes from the other.
 func (x *Run) freeze() error { return x.Keep(x.state.Freeze(), x.state.Freeze()) }
 
-// load returns the state machine that a snapshot holds.
 func load(snapshot []byte) (*shard.State, error) {
 	return shard.Restore(bytes.NewReader(snapshot), nil, 0)
 }

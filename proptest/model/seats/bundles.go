@@ -8,31 +8,23 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file sets up a BundleRun and makes its random steps. A group is one Raft state machine with its own events, and a Run pairs one
-// group with its model. A bundle has a "part", an ordinary hold, in each of its events. The coordinator is the request handler that
-// creates a bundle by two-phase commit.
-
-// BundleRun tests bundles, which are holds over several events, across groups that each have their own clock and model. One group,
-// the bundle's home, decides its state. A coordinator makes one step at a time, and may crash between any two. Its commands may
-// arrive twice, late, or after its crash. A driver finishes what is left, as the leader of a group does.
+// BundleRun tests bundles across groups that each have their own clock and model.
 type BundleRun struct {
 	property.Dice
 	runs         []*Run // group n is runs[n-1]
 	coordinators []*coordinator
 	delayed      []pendingCommand // commands that will arrive late or once more
 	made         int              // number of coordinators so far
-	tally        map[string]int   // counts what has occurred
+	tally        map[string]int
 
-	accounts map[checkoutKey]*providerAccount // the payment provider's state of each checkout
+	accounts map[checkoutKey]*providerAccount
 }
 
-// pendingCommand is a command on its way to a group.
 type pendingCommand struct {
 	to uint16
 	op Op
 }
 
-// NewBundleRun creates two or three groups with one or two events each.
 func NewBundleRun(d property.Dice) (*BundleRun, error) {
 	x := &BundleRun{Dice: d, tally: map[string]int{}, accounts: map[checkoutKey]*providerAccount{}}
 	for range 2 + d.Roll(2) {
@@ -47,8 +39,7 @@ func NewBundleRun(d property.Dice) (*BundleRun, error) {
 
 func (x *BundleRun) state(group uint16) *shard.State { return x.runs[group-1].state }
 
-// send sends a command to a group. The command may be lost and arrive later, or arrive now and once more
-// later. answered is false if the sender does not know the result.
+// send may delay or duplicate the command, or lose its result. answered is false if the sender does not know the result.
 func (x *BundleRun) send(to uint16, op Op) (out shard.Result, answered bool, err error) {
 	switch x.Roll(14) {
 	case 0:
@@ -62,13 +53,11 @@ func (x *BundleRun) send(to uint16, op Op) (out shard.Result, answered bool, err
 	return x.sendReliably(to, op)
 }
 
-// sendReliably sends a command to a group and returns its result, without failures.
 func (x *BundleRun) sendReliably(to uint16, op Op) (out shard.Result, answered bool, err error) {
 	err = x.runs[to-1].Do(op)
 	return x.runs[to-1].last, true, err
 }
 
-// deliver lets one of the delayed commands arrive.
 func (x *BundleRun) deliver() error {
 	if len(x.delayed) == 0 {
 		return nil
@@ -116,20 +105,16 @@ func (x *BundleRun) Step() error {
 	return err
 }
 
-// groupActions lists the actions that concern a single group.
 var groupActions = []string{
 	"claim", "claim", "choose", "choose", "extend", "release", "book", "pay", "pay again", "cancel", "trim", "deliver", "block", "allot", "expire", "sweep", "time",
 	"clock back", "retry", "reload", "reload", "freeze", "thaw", "grind", "grind bundles",
 }
 
-// useHold does what the holder of a complete hold may do: extend it, pay for it, release it, or cancel the
-// booking.
 func (x *BundleRun) useHold() error {
 	home := uint16(1 + x.Roll(len(x.runs)))
 	state := x.state(home)
 	run := x.runs[home-1]
 
-	// Choose one of the three newest bundles that this group decides, and rarely one that has ended.
 	var standing []*ModelBundle
 	for _, bundle := range run.m.Bundles {
 		if bundle.FirstHold() == nil {
@@ -169,7 +154,6 @@ func (x *BundleRun) useHold() error {
 	})
 }
 
-// payFor returns the payment for all parts of a hold.
 func (x *BundleRun) payFor(p ModelPart, token uint64, amounts []int64) Op {
 	c := &shard.Pay{
 		Event: p.Event, Hold: p.Part.Hold, Token: token, Parts: amounts, Currency: euros, Method: []byte("sandbox"), Grace: property.Pick[int64](x.Dice, 0, 900, 30_000),
@@ -180,8 +164,6 @@ func (x *BundleRun) payFor(p ModelPart, token uint64, amounts []int64) Op {
 	return c
 }
 
-// playBundles creates groups, makes a number of steps, and checks that everything can be finished. It returns the
-// counts of what has occurred.
 func playBundles(d property.Dice, steps int) (property.Tally, error) {
 	x, err := NewBundleRun(d)
 	if err != nil {

@@ -8,15 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These are the checks of a BundleRun. A bundle is one hold over several events, with a "part" in each. Its home group decides its state,
-// and tells the other groups, its participants. In a group's own records, the group number 0 stands for that group itself.
-//
-// Groups are numbered from 1, and x.state(group) is a group's state machine. In a participant's record, Home and At are the home group and
-// the bundle's number there. Pending lists the groups that the home group still has to tell. A bundle is "complete" once it is committed,
-// and the driver is the job that finishes what a crashed coordinator has left.
-
-// allowedStates maps the state of a bundle in its home group to the states that it may have in a participant. A participant may be
-// behind, but never ahead.
+// allowedStates maps a bundle's state in its home group to the states that it may have in a participant, which may be behind but
+// never ahead.
 var allowedStates = map[shard.BundleState][]shard.BundleState{
 	shard.BundleOpen:      {shard.BundleOpen},
 	shard.BundleHeld:      {shard.BundleOpen, shard.BundleHeld},
@@ -25,7 +18,6 @@ var allowedStates = map[shard.BundleState][]shard.BundleState{
 	shard.BundleCancelled: {shard.BundleOpen, shard.BundleHeld, shard.BundleBooked, shard.BundleEnded, shard.BundleCancelled},
 }
 
-// bundlesOf returns all bundles that a group knows.
 func (x *BundleRun) bundlesOf(group uint16) (list []shard.BundleInfo) {
 	for n := range len(x.runs[group-1].m.Bundles) {
 		if b, ok := x.state(group).Bundle(uint32(n + 1)); ok {
@@ -35,8 +27,7 @@ func (x *BundleRun) bundlesOf(group uint16) (list []shard.BundleInfo) {
 	return list
 }
 
-// Check tests what must hold at any time: no group is ahead of a bundle's home group, and all parts of a
-// complete bundle are held or booked in every group.
+// Check tests what must hold at any time: no group is ahead of a bundle's home, and no committed bundle lacks a part.
 func (x *BundleRun) Check() error {
 	for i := range x.runs {
 		group := uint16(i + 1)
@@ -55,7 +46,6 @@ func (x *BundleRun) Check() error {
 	return nil
 }
 
-// checkParticipant checks that a participant's record of a bundle is not ahead of the home group's.
 func (x *BundleRun) checkParticipant(b shard.BundleInfo) error {
 	home, ok := x.state(b.Home).Bundle(b.At)
 	if !ok {
@@ -67,9 +57,7 @@ func (x *BundleRun) checkParticipant(b shard.BundleInfo) error {
 	return nil
 }
 
-// checkHome checks the home group's record b of a held or booked bundle. Every part must be held or booked in its group, and a part may be
-// booked only if the bundle is. A participant must also have its own record of the bundle, which JoinedBundle finds, and the part's hold
-// must belong to that record.
+// checkHome checks that every part of a held or booked bundle is held, or is booked along with the bundle.
 func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
 	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return nil
@@ -99,8 +87,6 @@ func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
 	return nil
 }
 
-// checkAgreed tests what must hold once all groups have been told: the parts of each bundle have the same
-// state.
 func (x *BundleRun) checkAgreed() error {
 	for i := range x.runs {
 		for _, b := range x.bundlesOf(uint16(i + 1)) {
@@ -112,7 +98,6 @@ func (x *BundleRun) checkAgreed() error {
 	return x.Check()
 }
 
-// checkTold checks that a bundle is finished, and that a participant has the same state as the home group.
 func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 	if b.State == shard.BundleOpen || len(b.Pending) > 0 {
 		return fmt.Errorf("the driver has not finished this bundle")
@@ -126,8 +111,8 @@ func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 		home.State = shard.BundleEnded
 	}
 
-	// The states may differ in one case. The home group booked the bundle and then cancelled it, before the participant heard of the
-	// booking. The participant has no booking to cancel, so it releases its holds, and its state is BundleEnded.
+	// If the home group books and cancels a bundle before the participant hears of the booking, the participant has no booking to
+	// cancel and only releases its holds.
 	endedInstead := home.State == shard.BundleCancelled && b.State == shard.BundleEnded
 	if home.State != b.State && !endedInstead {
 		return fmt.Errorf("at home it is in state %d", home.State)
@@ -138,8 +123,6 @@ func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 	return nil
 }
 
-// checkPrices checks that the prices of another group's bookings are those that were paid in the home
-// group.
 func (x *BundleRun) checkPrices(home, participant shard.BundleInfo) error {
 	for _, p := range participant.Parts {
 		ok := slices.ContainsFunc(home.Parts, func(q shard.Part) bool {
@@ -152,7 +135,6 @@ func (x *BundleRun) checkPrices(home, participant shard.BundleInfo) error {
 	return nil
 }
 
-// checkNothingHeld checks that no seat is held after the end of all holds.
 func (x *BundleRun) checkNothingHeld() error {
 	for i, r := range x.runs {
 		s := r.state

@@ -9,16 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file simulates coordinators for a BundleRun. Groups are the Raft state machines, numbered from 1, and x.runs[n-1] pairs group n
-// with its model. A bundle has a "part", an ordinary hold, in each event. Begin opens the bundle, Claim prepares a group's parts, Decide
-// commits or aborts, Resolve tells another group the outcome, and Ack records at home that the group was told. x.tally counts the
-// situations reached.
-
-// coordinator makes a bundle, which is one hold over several groups, by two-phase commit with one command a step. It begins in the
-// home group, which decides, prepares in all groups in ascending order, commits or aborts, and tells the other groups.
+// coordinator makes a bundle by two-phase commit, one command a step. It prepares the groups in ascending order.
 type coordinator struct {
 	home   uint16
-	send   sender // may lose a command or its result, and then returns false
+	send   sender
 	begin  *shard.Begin
 	wanted []wanted    // by group, ascending
 	claim  shard.Claim // the terms that the claims in all groups share
@@ -32,7 +26,6 @@ type coordinator struct {
 	step   coordinatorStep
 }
 
-// wanted lists the seats that a bundle needs from one group.
 type wanted struct {
 	group uint16
 	items []inventory.Item
@@ -47,7 +40,6 @@ const (
 	stepTell
 )
 
-// start begins a hold over at least two groups.
 func (x *BundleRun) start() error {
 	if len(x.coordinators) >= 3 {
 		return nil
@@ -61,7 +53,6 @@ func (x *BundleRun) start() error {
 	}
 	c.claim = shard.Claim{TTL: home.TTL(), Holder: home.Holder(), Admitted: home.Admitted(), Lease: property.OneIn(x.Dice, 6)}
 
-	// Ask for seats in the home group and in all or most of the others.
 	for i, r := range x.runs {
 		group := uint16(i + 1)
 		if group != c.home && len(x.runs) > 2 && x.Roll(3) == 0 {
@@ -82,7 +73,7 @@ func (x *BundleRun) start() error {
 	return nil
 }
 
-// coordinate lets one coordinator make its next step. It may crash before or after the step.
+// coordinate makes one coordinator's next step, after which the coordinator may crash.
 func (x *BundleRun) coordinate() error {
 	if len(x.coordinators) == 0 {
 		return x.start()
@@ -128,7 +119,6 @@ func (x *BundleRun) advance(c *coordinator) (done bool, err error) {
 	return x.tellNext(c)
 }
 
-// prepare claims the seats of the next group. A rejection leads straight to the abort.
 func (x *BundleRun) prepare(c *coordinator) error {
 	next := c.wanted[c.next]
 	claim := c.claim
@@ -151,7 +141,7 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	for _, g := range out.Granted {
 		p := shard.Part{Group: next.group, Event: g.Event, Hold: g.Hold}
 		if next.group == c.home {
-			p.Group = 0 // in a part, 0 means the group that stores the bundle
+			p.Group = 0
 		}
 		parts = append(parts, p)
 	}
@@ -167,7 +157,6 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	return nil
 }
 
-// decide commits or aborts the bundle in its home group, and queues the commands that tell the other groups.
 func (x *BundleRun) decide(c *coordinator) error {
 	d := &shard.Decide{Bundle: c.bundle, Commit: !c.failed, TTL: c.claim.TTL, Parts: c.parts}
 	out, answered, err := c.send(c.home, d)
@@ -192,7 +181,6 @@ func (x *BundleRun) decide(c *coordinator) error {
 	return nil
 }
 
-// stateCommand returns the command that tells a group the present state of a bundle.
 func (x *BundleRun) stateCommand(home uint16, n uint32, group uint16) pendingCommand {
 	resolve := &shard.Resolve{Txn: shard.Txn{Home: home, Bundle: n}, State: shard.BundleEnded}
 	s := x.state(home)
@@ -221,7 +209,6 @@ func (x *BundleRun) stateCommand(home uint16, n uint32, group uint16) pendingCom
 	return pendingCommand{group, resolve}
 }
 
-// tellNext sends the next command to another group, and acknowledges it in the home group.
 func (x *BundleRun) tellNext(c *coordinator) (done bool, err error) {
 	if len(c.unsent) == 0 {
 		return true, nil

@@ -11,21 +11,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file simulates the driver, the leader's job that finishes bundles whose coordinator has crashed. A bundle is one hold over several
-// groups, made by two-phase commit. Its home group decides it and tells the others, and they ask if they hear nothing.
-//
-// Groups are numbered from 1. A bundle's Home is 0 in the home group's own record. In another group's record, Home and At name the home
-// group and the bundle's number there. A Decide with Late aborts an open bundle only once its deadline has passed, and returns the
-// bundle's state.
-
-// busy returns a group's unfinished bundles (multi-event holds) in the order of their numbers.
 func (x *BundleRun) busy(group uint16) []shard.BundleInfo {
 	list := x.state(group).BusyBundles(nil)
 	slices.SortFunc(list, func(a, b shard.BundleInfo) int { return cmp.Compare(a.Number, b.Number) })
 	return list
 }
 
-// drive makes one step for one unfinished bundle of a random group, as its leader does after a coordinator has crashed.
+// drive makes one step of the driver, the leader's job that finishes bundles whose coordinator has crashed.
 func (x *BundleRun) drive() error {
 	group := uint16(1 + x.Roll(len(x.runs)))
 	list := x.busy(group)
@@ -42,22 +34,19 @@ func (x *BundleRun) drive() error {
 // sender sends a command to a group. The boolean is false if the caller gets no result.
 type sender func(to uint16, op Op) (shard.Result, bool, error)
 
-// advanceBundle makes the next step that a bundle needs.
 func (x *BundleRun) advanceBundle(group uint16, b shard.BundleInfo, send sender) error {
 	switch {
-	case b.Home != 0: // another group, its home, decides it
+	case b.Home != 0:
 		return x.advanceParticipant(group, b, send)
 	case b.State == shard.BundleOpen:
 		_, _, err := send(group, &shard.Decide{Bundle: b.Number, Late: true})
 		return err
 	}
 
-	// The bundle is decided here, so tell one of the groups that do not know its state yet.
 	to := property.Pick(x.Dice, b.Pending...)
 	return x.tellAndAck(group, b.Number, to, send)
 }
 
-// tellAndAck tells a group the state of bundle n, and records in the home group that it was told.
 func (x *BundleRun) tellAndAck(home uint16, n uint32, to uint16, send sender) error {
 	resolve := x.stateCommand(home, n, to)
 	_, answered, err := send(to, resolve.op)
@@ -68,7 +57,7 @@ func (x *BundleRun) tellAndAck(home uint16, n uint32, to uint16, send sender) er
 	return err
 }
 
-// advanceParticipant asks the home group for the state of a bundle, and lets it decide an open one.
+// advanceParticipant asks the home group for a bundle's state. A Decide with Late aborts an open bundle only after its deadline.
 func (x *BundleRun) advanceParticipant(group uint16, b shard.BundleInfo, send sender) error {
 	out, ok, err := send(b.Home, &shard.Decide{Bundle: b.At, Late: true})
 	if err != nil || !ok || out.Bundle == shard.BundleOpen {
@@ -79,8 +68,7 @@ func (x *BundleRun) advanceParticipant(group uint16, b shard.BundleInfo, send se
 	return err
 }
 
-// Finish stops all coordinators, delivers some of the delayed commands, and then lets a driver without
-// failures finish everything: first what is decided and, after the end of all holds, the rest.
+// Finish stops all coordinators, and lets a driver without failures finish everything. All groups must then agree.
 func (x *BundleRun) Finish() error {
 	x.coordinators = nil
 	for range x.Roll(4) {
@@ -90,7 +78,6 @@ func (x *BundleRun) Finish() error {
 	}
 	x.delayed = nil
 
-	// Finish the payments and the open bundles. All groups must then agree.
 	if err := errors.Join(x.finishCheckouts(), x.finishAll(4_001)); err != nil { // just past the longest Begin.Wait
 		return err
 	}
@@ -98,7 +85,7 @@ func (x *BundleRun) Finish() error {
 		return err
 	}
 
-	// Let every hold expire, finish what that causes, and check that no seat and no money is left over.
+	// Let every hold expire. No seat and no money may be left over.
 	if err := x.finishAll(inventory.MaxTTL); err != nil {
 		return err
 	}
@@ -118,7 +105,6 @@ func (x *BundleRun) Finish() error {
 	return nil
 }
 
-// finishAll lets time pass in all groups, and drives until nothing is left to do.
 func (x *BundleRun) finishAll(wait int64) error {
 	for _, r := range x.runs {
 		r.WaitUntil(r.Time() + wait)

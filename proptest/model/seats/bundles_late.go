@@ -5,12 +5,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file simulates a late payment in a BundleRun. A bundle has a part in each event, and the events may lie in several groups, numbered
-// from 1. x.runs[n-1].m is the model of group n. A coordinator creates a bundle by two-phase commit, one command in each call of advance.
-// The "report" is the command that records the provider's result, and x.tally counts the situations reached.
-
-// reserveAgain handles a payment that arrives after its multi-event hold (a bundle) has expired. It claims the seats again, and puts
-// the new hold (Anew) or the failure (Gone) into the report. If send loses too many commands, it gives up and sets neither.
+// reserveAgain claims an expired bundle's seats again for a late payment, and sets Anew or Gone in the report. If send loses too
+// many commands, it sets neither.
 func (x *BundleRun) reserveAgain(group uint16, checkout *shard.CheckoutInfo, report *shard.Settle, send sender) error {
 	old := x.runs[group-1].m.Events[checkout.Event].Find(checkout.Hold)
 	if old == nil || old.Bundle == nil {
@@ -26,7 +22,6 @@ func (x *BundleRun) reserveAgain(group uint16, checkout *shard.CheckoutInfo, rep
 		}
 	}
 
-	// Run the two-phase commit for the new bundle, and report how far it has come.
 	again := x.repeatHold(group, old, send)
 	for range 60 {
 		done, err := x.advance(again)
@@ -59,7 +54,7 @@ func (x *BundleRun) repeatHold(home uint16, old *ModelHold, send sender) *coordi
 		need := wanted{group: uint16(i + 1)}
 		for _, p := range old.Bundle.Parts {
 			partGroup := p.Group
-			if partGroup == 0 { // 0 stands for home, the group that decides the bundle
+			if partGroup == 0 {
 				partGroup = home
 			}
 			if partGroup == need.group {

@@ -8,16 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file simulates the payment provider of a BundleRun, which tests holds over several groups. For each open checkout it makes the
-// call that a leader would make, and sends the result to the group as a "report". At the end, the provider must have exactly the price of
-// the booked seats.
-//
-// A checkout is one attempt to pay for a hold. It is "lapsed" if the hold expired during the payment, and "unwinding" while money that
-// cannot buy seats is returned. A report's Word says what the provider did. Groups are numbered from 1, and x.runs[n-1].m is the model of
-// group n.
-
-// providerAccount is the provider's state of one checkout. It gives the same result to a repeated call, because
-// calls have keys, and its results are true.
+// providerAccount is the provider's state of one checkout. It gives the same result to a retried call, and never lies.
 type providerAccount struct {
 	outcome  shard.Report // the result of the charge; 0 until it is asked for
 	amount   int64        // the amount that it charges
@@ -33,8 +24,8 @@ type checkoutKey struct {
 	checkout uint32
 }
 
-// account returns the account of a checkout, and creates it at the first call. A checkout that no Pay command has started (Paid is false
-// in the model) exists only to refund an earlier booking, so its account begins with the money captured.
+// account creates a checkout's account at the first call. A checkout that no Pay started exists only to refund an earlier
+// booking, so its account begins with the money captured.
 func (x *BundleRun) account(group uint16, c *shard.CheckoutInfo) *providerAccount {
 	at := checkoutKey{group, c.Number}
 	if x.accounts[at] == nil {
@@ -50,7 +41,6 @@ func (x *BundleRun) account(group uint16, c *shard.CheckoutInfo) *providerAccoun
 	return x.accounts[at]
 }
 
-// collect handles one open checkout of a random group.
 func (x *BundleRun) collect() error {
 	group := uint16(1 + x.Roll(len(x.runs)))
 	open := slices.Collect(x.state(group).OpenCheckouts(0))
@@ -60,7 +50,6 @@ func (x *BundleRun) collect() error {
 	return x.callProvider(group, &open[x.Roll(len(open))], x.send)
 }
 
-// callProvider makes the provider's call that a checkout needs next, and sends the result to the group.
 func (x *BundleRun) callProvider(group uint16, checkout *shard.CheckoutInfo, send sender) error {
 	account := x.account(group, checkout)
 	report := &shard.Settle{Checkout: checkout.Number, Payment: []byte(fmt.Sprintf("pi_%d_%d", group, checkout.Number)), Step: checkout.Returned}
@@ -88,8 +77,7 @@ func (x *BundleRun) callProvider(group uint16, checkout *shard.CheckoutInfo, sen
 	report.Amount = account.amount
 	report.Currency = checkout.Currency
 
-	// The right amount has arrived after the hold expired. For a hold over several events, reserveAgain claims the seats again, and puts
-	// the outcome into the report.
+	// The right amount has arrived after the hold expired.
 	hasMoney := account.reserved || account.taken
 	if checkout.State == shard.CheckoutLapsed && hasMoney && account.amount == checkout.Amount {
 		if err := x.reserveAgain(group, checkout, report, send); err != nil {
@@ -107,7 +95,6 @@ func (x *BundleRun) charge(a *providerAccount, c *shard.CheckoutInfo) shard.Repo
 		return a.outcome
 	}
 
-	// Now and then the provider charges a wrong amount.
 	if property.OneIn(x.Dice, 12) {
 		a.amount++
 	}
@@ -127,7 +114,6 @@ func (x *BundleRun) charge(a *providerAccount, c *shard.CheckoutInfo) shard.Repo
 	return a.outcome
 }
 
-// capture captures the reserved money. Now and then the reservation has ended.
 func (x *BundleRun) capture(a *providerAccount) shard.Report {
 	if !a.reserved && !a.taken {
 		return shard.ReportUncollected
@@ -151,7 +137,6 @@ func (a *providerAccount) void() shard.Report {
 	return shard.ReportVoided
 }
 
-// giveUp refunds a captured payment in full, or voids one that is not captured.
 func (a *providerAccount) giveUp() shard.Report {
 	if !a.taken {
 		return a.void()
@@ -160,7 +145,6 @@ func (a *providerAccount) giveUp() shard.Report {
 	return shard.ReportRefunded
 }
 
-// refund refunds amount once for each step, however often it is called.
 func (a *providerAccount) refund(step, amount int64) shard.Report {
 	if !a.steps[step] {
 		a.steps[step] = true
@@ -169,8 +153,8 @@ func (a *providerAccount) refund(step, amount int64) shard.Report {
 	return shard.ReportRefunded
 }
 
-// finishCheckouts handles open checkouts until none is left. In the first rounds, commands may be lost at random. In the last rounds they
-// always arrive. That is needed for fuzzing: once the fuzzer's input is used up, every roll is 0, and every command would be lost.
+// finishCheckouts handles open checkouts until none is left. The last rounds lose no commands, because once a fuzzer's input is
+// used up every roll is 0, and every command would be lost.
 func (x *BundleRun) finishCheckouts() error {
 	for round := range 20 {
 		send := x.send
@@ -199,8 +183,8 @@ func (x *BundleRun) finishCheckouts() error {
 	return nil
 }
 
-// checkMoney checks the accounts when no checkout is open: the provider has exactly the price of the seats
-// that are booked with each checkout, and nothing is reserved.
+// checkMoney checks that the provider has exactly the price of each checkout's booked seats, and nothing reserved. No checkout
+// may be open.
 func (x *BundleRun) checkMoney() error {
 	for at, account := range x.accounts {
 		m := x.runs[at.group-1].m

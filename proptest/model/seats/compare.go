@@ -10,17 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file compares the real state machine with the model: first a command's result, and then everything that can be read. In the
-// methods of ModelEvent, e is the model's event and g is the real one.
-//
-// An event's version counts the changes of its seats and standing areas, and the model's History lists what each change touched. A bundle
-// is a hold over several events. If another group decides a bundle, Home and At name that group and the bundle's number there; otherwise
-// Home is 0.
-
-// CompareResult checks that a command's result equals the model's.
-//
-// The exception is the field More in the result of Expire, which says that more work is due. The state machine knows only lower bounds for
-// when work is due. So a sweep with a small limit may set More although nothing is left.
+// CompareResult checks that a command's result equals the model's. The state machine knows only lower bounds for when work is
+// due, so an Expire with a small limit may set More although nothing is left.
 func CompareResult(op Op, got, want shard.Result) error {
 	if c, ok := op.(*shard.Expire); ok {
 		missed := want.More && !got.More
@@ -47,7 +38,6 @@ func sameGrant(a, b inventory.Granted) bool {
 	return a.Event == b.Event && a.Hold == b.Hold && a.Token == b.Token && a.Version == b.Version && slices.Equal(a.Seats, b.Seats)
 }
 
-// Compare checks that all reads of the state agree with the model, and that the state passes its own Check.
 func Compare(s *shard.State, m *Model) error {
 	if err := s.Check(); err != nil {
 		return fmt.Errorf("the state fails its own check: %w", err)
@@ -82,8 +72,8 @@ func (e *ModelEvent) compare(g *inventory.Event) error {
 	return nil
 }
 
-// compareLookUps compares what the indexes find for the holders of the newest hold and of the first booking. That also fills the
-// indexes, whose other entries State.Check verifies after the next command.
+// compareLookUps compares what the indexes find for two holders. That also fills the indexes, whose other entries State.Check
+// verifies after the next command.
 func (e *ModelEvent) compareLookUps(s *shard.State, no uint32) error {
 	if newest := e.Find(uint32(len(e.Holds))); newest != nil {
 		var want []uint32
@@ -116,7 +106,6 @@ func (e *ModelEvent) compareLookUps(s *shard.State, no uint32) error {
 	return nil
 }
 
-// compareSeats compares each seat, the counts by status, and the packed seat map, which has two bits for a seat.
 func (e *ModelEvent) compareSeats(g *inventory.Event) error {
 	var counts inventory.Counts
 	packed := make([]byte, (len(e.Seats)+3)/4)
@@ -148,7 +137,6 @@ func (e *ModelEvent) compareSeats(g *inventory.Event) error {
 	return nil
 }
 
-// compareHolds compares every hold, and also the numbers just outside the range, which must not exist.
 func (e *ModelEvent) compareHolds(g *inventory.Event) error {
 	for n := range uint32(len(e.Holds) + 2) {
 		got, ok := g.HoldInfo(n)
@@ -207,11 +195,10 @@ func (b *ModelBooking) matches(got inventory.BookingInfo) bool {
 	return got.Number == b.Number && slices.Equal(got.Seats, b.Seats) && got.Last == b.Last && sameHold && sameTimes && samePayment && sameMoney
 }
 
-// compareChanges compares the changes since each of the latest versions and since some older ones. Which
-// older ones varies with the length of the history.
+// compareChanges compares the changes since each of the latest versions, and since a sample of older ones.
 func (e *ModelEvent) compareChanges(g *inventory.Event) error {
 	const newest, others = 6, 6
-	stride := max(1, len(e.History)/others) // the distance between the older versions that are checked
+	stride := max(1, len(e.History)/others)
 	for since := len(e.History) + 1; since >= 0; since-- {
 		age := len(e.History) - since
 		if age > newest && age%stride != 0 {
@@ -235,7 +222,6 @@ func (e *ModelEvent) changedSince(version int) []inventory.Change {
 	return changes
 }
 
-// number returns the bundle's number; 0 without a bundle.
 func (b *ModelBundle) number() uint32 {
 	if b == nil {
 		return 0
@@ -243,7 +229,6 @@ func (b *ModelBundle) number() uint32 {
 	return b.Number
 }
 
-// channelName returns the name of channel no, counted from 1. It returns "" for 0, the general sale.
 func (e *ModelEvent) channelName(no int) string {
 	if no == 0 {
 		return ""
@@ -251,8 +236,6 @@ func (e *ModelEvent) channelName(no int) string {
 	return e.Channels[no-1].Name
 }
 
-// compareRules compares the event's rules and its standing areas. If the rules have a limit per holder, it also compares how many seats
-// each holder has.
 func (e *ModelEvent) compareRules(g *inventory.Event) error {
 	if g.Rules() != e.Create.Rules || (g.Plan() != nil) != (e.Plan != nil) || g.Areas() != e.areas() {
 		return fmt.Errorf("rules %+v, a plan: %v, %d areas; model %+v, %d areas", g.Rules(), g.Plan() != nil, g.Areas(), e.Create.Rules, e.areas())
@@ -272,7 +255,6 @@ func (e *ModelEvent) compareRules(g *inventory.Event) error {
 	return e.compareAreaChanges(g)
 }
 
-// compareAreaChanges compares which standing areas have changed since each of about ten versions.
 func (e *ModelEvent) compareAreaChanges(g *inventory.Event) error {
 	for since := len(e.History) + 1; since >= 0 && e.areas() > 0; since -= 1 + len(e.History)/10 {
 		var want []uint32
@@ -288,7 +270,6 @@ func (e *ModelEvent) compareAreaChanges(g *inventory.Event) error {
 	return nil
 }
 
-// compareBundles compares every bundle, and which ones are unfinished.
 func (m *Model) compareBundles(s *shard.State) error {
 	busy := 0
 	for n := range uint32(len(m.Bundles) + 2) {
@@ -313,7 +294,6 @@ func (m *Model) compareBundles(s *shard.State) error {
 	return nil
 }
 
-// compareBundle compares one bundle. If another group decides it, the state must also find it by that group's number for it.
 func (m *Model) compareBundle(s *shard.State, b *ModelBundle, got shard.BundleInfo) error {
 	var parts []shard.Part
 	for _, p := range b.Parts {

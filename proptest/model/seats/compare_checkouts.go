@@ -8,13 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file compares the real state machine with the model for checkouts, which are attempts to pay for a hold, and for the feed, the
-// list of bookings in the order of their last change. The feed's subscribers are webhooks.
-//
-// The model keeps "forgotten" checkouts, which the real state has dropped after their retention. An open checkout is one that still needs
-// a call to the payment provider. Each change in the feed has an ascending sequence number, Seq.
-
-// compareCheckouts compares every checkout, which ones are open, and which is the latest of each hold.
 func (m *Model) compareCheckouts(s *shard.State) error {
 	var open []uint32
 	newest := m.newest()
@@ -66,8 +59,7 @@ func (m *Model) newest() map[paidHold]uint32 {
 	return all
 }
 
-// compareTries checks that no two charges of a hold have the same key at the provider, even after the first checkout was forgotten. The
-// key consists of the event, the hold and the try, which numbers the hold's checkouts.
+// compareTries checks that no two charges of a hold have the same key at the provider, even after the first checkout was forgotten.
 func (m *Model) compareTries() error {
 	type charge struct{ event, hold, try uint32 }
 	made := make(map[charge]uint32)
@@ -84,7 +76,7 @@ func (m *Model) compareTries() error {
 	return nil
 }
 
-// sameCheckout reports whether checkout a equals the expected b. If b's reason is anyReason, any nonempty reason matches.
+// sameCheckout reports whether a equals the expected b, in which anyReason matches any nonempty reason.
 func sameCheckout(a, b shard.CheckoutInfo) bool {
 	if b.Reason == anyReason && a.Reason != "" {
 		b.Reason = a.Reason
@@ -96,18 +88,15 @@ func sameCheckout(a, b shard.CheckoutInfo) bool {
 		a.Returned == b.Returned && a.Refunding == b.Refunding && a.Taken == b.Taken && a.Late == b.Late && a.Key == b.Key
 }
 
-// compareFeed reads the feed from its beginning in pieces, and from each of its latest positions.
 func (m *Model) compareFeed(s *shard.State) error {
 	if s.FeedEnd() != m.Feed.Seq {
 		return fmt.Errorf("the feed ends at %d, model %d", s.FeedEnd(), m.Feed.Seq)
 	}
 
-	// The feed's key is the secret that is used for the ids of changes and for cursors.
 	if s.FeedKey() != m.Feed.Key {
 		return fmt.Errorf("the feed's key is %v, model %v", s.FeedKey(), m.Feed.Key)
 	}
 
-	// Check the feed of a set of events, and the subscribers' positions.
 	all := m.feedAfter(0)
 	odd := shard.EventSet{false, true, false, true} // indexed by event number: selects events 1 and 3
 	want := slices.DeleteFunc(slices.Clone(all), func(f inventory.FeedEntry) bool { return f.Event != 1 && f.Event != 3 })
@@ -152,8 +141,8 @@ func (m *Model) compareFeed(s *shard.State) error {
 	return nil
 }
 
-// compareAside compares a webhook's dead letters: the changes that its receiver rejected. "Aside" in these names means a dead letter. A
-// later change of the same booking supersedes a dead letter, so each one must be its booking's last change.
+// compareAside compares a webhook's dead letters. A later change of the same booking supersedes a dead letter, so each must be
+// its booking's last change.
 func (m *Model) compareAside(s *shard.State, subscriber [16]byte) error {
 	var got []ModelAside
 	for a := range s.AsideChanges(subscriber) {
@@ -168,7 +157,6 @@ func (m *Model) compareAside(s *shard.State, subscriber [16]byte) error {
 	return nil
 }
 
-// compareEndings compares the records of the payments that operators have ended by hand.
 func (m *Model) compareEndings(s *shard.State) error {
 	if got := s.EndingsAfter(shard.Cursor{}, len(m.Endings)+1); !slices.Equal(got, m.Endings) {
 		return fmt.Errorf("operators ended %+v\nmodel %+v", got, m.Endings)

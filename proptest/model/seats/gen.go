@@ -9,28 +9,22 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the generators of the basic commands. Each method that returns an Op creates the command of its name. g.Roll(n) draws a
-// number below n, and no is an event's number. An idempotency key has a Hash, which identifies it, and a Print, the fingerprint of the
-// request. A token is a hold's fencing token, where 0 means that none is sent.
-
 // gen creates random commands for the present state of the model. Most of them have an effect: they concern
 // a held seat, a hold that is about to end, or a known key.
 type gen struct {
 	property.Dice
 	m               *Model
 	sent            []Op // the latest commands with a key, for retries
-	keys            int  // the number of keys made so far
+	keys            int
 	bundlesByCaller bool // the test creates the bundles over several groups itself
-	buyers          bool // half of the commands come from buyers
+	buyers          bool
 }
 
-// event returns a random event with its number.
 func (g *gen) event() (uint32, *ModelEvent) {
 	no := g.Roll(len(g.m.Events))
 	return uint32(no), g.m.Events[no]
 }
 
-// seats returns up to limit different seats of an event, ascending.
 func (g *gen) seats(e *ModelEvent, limit int) []uint32 {
 	seats := make([]uint32, 1+g.Roll(limit))
 	for i := range seats {
@@ -40,7 +34,6 @@ func (g *gen) seats(e *ModelEvent, limit int) []uint32 {
 	return slices.Compact(seats)
 }
 
-// plainKey returns a new idempotency key, one of a few keys that collide, or no key.
 func (g *gen) plainKey() inventory.Key {
 	switch g.Roll(6) {
 	case 0, 1:
@@ -56,7 +49,7 @@ func (g *gen) newKey() inventory.Key {
 	return inventory.Key{Hash: [16]byte{1, byte(g.keys), byte(g.keys >> 8)}, Print: [32]byte{1}}
 }
 
-// TTL returns a random duration for a hold, in milliseconds, most often one at the edge of the valid range.
+// TTL returns a hold's duration in milliseconds, most often at an edge of the valid range.
 func (g *gen) TTL() int64 {
 	if g.buyers && property.OneIn(g.Dice, 8) {
 		return 3 * inventory.MaxTTL
@@ -72,8 +65,6 @@ func (g *gen) hold() Op {
 	}
 }
 
-// number returns the number of a hold: mostly a held one, often one of the latest or the next, and
-// sometimes any, or one that does not exist.
 func (g *gen) number(e *ModelEvent) uint32 {
 	n := len(e.Holds)
 	switch g.Roll(12) {
@@ -96,7 +87,6 @@ func (g *gen) number(e *ModelEvent) uint32 {
 	return property.Pick(g.Dice, held...)
 }
 
-// token returns the hold's token, 0, or another hold's token.
 func (g *gen) token(e *ModelEvent, hold uint32) uint64 {
 	switch g.Roll(8) {
 	case 0, 1:
@@ -107,8 +97,7 @@ func (g *gen) token(e *ModelEvent, hold uint32) uint64 {
 	return e.token(hold)
 }
 
-// target picks a random hold. It returns the number of the hold's event, the model of that event, and the number of the hold. Sometimes it
-// picks the first hold of a bundle (a multi-event hold), which stands for the whole bundle.
+// target picks a random hold n of event no. Sometimes it is a bundle's first hold, which stands for the whole bundle.
 func (g *gen) target() (no uint32, e *ModelEvent, n uint32) {
 	if b := g.homeBundle(); b != nil {
 		p := b.Parts[0]
@@ -118,7 +107,6 @@ func (g *gen) target() (no uint32, e *ModelEvent, n uint32) {
 	return no, e, g.number(e)
 }
 
-// homeBundle now and then returns one of the latest bundles whose first hold is in this group.
 func (g *gen) homeBundle() *ModelBundle {
 	if !property.OneIn(g.Dice, 3) {
 		return nil
@@ -149,7 +137,6 @@ func (g *gen) release() Op {
 	return &shard.Release{Event: no, Hold: n, Token: g.token(e, n), Declined: property.OneIn(g.Dice, 4), Key: g.key()}
 }
 
-// book books a hold with a random amount, random prices for a bundle's events, and a payment id that may be empty.
 func (g *gen) book() Op {
 	no, e, n := g.target()
 	var parts []int64
@@ -162,7 +149,6 @@ func (g *gen) book() Op {
 	}
 }
 
-// cancel cancels one of the latest bookings, a bundle's booking, or sometimes any number.
 func (g *gen) cancel() Op {
 	no, e := g.event()
 	n := len(e.Bookings)
@@ -221,7 +207,6 @@ func (g *gen) create() Op {
 	return &c
 }
 
-// retry repeats a recent command with its idempotency key. Sometimes it changes the key's fingerprint, as another request would.
 func (g *gen) retry() Op {
 	if len(g.sent) == 0 {
 		return g.hold()
@@ -235,7 +220,6 @@ func (g *gen) retry() Op {
 	return op
 }
 
-// remember keeps a command for retry.
 func (g *gen) remember(op Op) {
 	if c, ok := op.(*Repeated); ok { // it may be retried under both keys
 		op = c.Op

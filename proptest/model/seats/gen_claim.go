@@ -10,15 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file generates random claims, and the commands of the two-phase commit for bundles, which are holds over several events. A claim
-// has an "item" for each event, which names seats or asks for the best available. The generators read the model, so that most commands
-// have an effect.
-//
-// A list of seats may contain area codes, each of which packs a standing area's number with a count of places. A plan is a chart's
-// geometry, an orphan is a free seat left without a free neighbour, and a channel keeps seats for buyers who know its key. A bundle's home
-// group decides it, and its "parts" are its holds. Group number 0 stands for this group. g.Roll(n) draws a number below n.
-
-// Places returns some seats and, if the event has areas, often some places in them.
 func (g *gen) Places(e *ModelEvent, limit int) []uint32 {
 	seats := g.seats(e, limit)
 	if e.areas() == 0 || g.Roll(3) > 0 {
@@ -30,7 +21,6 @@ func (g *gen) Places(e *ModelEvent, limit int) []uint32 {
 	return append(seats, g.placesInAreas(e)...)
 }
 
-// placesInAreas returns places in some areas, at least in one.
 func (g *gen) placesInAreas(e *ModelEvent) (codes []uint32) {
 	for i := range e.areas() {
 		lastChance := len(codes) == 0 && i == e.areas()-1
@@ -47,7 +37,6 @@ func (g *gen) Admitted() bool { return g.Roll(8) > 0 }
 // Holder returns one of five holders, so that limits per holder are reached.
 func (g *gen) Holder() []byte { return fmt.Append(nil, "holder", g.Roll(5)) }
 
-// claim returns a claim for one or more events.
 func (g *gen) claim() Op {
 	c := &shard.Claim{TTL: g.TTL(), Holder: g.Holder(), Admitted: g.Admitted(), Lease: property.OneIn(g.Dice, 5), Buyer: g.buyer()}
 	no, e := g.event()
@@ -56,7 +45,6 @@ func (g *gen) claim() Op {
 		g.moreItems(c)
 	}
 
-	// Choose its kind: a bundle's prepare step, the first possible item, the same seats at all events, or simply all items.
 	switch g.Roll(8) {
 	case 0:
 		if !g.bundlesByCaller {
@@ -73,7 +61,6 @@ func (g *gen) claim() Op {
 	return c
 }
 
-// moreItems adds items, mostly for all other events.
 func (g *gen) moreItems(c *shard.Claim) {
 	for no, e := range g.m.Events {
 		if uint32(no) != c.Items[0].Event && g.Roll(3) > 0 {
@@ -102,9 +89,8 @@ func (g *gen) sameOnAll(c *shard.Claim) {
 	}
 }
 
-// asSpan makes the claim a span of consecutive events, such as a hotel stay. A span names the events just before and after it in Adjacent,
-// because the search prefers seats that are taken there. asSpan turns the claim's last event into an adjacent one. It may add another
-// adjacent event, which can have any plan, or be unknown.
+// asSpan turns the claim's last event into an adjacent event of a span, and may add another that has any plan or is unknown. The
+// search prefers seats that are taken in adjacent events.
 func (g *gen) asSpan(c *shard.Claim) {
 	if last := len(c.Items) - 1; last > 0 {
 		c.Adjacent = []uint32{c.Items[last].Event}
@@ -115,7 +101,6 @@ func (g *gen) asSpan(c *shard.Claim) {
 	}
 }
 
-// item returns a request for one event: the best available seats, or named seats with or without substitutes.
 func (g *gen) item(no uint32, e *ModelEvent) inventory.Item {
 	it := inventory.Item{Event: no, Channel: g.channel(e)}
 	if property.OneIn(g.Dice, 5) {
@@ -138,8 +123,7 @@ func (g *gen) item(no uint32, e *ModelEvent) inventory.Item {
 	return it
 }
 
-// asRead makes the item conditional on its seats being unchanged since the caller read them. It sets either one version for the whole
-// event (Since), or a version for each seat. The versions are mostly the present ones. An event's version is the length of its History.
+// asRead makes the item conditional on its seats being unchanged since a version, mostly the present one.
 func (g *gen) asRead(e *ModelEvent, it *inventory.Item) {
 	if g.Roll(2) == 0 {
 		it.IfSince = true
@@ -160,7 +144,7 @@ func (g *gen) asRead(e *ModelEvent, it *inventory.Item) {
 	}
 }
 
-// best returns a random search. Its Category, Section and NearSeat count from 1, with 0 for any. An event without a plan refuses it.
+// best returns a random search. Category, Section and NearSeat count from 1, with 0 for any.
 func (g *gen) best(e *ModelEvent) *seating.Best {
 	q := &seating.Best{Quantity: uint16(1 + g.Roll(4)), Apart: g.Roll(2) == 0, AcrossAisle: g.Roll(2) == 0}
 	switch g.Roll(8) {
@@ -181,7 +165,6 @@ func (g *gen) best(e *ModelEvent) *seating.Best {
 	return q
 }
 
-// channel returns no key, the key of an existing channel, or a key that opens nothing.
 func (g *gen) channel(e *ModelEvent) [16]byte {
 	switch g.Roll(6) {
 	case 0, 1:
@@ -196,7 +179,6 @@ func (g *gen) channel(e *ModelEvent) [16]byte {
 	return [16]byte{}
 }
 
-// allot gives some seats to one of three channels, sometimes with another channel's key.
 func (g *gen) allot() Op {
 	no, e := g.event()
 	name := byte('a' + g.Roll(3))
@@ -207,7 +189,6 @@ func (g *gen) allot() Op {
 	return &shard.Allot{Event: no, Seats: g.seats(e, 2), Name: []byte{name}, Hash: hash, Reason: []byte("why")[:g.Roll(4)], Key: g.key()}
 }
 
-// txn returns the id of a bundle (a multi-event hold), usually one that this group knows. Home 0 means that this group decides it.
 func (g *gen) txn() shard.Txn {
 	if b := g.someBundle(); b != nil && g.Roll(3) > 0 {
 		if b.Home == 0 {
@@ -235,7 +216,6 @@ func (g *gen) someBundle() *ModelBundle {
 	return g.m.Bundles[max(0, len(g.m.Bundles)-1-g.Roll(6))]
 }
 
-// foreignBundle mostly returns the id of a bundle in this group that another group decides.
 func (g *gen) foreignBundle() shard.Txn {
 	var list []shard.Txn
 	for i := len(g.m.Bundles) - 1; i >= 0 && len(list) < 4; i-- {
@@ -253,14 +233,12 @@ func (g *gen) foreignBundle() shard.Txn {
 	return property.Pick(g.Dice, list...)
 }
 
-// begin opens a bundle that also involves group 5, or groups 2 and 5.
 func (g *gen) begin() Op {
 	no, _ := g.event()
 	return &shard.Begin{Event: no, Groups: []uint16{2, 5}[g.Roll(2):], Wait: int64(1 + g.Roll(3_000)), Key: g.key()}
 }
 
-// decide returns a command that commits or aborts a bundle, mostly a correct commit. It lists the bundle's real parts in this group, and a
-// made-up part for each other group (Pending). Now and then one part has a wrong hold number.
+// decide mostly returns a correct commit, with a made-up part for each other group.
 func (g *gen) decide() Op {
 	c := &shard.Decide{Bundle: uint32(g.Roll(len(g.m.Bundles) + 2)), Commit: g.Roll(3) > 0, Late: g.Roll(2) == 0, TTL: g.TTL()}
 	b := g.someBundle()
@@ -280,7 +258,6 @@ func (g *gen) decide() Op {
 	return c
 }
 
-// resolve tells this group a random state of a bundle that another group decides.
 func (g *gen) resolve() Op {
 	c := &shard.Resolve{
 		Txn: g.foreignBundle(), State: shard.BundleState(g.Roll(6)), Expired: g.Roll(2) == 0,
@@ -297,7 +274,6 @@ func (g *gen) resolve() Op {
 	return c
 }
 
-// ack records that another group was told a bundle's state, mostly the right group and the right state.
 func (g *gen) ack() Op {
 	c := &shard.Ack{Bundle: uint32(g.Roll(len(g.m.Bundles) + 2)), Group: uint16(g.Roll(6)), State: shard.BundleState(1 + g.Roll(5))}
 	if b := g.someBundle(); b != nil {

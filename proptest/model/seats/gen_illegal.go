@@ -9,13 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file generates commands that the state machine must reject. Each generator takes a random command and spoils one field.
-//
-// g.Roll(n) draws a number below n, which selects the fault. Adding 9 to an event's number makes it unknown. A list of seats must be
-// ascending, and may end in area codes, each of which packs a standing area's number with a count of places.
-
-// illegal returns a command that no correct node sends: with values out of range, unordered seats, or
-// unknown events.
+// illegal returns a command that no correct node sends: a random one with one field spoiled.
 func (g *gen) illegal() Op {
 	switch g.Roll(10) {
 	case 8, 9:
@@ -55,7 +49,6 @@ func (g *gen) illegal() Op {
 	return g.illegalHold()
 }
 
-// illegalHold returns a Hold with an unknown event, or with an invalid TTL, holder or list of seats.
 func (g *gen) illegalHold() Op {
 	c := *g.hold().(*shard.Hold)
 	switch g.Roll(7) {
@@ -77,7 +70,6 @@ func (g *gen) badTTL() int64 {
 	return property.Pick(g.Dice, inventory.MinTTL-1, 0, -1, inventory.MaxLongTTL+1, int64(1)<<62, -1<<63)
 }
 
-// badSeats returns an invalid list of seats: empty, out of order, with a duplicate, or with an unknown seat or area.
 func (g *gen) badSeats(event uint32, seats []uint32) []uint32 {
 	seatCount := uint32(len(g.m.Events[event].Seats))
 	switch g.Roll(8) {
@@ -99,7 +91,6 @@ func (g *gen) badSeats(event uint32, seats []uint32) []uint32 {
 	return append([]uint32{seatCount + 1}, seats...)
 }
 
-// illegalClaim returns a Claim that is invalid as a whole, or in one item, the request for one event.
 func (g *gen) illegalClaim() Op {
 	c := *g.claim().(*shard.Claim)
 	c.Items = append([]inventory.Item(nil), c.Items...)
@@ -109,10 +100,9 @@ func (g *gen) illegalClaim() Op {
 		c.Items = nil
 	case 1:
 		item.Event += 9
-	// The same event is named twice.
 	case 2:
 		c.Items = append(c.Items, *item)
-	// Any (the first possible item) and Same (the same seats at all events) exclude each other.
+	// Any and Same exclude each other.
 	case 3:
 		c.Any = true
 		c.Same = true
@@ -124,7 +114,6 @@ func (g *gen) illegalClaim() Op {
 	// There must be as many versions as seats.
 	case 6:
 		item.Versions = []uint64{1, 2, 3, 4, 5, 6, 7, 8}
-	// The search asks for no seats or too many, and perhaps for an unknown category.
 	case 7:
 		item.Best = &seating.Best{Quantity: property.Pick[uint16](g.Dice, 0, 1_001, 101), Category: property.Pick[uint16](g.Dice, 0, 9), Apart: true}
 		item.Seats = nil
@@ -132,7 +121,7 @@ func (g *gen) illegalClaim() Op {
 		item.Versions = nil
 		item.IfSince = false
 		item.Since = 0
-	// A claim for a multi-event hold (Txn) needs a valid group, a nonzero number, and no key.
+	// A claim with a Txn needs a valid group, a nonzero number, and no key.
 	case 8:
 		c.Txn = shard.Txn{Home: property.Pick[uint16](g.Dice, 0, 65, 3), Bundle: uint32(g.Roll(2))}
 		c.Key = property.Pick(g.Dice, inventory.Key{}, inventory.Key{Hash: [16]byte{9}})
@@ -149,7 +138,6 @@ func (g *gen) illegalClaim() Op {
 	return &c
 }
 
-// illegalBundle returns an invalid command that opens (Begin) or decides (Decide) a multi-event hold, or gives seats to a channel (Allot).
 func (g *gen) illegalBundle() Op {
 	switch g.Roll(6) {
 	case 0:

@@ -9,14 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file generates random commands about money and webhooks. Pay starts a checkout, Settle brings a "report" of what the payment
-// provider did, and Deliver and SetAside record how far a webhook has received the feed of bookings. The generators read the model, so
-// that most commands are plausible, and then sometimes spoil a field.
-//
-// A report's Word says what the provider did, and its Step, the amount refunded so far, identifies a refund. A payment is late if its
-// checkout was declined or its hold has expired (CheckoutLapsed). A bundle is a hold over several events. g.m is the model, and g.Roll(n)
-// draws a number below n.
-
 // maxSubscriber is the number of webhooks in the generators, more than a group accepts.
 const maxSubscriber = shard.MaxSubscribers + 3
 
@@ -27,7 +19,6 @@ func (g *gen) pay() Op {
 	return g.payFor(no, e, n)
 }
 
-// payFor returns a payment for hold n of event no, whose model is e.
 func (g *gen) payFor(no uint32, e *ModelEvent, n uint32) *shard.Pay {
 	c := &shard.Pay{
 		Event: no, Hold: n, Token: g.token(e, n), Amount: int64(property.Pick(g.Dice, 1, 0, 2, 3)) * 1250, Method: []byte("sandbox")[:1+g.Roll(7)],
@@ -83,7 +74,6 @@ func (g *gen) someCheckout() *ModelCheckout {
 	return property.Pick(g.Dice, list...)
 }
 
-// anyReport sends any provider's report to any checkout.
 func (g *gen) anyReport() Op {
 	k := g.someCheckout()
 	if k == nil || property.OneIn(g.Dice, 30) {
@@ -92,7 +82,6 @@ func (g *gen) anyReport() Op {
 	return g.reportFor(k, shard.Report(1+g.Roll(7)))
 }
 
-// reportFor returns a mostly correct report: for the known payment, the requested amount and the present step.
 func (g *gen) reportFor(k *ModelCheckout, word shard.Report) *shard.Settle {
 	c := &shard.Settle{Checkout: k.Number, Word: word, Payment: []byte(k.Payment), Step: k.Returned, Reason: []byte("no funds")[:g.Roll(9)]}
 	switch g.Roll(12) {
@@ -111,7 +100,6 @@ func (g *gen) reportFor(k *ModelCheckout, word shard.Report) *shard.Settle {
 		c.Amount, c.Currency = k.Amount, k.Currency
 	}
 
-	// Sometimes report the wrong amount or currency, more often for a late payment.
 	late := k.State == shard.CheckoutLapsed || k.State == shard.CheckoutDeclined
 	switch g.Roll(14) {
 	case 0:
@@ -124,7 +112,6 @@ func (g *gen) reportFor(k *ModelCheckout, word shard.Report) *shard.Settle {
 		c.Currency = property.Pick(g.Dice, [3]byte{}, euros, [3]byte{'U', 'S', 'D'})
 	}
 
-	// A late payment may name a hold that has reserved the seats again (Anew), or say that they are gone.
 	if late && paid && g.Roll(3) == 0 {
 		c.Anew = uint32(max(0, len(g.m.Events[k.Event].Holds)-g.Roll(5)))
 		c.Gone = property.OneIn(g.Dice, 4)
@@ -138,7 +125,6 @@ func (g *gen) reportFor(k *ModelCheckout, word shard.Report) *shard.Settle {
 	return c
 }
 
-// cancelSome cancels a booking or some of its seats.
 func (g *gen) cancelSome() Op {
 	no, e := g.event()
 	if b := g.homeBundle(); b != nil && b.Parts[0].Booking != 0 && g.Roll(2) == 0 {
@@ -156,7 +142,7 @@ func (g *gen) cancelSome() Op {
 	return g.cancelSeatsOf(no, e, booking)
 }
 
-// cancelSeatsOf cancels a whole booking, or at least one of its seats with a refund. The seats or the refund may be invalid.
+// cancelSeatsOf cancels a whole booking, or at least one of its seats. The seats or the refund may be invalid.
 func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 	c := &shard.CancelSeats{Event: no, Booking: booking, Key: g.key()}
 	if booking < 1 || int(booking) > len(e.Bookings) || g.Roll(4) == 0 {
@@ -166,7 +152,6 @@ func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 	left := g.m.refundable(b)
 	c.Refund = property.Pick(g.Dice, left/2, left/3, left/3, 0, left, left+1)
 
-	// Pick some of the seats, and the last one if none was picked before. Of a standing area's places, pick a random number.
 	for i, s := range b.Seats {
 		var skip bool
 		switch {
@@ -192,8 +177,6 @@ func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 	return c
 }
 
-// endPayment lets an operator end a payment by hand, mostly the present refund. Sometimes Step is wrong, or the operator's name (By) or
-// the reason is empty or too long.
 func (g *gen) endPayment() Op {
 	c := &shard.EndPayment{Checkout: uint32(len(g.m.Checkouts) + 1), By: []byte("ann"), Reason: []byte("written off")[:1+g.Roll(11)]}
 	if k := g.someCheckout(); k != nil && !property.OneIn(g.Dice, 30) {
@@ -210,8 +193,6 @@ func (g *gen) endPayment() Op {
 	return c
 }
 
-// deliver records a webhook's progress in the feed, or removes the webhook (Gone). Rarely it returns a KeyFeed instead, which gives the
-// feed the secret for the ids of its changes.
 func (g *gen) deliver() Op {
 	end := g.m.Feed.Seq
 	if !g.m.Feed.Begun && g.Roll(4) > 0 {
@@ -222,7 +203,6 @@ func (g *gen) deliver() Op {
 		c.Subscriber[0] = byte(g.Roll(maxSubscriber))
 	}
 
-	// Derive the rarer cases from the numbers drawn so far: a command that gives the feed its key, and a webhook of a venue.
 	switch n := c.Subscriber[0]; { // no extra roll, which would change what existing seeds generate
 	case c.Gone && n%2 == 1 && n > 1:
 		return &shard.KeyFeed{Secret: [16]byte{n}}
@@ -232,12 +212,7 @@ func (g *gen) deliver() Op {
 	return c
 }
 
-// setAside returns a command about dead letters, the changes that a webhook's receiver has refused. The command's field Step is its kind,
-// and has nothing to do with the Step of a payment report.
-//
-// AsideSet records a refusal, with the receiver's HTTP status in Status. It mostly names one of the next three changes that the webhook has
-// to deliver. AsideRetry and AsideDrop come from an operator, who resends or discards dead letters. They mostly name an existing dead
-// letter, from m.aside.
+// setAside mostly dead-letters one of a webhook's next three changes, or retries or drops an existing dead letter.
 func (g *gen) setAside() Op {
 	c := &shard.SetAside{Subscriber: [16]byte{byte(g.Roll(3))}, Step: property.Pick(g.Dice, shard.AsideSet, shard.AsideSet, shard.AsideSet, shard.AsideRetry, shard.AsideDrop)}
 	next := g.m.feedAfter(g.m.delivered(c.Subscriber))
@@ -259,7 +234,6 @@ func (g *gen) setAside() Op {
 	return c
 }
 
-// illegalPay returns a payment with values out of range, which no node sends.
 func (g *gen) illegalPay() Op {
 	c := *g.pay().(*shard.Pay)
 	switch g.Roll(9) {

@@ -10,33 +10,26 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file has the model's data, the dispatch of commands, the creation of events, and the idempotency table. A group is one Raft state
-// machine with its events. A plan is the geometry of a chart. A list of seats may contain area codes, each of which packs a standing
-// area's number with a count of places. An idempotency key has a Hash, which identifies it, and a fingerprint of its request. Each
-// command's method writes the expected result into out.
-
-// Model is what the events of a group must be: lists and maps, in which every result is found by a search
-// through everything. It follows the contract (docs/api and the documentation of shard) and shares only types
-// and constants with shard, so the two can agree only if both are right.
+// Model is what the events of a group must be: lists and maps, in which every result is found by a search through everything. It
+// follows the contract (docs/api and the documentation of shard) and shares only types and constants with shard, so the two can
+// agree only if both are right.
 //
-// The checks of a command run in this order: whether the event exists, whether the idempotency key is known, whether the idempotency table
-// has room for the key, whether the values are in range, and then the request itself. Claims and payments differ in one point: they check
-// for room in the table last.
+// The checks of a command run in this order: the event, a known idempotency key, room in the idempotency table, the ranges of
+// values, and the request itself. Claims and payments check for room in the table last.
 type Model struct {
 	Charts  map[[32]byte]uint32            // complete charts, with their number of seats
 	Plans   map[[32]byte]*seating.PlanSpec // the charts that are plans
 	Events  []*ModelEvent
-	Bundles []*ModelBundle // the multi-event holds
-	Version uint32         // the version that the group was upgraded to
+	Bundles []*ModelBundle
+	Version uint32
 
-	Checkouts []*ModelCheckout   // the attempts to pay; checkout n is at index n-1
-	Endings   []shard.EndingInfo // the payments that operators have ended by hand
-	Feed      ModelFeed          // the changes of bookings, for webhooks
+	Checkouts []*ModelCheckout // checkout n is at index n-1
+	Endings   []shard.EndingInfo
+	Feed      ModelFeed
 
 	ended []*ModelHold // holds of bundles that have just ended; empty between commands
 }
 
-// ModelEvent is one event.
 type ModelEvent struct {
 	No       uint32
 	Create   shard.CreateEvent
@@ -54,19 +47,17 @@ type ModelEvent struct {
 	LimitsGuests bool // the group has reached shard.GuestSeatsVersion
 }
 
-// ModelEra is the time from one restore of a backup to the next. Each era has higher fencing tokens than the one before.
+// ModelEra is the time from one restore of a backup to the next.
 type ModelEra struct {
 	Holds int    // number of holds before it
 	Base  uint64 // added to a hold's number to give its fencing token
 }
 
-// ModelChannel is a channel: seats for buyers who know its key.
 type ModelChannel struct {
 	Name string
 	Hash [16]byte
 }
 
-// ModelSeat is a seat.
 type ModelSeat struct {
 	Status  inventory.Status
 	Changed uint64     // version of its last change
@@ -74,7 +65,6 @@ type ModelSeat struct {
 	Channel int        // the number of its channel, or 0 if it has none
 }
 
-// NewModel returns a group without events.
 func NewModel() *Model {
 	return &Model{Charts: make(map[[32]byte]uint32), Plans: make(map[[32]byte]*seating.PlanSpec)}
 }
@@ -150,7 +140,6 @@ func (m *Model) chart(c *shard.ChartChunk, _ *shard.Result) {
 	}
 }
 
-// specOf returns the specification of a plan.
 func specOf(p *seating.Plan) *seating.PlanSpec {
 	s := &seating.PlanSpec{Categories: p.Categories(), Sections: p.Sections(), Areas: p.Areas()}
 	s.FocalX, s.FocalY = p.Focal()
@@ -160,7 +149,6 @@ func specOf(p *seating.Plan) *seating.PlanSpec {
 	return s
 }
 
-// create creates an event. Repeating the creation with the same chart and metadata succeeds, and returns the existing event.
 func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 	badID := c.ID == "" || len(c.ID) > inventory.MaxEventIDLen
 	if badID || len(c.Meta) > inventory.MaxMetaLen || c.TokenBase > inventory.MaxToken/2 {
@@ -199,8 +187,8 @@ func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 	}
 }
 
-// begin makes the checks that all commands on an event have in common, except claims. It returns nil if the command is rejected or is a
-// retry, and out is then the complete result.
+// begin makes the checks that all commands on an event share, except claims. For a rejection or a retry it returns nil, and out
+// is complete.
 func (m *Model) begin(now int64, no uint32, k *inventory.Key, out *shard.Result) *ModelEvent {
 	e := m.event(no, out)
 	if e == nil || e.replay(now, k, out) {
@@ -212,7 +200,7 @@ func (m *Model) begin(now int64, no uint32, k *inventory.Key, out *shard.Result)
 	return e
 }
 
-// event returns event no, and notes its number and version in out. For an unknown event it sets out.Err and returns nil.
+// event returns nil and sets out.Err for an unknown event.
 func (m *Model) event(no uint32, out *shard.Result) *ModelEvent {
 	if int(no) >= len(m.Events) {
 		out.Err = shard.ErrUnknownEvent
@@ -223,17 +211,15 @@ func (m *Model) event(no uint32, out *shard.Result) *ModelEvent {
 	return m.Events[no]
 }
 
-// Version returns the number of seat changes.
 func (e *ModelEvent) Version() uint64 { return uint64(len(e.History)) }
 
-// setStatus changes a seat's status.
 func (e *ModelEvent) setStatus(seat uint32, st inventory.Status) {
 	e.History = append(e.History, seat)
 	e.Seats[seat].Status = st
 	e.Seats[seat].Changed = e.Version()
 }
 
-// setAll changes the status of all seats in a list. For an area it only records a change, because its places are counted on demand.
+// setAll records only a change for an area, whose places are counted on demand.
 func (e *ModelEvent) setAll(list []uint32, st inventory.Status) {
 	for _, code := range list {
 		if no, _, area := inventory.SplitCode(code); area {
@@ -246,7 +232,6 @@ func (e *ModelEvent) setAll(list []uint32, st inventory.Status) {
 	}
 }
 
-// statusWhenFree returns the status of a free seat: blocked if it belongs to a channel.
 func (e *ModelEvent) statusWhenFree(seat uint32) inventory.Status {
 	if e.Seats[seat].Channel != 0 {
 		return inventory.Blocked
@@ -254,10 +239,8 @@ func (e *ModelEvent) statusWhenFree(seat uint32) inventory.Status {
 	return inventory.Available
 }
 
-// ModelAnswer is an entry of the idempotency table: the stored result of a command with a key, or a link to such an entry.
-//
-// Links exist because a retried request may carry two hashes for its key: its own, and a former one under which an earlier attempt may
-// still arrive. A link leads from the former hash to the result, so that the request takes effect only once.
+// ModelAnswer is an entry of the idempotency table: a stored result, or a link to one. A retried request may carry a former hash
+// of its key, under which an earlier attempt may still arrive. A link from that hash makes the request take effect only once.
 type ModelAnswer struct {
 	Key  inventory.Key
 	At   int64
@@ -265,8 +248,7 @@ type ModelAnswer struct {
 	Link [16]byte // if not zero, the result is stored under this hash instead
 }
 
-// replay reports whether a command's key is known. If so, it writes the stored result into out, or an error if the key belongs to another
-// request. A result that is old enough to be forgotten does not count, even if it has not been swept yet.
+// replay reports whether a key is known, and if so fills out. A result past its retention does not count, even before it is swept.
 func (e *ModelEvent) replay(now int64, k *inventory.Key, out *shard.Result) bool {
 	if k.IsZero() {
 		return false
@@ -292,7 +274,6 @@ func (e *ModelEvent) replay(now int64, k *inventory.Key, out *shard.Result) bool
 	return true
 }
 
-// newest returns the newest answer with this hash, or nil.
 func (e *ModelEvent) newest(now int64, hash [16]byte) *ModelAnswer {
 	for i := len(e.Answers) - 1; i >= 0; i-- {
 		if a := &e.Answers[i]; a.Key.Hash == hash && a.At+inventory.Retention > now {
@@ -309,7 +290,6 @@ func (e *ModelEvent) maxKeys() int {
 	return int(e.Create.MaxKeys)
 }
 
-// remember stores a command's result under its idempotency key, if it has one.
 func (e *ModelEvent) remember(now int64, k *inventory.Key, out *shard.Result) {
 	if !k.IsZero() {
 		kept := *out
@@ -320,7 +300,7 @@ func (e *ModelEvent) remember(now int64, k *inventory.Key, out *shard.Result) {
 	}
 }
 
-// clone returns a copy of the model that shares no changeable data with it, for searches that branch.
+// clone returns a copy that shares no mutable data with m.
 func (m *Model) clone() *Model {
 	n := &Model{Charts: maps.Clone(m.Charts), Plans: m.Plans, Endings: slices.Clone(m.Endings), Feed: m.Feed, Version: m.Version}
 	for _, k := range m.Checkouts {

@@ -2,16 +2,11 @@ package seats
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// This file models standing areas, whose places have no numbers. A list of seats holds "codes": each is either a seat's number, or an
-// area's number with a count of places, which inventory.SplitCode takes apart. The model stores no counts, and adds them up on demand.
-
-// isArea reports whether a code stands for places in a standing area, and not for a seat.
 func isArea(code uint32) bool {
 	_, _, area := inventory.SplitCode(code)
 	return area
 }
 
-// seatsIn returns the seats of a list, without areas.
 func seatsIn(list []uint32) (seats []uint32) {
 	for _, code := range list {
 		if !isArea(code) {
@@ -33,7 +28,6 @@ func people(list []uint32) (n uint32) {
 	return n
 }
 
-// areaNow counts an area's places from the holds and bookings.
 func (e *ModelEvent) areaNow(no int) (a inventory.AreaInfo) {
 	a.Capacity = e.Plan.Areas[no].Capacity
 	places := func(list []uint32) (n uint32) {
@@ -58,8 +52,7 @@ func (e *ModelEvent) areaNow(no int) (a inventory.AreaInfo) {
 	return a
 }
 
-// changedAt returns the version of the last change of a seat or area, or 0 if it has never changed. History lists one code for each
-// version, and names an area by its code with a count of 0.
+// changedAt returns the version of the last change of a seat or area, or 0. An area's code must have a count of 0.
 func (e *ModelEvent) changedAt(code uint32) uint64 {
 	for i := len(e.History) - 1; i >= 0; i-- {
 		if e.History[i] == code {
@@ -76,7 +69,6 @@ func (e *ModelEvent) areas() int {
 	return len(e.Plan.Areas)
 }
 
-// holderSeats returns how many seats and places a holder has, held or booked.
 func (e *ModelEvent) holderSeats(holder string) (n uint32) {
 	for _, h := range e.Holds {
 		if h.State == inventory.HoldHeld && h.Holder == holder {

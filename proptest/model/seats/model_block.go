@@ -7,13 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of taking seats off sale. Block takes them off for everybody or puts them back, and Allot keeps them for a channel,
-// whose buyers know a key. Each method writes into out the result that the real state machine must return.
-//
-// m.begin makes the checks that all commands share, and returns nil if the command is rejected or is a retry. e.remember stores the result
-// under the command's idempotency key. out.Count is the number of seats whose status has changed. Channels are numbered from 1, and a
-// seat's Channel is 0 if it has none.
-
 // block blocks or unblocks seats. Either way, they leave their channel.
 func (m *Model) block(now int64, c *shard.Block, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
@@ -44,8 +37,8 @@ func (m *Model) block(now int64, c *shard.Block, out *shard.Result) {
 	e.remember(now, &c.Key, out)
 }
 
-// refuseBlock returns why these seats cannot be taken off sale: one is held or booked, or the list has
-// places of an area, which only shard.Restrict takes. BlockHouse in package boxoffice tests that.
+// refuseBlock returns why seats cannot be taken off sale. Only shard.Restrict takes places of an area, which BlockHouse in
+// package boxoffice tests.
 func (e *ModelEvent) refuseBlock(now int64, seats []uint32, out *shard.Result) error {
 	if err := e.checkSeats(seats, inventory.MaxBlockSeats); err != nil {
 		return err
@@ -72,7 +65,6 @@ func (m *Model) endLapsed(now int64, e *ModelEvent, seats []uint32) {
 	m.endBundles(now)
 }
 
-// setReason sets or deletes the reason why a seat is off sale.
 func (e *ModelEvent) setReason(seat uint32, reason []byte, blocked bool) {
 	delete(e.Reasons, seat)
 	if blocked && len(reason) > 0 {
@@ -80,14 +72,12 @@ func (e *ModelEvent) setReason(seat uint32, reason []byte, blocked bool) {
 	}
 }
 
-// allot gives seats to a channel, which it creates if the name is new.
 func (m *Model) allot(now int64, c *shard.Allot, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
 		return
 	}
 
-	// Find the channel by its name and by its key, and validate the command.
 	byName := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Name == string(c.Name) })
 	byKey := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == c.Hash })
 	badName := len(c.Name) < 1 || len(c.Name) > inventory.MaxChannelName
@@ -103,7 +93,7 @@ func (m *Model) allot(now int64, c *shard.Allot, out *shard.Result) {
 	}
 	m.endLapsed(now, e, c.Seats)
 
-	// Create the channel or replace its key, and move the seats into it. A channel's free seats count as blocked.
+	// A channel's free seats count as blocked.
 	if byName < 0 {
 		byName = len(e.Channels)
 		e.Channels = append(e.Channels, ModelChannel{Name: string(c.Name)})

@@ -9,16 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This is the model of booking a hold and of cancelling a booking, with the refunds that follow. A "bundle" is a hold over several
-// events, whose parts are booked and cancelled together through the first part. Each command's method writes into out the result that the
-// real state machine must return.
-//
-// m.begin makes the checks that all commands share, and returns nil for a rejection or a retry. e.remember stores the result under the
-// idempotency key, and m.changed adds a booking's change to the feed that webhooks read. A checkout (k) handles a booking's money:
-// k.Returned is refunded already, k.Refunding is being refunded, and k.Next waits its turn. A list of seats may contain area codes, each
-// of which packs a standing area's number with a count of places.
-
-// ModelBooking is a booking.
 type ModelBooking struct {
 	Event       uint32
 	Number      uint32
@@ -71,7 +61,6 @@ func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 
 func negative(amount int64) bool { return amount < 0 }
 
-// sellAll turns a hold into a booking. If it is part of a bundle (a multi-event hold), the other parts are booked too.
 func (m *Model) sellAll(now int64, e *ModelEvent, h *ModelHold, c *shard.Book) *ModelBooking {
 	b := e.sell(now, h, *c)
 	if h.Bundle != nil {
@@ -80,7 +69,6 @@ func (m *Model) sellAll(now int64, e *ModelEvent, h *ModelHold, c *shard.Book) *
 	return b
 }
 
-// sell turns a hold into a booking.
 func (e *ModelEvent) sell(now int64, h *ModelHold, c shard.Book) *ModelBooking {
 	b := &ModelBooking{Event: e.No, Number: uint32(len(e.Bookings) + 1), Hold: h, Seats: h.Seats, BookedAt: now, Book: c}
 	e.Bookings = append(e.Bookings, b)
@@ -91,7 +79,6 @@ func (e *ModelEvent) sell(now int64, h *ModelHold, c shard.Book) *ModelBooking {
 	return b
 }
 
-// sellRest books the other holds of a bundle in this group, and sets the price of each part.
 func (m *Model) sellRest(now int64, b *ModelBundle, first *ModelBooking, c *shard.Book) {
 	for i := range b.Parts {
 		p := &b.Parts[i]
@@ -132,7 +119,6 @@ func (m *Model) cancel(now int64, c *shard.Cancel, out *shard.Result) {
 	e.remember(now, &c.Key, out)
 }
 
-// cancelBooking cancels a booking and frees its seats, once.
 func (m *Model) cancelBooking(now int64, b *ModelBooking, kind inventory.ChangeKind) {
 	if !b.Cancelled {
 		m.Events[b.Event].setAll(b.Seats, inventory.Available)
@@ -142,7 +128,6 @@ func (m *Model) cancelBooking(now int64, b *ModelBooking, kind inventory.ChangeK
 	}
 }
 
-// cancelSeats cancels some seats of a booking, or all of them if the command lists none.
 func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
@@ -179,8 +164,8 @@ func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) 
 	e.remember(now, &c.Key, out)
 }
 
-// wholeBooking returns booking n, or nil if there is none. A bundle can be cancelled only through the booking of its first part, so
-// wholeBooking also returns nil for the bookings of its other parts.
+// wholeBooking returns booking n, or nil if there is none or it is not its bundle's first part. A bundle can be cancelled only
+// through that part.
 func (m *Model) wholeBooking(e *ModelEvent, n uint32) *ModelBooking {
 	if n < 1 || int(n) > len(e.Bookings) {
 		return nil
@@ -192,7 +177,6 @@ func (m *Model) wholeBooking(e *ModelEvent, n uint32) *ModelBooking {
 	return b
 }
 
-// checkoutState returns the state of the checkout that handles a booking's money.
 func (m *Model) checkoutState(c *shard.CancelSeats) shard.CheckoutState {
 	if int(c.Event) >= len(m.Events) || c.Booking < 1 || int(c.Booking) > len(m.Events[c.Event].Bookings) {
 		return 0
@@ -203,7 +187,6 @@ func (m *Model) checkoutState(c *shard.CancelSeats) shard.CheckoutState {
 	return 0
 }
 
-// seatsKept returns the seats of a booking that remain after a partial cancellation.
 func (m *Model) seatsKept(e *ModelEvent, b *ModelBooking, c *shard.CancelSeats) ([]uint32, error) {
 	if b.Hold.Bundle != nil || c.Refund < 0 {
 		return nil, inventory.ErrBadRequest
@@ -227,7 +210,6 @@ func minus(seats, others []uint32) (left []uint32, all bool) {
 	for _, other := range others {
 		otherArea, otherPlaces, area := inventory.SplitCode(other)
 
-		// Find the same seat, or an entry with enough places in the same area.
 		i := slices.IndexFunc(left, func(s uint32) bool {
 			ownArea, places, isArea := inventory.SplitCode(s)
 			if area && isArea {
@@ -266,7 +248,7 @@ func (m *Model) refundable(b *ModelBooking) int64 {
 	return b.Price() - b.Refunded
 }
 
-// startRefund starts a refund and returns the checkout that handles it: the booking's own, or else a new one.
+// startRefund returns the checkout that handles the refund: the booking's own, or else a new one.
 func (m *Model) startRefund(now int64, b *ModelBooking, amount int64) *ModelCheckout {
 	k := m.checkout(b.Checkout)
 	if k == nil {
@@ -292,7 +274,6 @@ func (m *Model) startRefund(now int64, b *ModelBooking, amount int64) *ModelChec
 	return k
 }
 
-// trim frees the cancelled seats of a booking that keeps the seats in left, and starts their refund.
 func (m *Model) trim(now int64, e *ModelEvent, b *ModelBooking, c *shard.CancelSeats, left []uint32) {
 	if c.Refund > 0 {
 		b.Checkout = m.startRefund(now, b, c.Refund).Number
@@ -305,7 +286,6 @@ func (m *Model) trim(now int64, e *ModelEvent, b *ModelBooking, c *shard.CancelS
 	m.changed(now, b, inventory.ChangeTrimmed)
 }
 
-// cancelAll cancels a booking with its whole bundle, and refunds all of its money.
 func (m *Model) cancelAll(now int64, b *ModelBooking) {
 	if b.Cancelled {
 		return
@@ -333,7 +313,6 @@ func (m *Model) cancelAll(now int64, b *ModelBooking) {
 	})
 }
 
-// bookedTogether returns this group's bookings that were made together.
 func (m *Model) bookedTogether(b *ModelBooking) []*ModelBooking {
 	if b.Hold.Bundle == nil {
 		return []*ModelBooking{b}
@@ -345,7 +324,6 @@ func (m *Model) bookedTogether(b *ModelBooking) []*ModelBooking {
 	return list
 }
 
-// cancelTogether cancels a booking with its whole bundle, after change was called for each booking.
 func (m *Model) cancelTogether(now int64, event, booking uint32, kind inventory.ChangeKind, change func(*ModelBooking)) {
 	b := m.Events[event].Bookings[booking-1]
 	for _, other := range m.bookedTogether(b) {

@@ -8,20 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of bundles and their two-phase commit. Begin opens a bundle in its home group. A claim in each group prepares that
-// group's holds. Decide commits or aborts at home, Resolve tells another group the bundle's state, and Ack records at home that the group
-// was told. Each command's method writes the expected result into out.
-//
-// A group is one Raft state machine, and this model is one group. A shard.Txn names a bundle by its home group and its number there. A
-// bundle is "complete" once it is committed, and "forgotten" once the real state has dropped its record. m.begin makes the checks that all
-// commands share, and returns nil for a rejection or a retry.
-
-// bundlesPerChunk is how many bundles with consecutive numbers are forgotten together. All of them must
-// have ended at least Retention ago, and no group may still have to be told.
+// bundlesPerChunk is how many consecutive bundles are forgotten together.
 const bundlesPerChunk = 64
 
-// ModelBundle is a multi-event hold, with one hold (a part) for each event. Its home group decides its state. A part's Group is 0 if
-// it is in this group. The model never removes bundles, but marks them as forgotten.
+// ModelBundle is a bundle. A part's Group is 0 if the part is in this group. The model never removes bundles, but marks as
+// forgotten those that the real state drops.
 type ModelBundle struct {
 	Number    uint32
 	State     shard.BundleState
@@ -36,13 +27,12 @@ type ModelBundle struct {
 	Forgotten bool
 }
 
-// ModelPart is one hold of a bundle.
 type ModelPart struct {
 	shard.Part
 	Hold *ModelHold // nil if the part is in another group
 }
 
-// bundle returns the bundle with this number; nil if there is none or it is forgotten.
+// bundle returns nil for an unknown or forgotten bundle.
 func (m *Model) bundle(n uint32) *ModelBundle {
 	if n < 1 || int(n) > len(m.Bundles) || m.Bundles[n-1].Forgotten {
 		return nil
@@ -69,7 +59,6 @@ func (m *Model) newBundle(b ModelBundle) *ModelBundle {
 	return &b
 }
 
-// partsHere returns the parts in this group.
 func (b *ModelBundle) partsHere() (own []*ModelPart) {
 	for i := range b.Parts {
 		if b.Parts[i].Group == 0 {
@@ -79,7 +68,6 @@ func (b *ModelBundle) partsHere() (own []*ModelPart) {
 	return own
 }
 
-// otherGroups returns the other groups that have parts.
 func (b *ModelBundle) otherGroups() (groups []uint16) {
 	for _, p := range b.Parts {
 		if p.Group != 0 {
@@ -90,8 +78,8 @@ func (b *ModelBundle) otherGroups() (groups []uint16) {
 	return slices.Compact(groups)
 }
 
-// isShown reports whether a caller may use hold h directly. That is always true of a hold outside a bundle. A bundle is used through a
-// single hold, the first one in its home group, and only after the commit.
+// isShown reports whether a caller may use h directly. A bundle is used only through its first hold in its home group, and only
+// after the commit.
 func (h *ModelHold) isShown() bool {
 	b := h.Bundle
 	switch {
@@ -103,8 +91,7 @@ func (h *ModelHold) isShown() bool {
 	return b.FirstHold() == h
 }
 
-// FirstHold returns the hold that stands for the whole bundle; nil if the bundle is not complete, or its home
-// is another group.
+// FirstHold returns the hold that stands for the whole bundle; nil if the bundle is not committed, or its home is another group.
 func (b *ModelBundle) FirstHold() *ModelHold {
 	if b.Home != 0 || b.State == shard.BundleOpen || len(b.Parts) == 0 {
 		return nil
@@ -112,7 +99,6 @@ func (b *ModelBundle) FirstHold() *ModelHold {
 	return b.Parts[0].Hold
 }
 
-// setEnd sets the end of a hold and of its whole bundle.
 func (h *ModelHold) setEnd(ends int64) {
 	h.Ends = ends
 	if h.Bundle != nil {
@@ -122,8 +108,7 @@ func (h *ModelHold) setEnd(ends int64) {
 	}
 }
 
-// endBundles ends the bundles of holds that have just ended, because a bundle's holds end together. m.end queues those holds in m.ended,
-// and endBundles takes the last one first.
+// endBundles ends the bundles of the holds queued in m.ended, last first, because a bundle's holds end together.
 func (m *Model) endBundles(now int64) {
 	for len(m.ended) > 0 {
 		h := m.ended[len(m.ended)-1]
@@ -137,7 +122,6 @@ func (m *Model) endBundles(now int64) {
 	}
 }
 
-// endParts ends the holds of a bundle that are still held.
 func (m *Model) endParts(now int64, b *ModelBundle, as inventory.HoldState) {
 	for _, p := range b.partsHere() {
 		if p.Hold.State == inventory.HoldHeld {
@@ -160,7 +144,6 @@ func (m *Model) giveUp(now int64, b *ModelBundle, expired bool) {
 	m.endBundles(now)
 }
 
-// cancelParts cancels this group's bookings of a bundle.
 func (m *Model) cancelParts(now int64, b *ModelBundle, kind inventory.ChangeKind) {
 	b.Pending = b.otherGroups()
 	b.State = shard.BundleCancelled
@@ -169,7 +152,6 @@ func (m *Model) cancelParts(now int64, b *ModelBundle, kind inventory.ChangeKind
 	}
 }
 
-// busy reports whether a bundle is open, or another group still has to be told of its state.
 func (b *ModelBundle) busy() bool {
 	if b.Forgotten {
 		return false
@@ -206,14 +188,13 @@ func (m *Model) forgetBundles(now int64, left int) int {
 	return left
 }
 
-// beginBundle opens a bundle in its home group. A retry with the same key finds the bundle that is still open.
+// beginBundle opens a bundle. A retry with the same key finds the bundle that is still open.
 func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
 		return
 	}
 
-	// A request can be known under two hashes of its idempotency key. linked returns the key with the hash under which it is stored.
 	key := e.linked(now, c.Key)
 	if c.Wait < 1 || c.Wait > inventory.MaxTTL || !otherGroups(c.Groups) {
 		out.Err = inventory.ErrBadRequest
@@ -237,7 +218,6 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	e.charge(now, &key) // an open bundle counts against a buyer's share of the idempotency table
 }
 
-// otherGroups reports whether a list has valid group numbers, ascending and without duplicates.
 func otherGroups(list []uint16) bool {
 	previous := uint16(0)
 	for _, g := range list {
@@ -249,11 +229,8 @@ func otherGroups(list []uint16) bool {
 	return true
 }
 
-// replayTxn handles a prepare claim that must not grant seats, and reports whether it has written the result into out. A repeated claim
-// gets the holds of the first. A claim for a bundle that has ended, or that its own home group does not know, gets an error.
-//
-// It returns false if the claim must be decided as usual: the claim has no Txn, or it is the first claim for its bundle in this group. At
-// that point the home group has a bundle without parts, and any other group has no record of the bundle yet.
+// replayTxn answers a retried prepare claim with the holds of the first, and rejects one for a bundle that has ended or is
+// unknown at home. It returns false if the claim has no Txn, or is the first for its bundle in this group.
 func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 	if c.Txn == (shard.Txn{}) {
 		return false
@@ -289,9 +266,8 @@ func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 	return true
 }
 
-// decide commits or aborts an open bundle. For a bundle that is already decided, it reports the decision. An abort with Late comes from
-// the driver, the leader's job that cleans up after a crashed request. That request may only be slow, so such an abort waits for the
-// deadline.
+// decide commits or aborts an open bundle, or reports an earlier decision. An abort with Late comes from the driver, and waits
+// for the deadline because the coordinator may only be slow.
 func (m *Model) decide(now int64, c *shard.Decide, out *shard.Result) {
 	b := m.bundle(c.Bundle)
 	if b == nil || b.Home != 0 {
@@ -301,7 +277,7 @@ func (m *Model) decide(now int64, c *shard.Decide, out *shard.Result) {
 	switch {
 	case b.State == shard.BundleOpen && c.Commit:
 		m.commit(now, c, b, out)
-	case b.State == shard.BundleOpen && c.Late && now < b.Since: // a driver must not abort before the commit's deadline
+	case b.State == shard.BundleOpen && c.Late && now < b.Since:
 	case b.State == shard.BundleOpen:
 		m.giveUp(now, b, false)
 	case c.Commit && b.State == shard.BundleEnded:
@@ -325,7 +301,6 @@ func (m *Model) committed(b *ModelBundle, out *shard.Result) {
 	out.Replayed = true
 }
 
-// commit turns an open bundle into one hold, unless its deadline has passed.
 func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Result) {
 	badTTL := c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL
 	if badTTL || len(c.Parts) > shard.MaxItems || !b.sameParts(c.Parts) {
@@ -343,7 +318,6 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 		return
 	}
 
-	// Record all parts, and give this group's holds their common end.
 	var parts []ModelPart
 	for _, p := range c.Parts {
 		part := ModelPart{Part: p}
@@ -370,8 +344,8 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 	e.remember(now, &k, out)
 }
 
-// sameParts reports whether the parts that a commit lists fit the bundle. The list must start with a part in this group, and must name each
-// hold that was prepared here exactly once. All other parts must be in the groups of b.Pending. No part may have a booking or a price yet.
+// sameParts reports whether a commit's parts fit the bundle. They must begin with a part in this group, and name each hold
+// prepared here exactly once.
 func (b *ModelBundle) sameParts(parts []shard.Part) bool {
 	if len(parts) == 0 || parts[0].Group != 0 {
 		return false
@@ -394,7 +368,6 @@ func (b *ModelBundle) sameParts(parts []shard.Part) bool {
 	return len(seen) == len(b.partsHere())
 }
 
-// resolve brings this group's holds of a bundle into the state that the home group has decided.
 func (m *Model) resolve(now int64, c *shard.Resolve, out *shard.Result) {
 	if c.Txn.Home == 0 || len(c.Payment) > inventory.MaxPaymentLen {
 		out.Err = inventory.ErrBadRequest
@@ -430,7 +403,6 @@ func (m *Model) resolve(now int64, c *shard.Resolve, out *shard.Result) {
 	out.Bundle = b.State
 }
 
-// sellParts books this group's holds of a bundle at the prices that the home group reports.
 func (m *Model) sellParts(now int64, b *ModelBundle, c *shard.Resolve) {
 	for _, p := range b.partsHere() {
 		for _, q := range c.Parts {

@@ -7,13 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file models the limits on buyers: how many seats they hold at a time, how long a hold may last with all its extensions (its
-// life), and their shares of the idempotency table.
-//
-// A buyer is an untrusted caller who claims seats for themselves. An "offer" is a hold that a waiting list makes for a holder. The
-// idempotency table is e.Answers, and Key.Buyer returns the id of the buyer who sent a key, or 0 for other callers. A bundle is a hold
-// over several events. Methods write the expected result into out, and times are in milliseconds.
-
 // Offer is the test's command for shard.State.Offer, which holds seats for a holder without the holder's own claim.
 type Offer struct {
 	Item   inventory.Item
@@ -21,8 +14,7 @@ type Offer struct {
 	TTL    int64
 }
 
-// offer holds seats for a holder. Once the group is upgraded to IsolationVersion, which limits what one caller can take from the others,
-// the hold counts against the holder's limits as a buyer.
+// offer holds seats for a holder. From IsolationVersion on, the hold counts against the holder's limits as a buyer.
 func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 	upgraded := m.Version >= shard.IsolationVersion
 	m.claim(now, &shard.Claim{Items: []inventory.Item{c.Item}, Holder: c.Holder, TTL: c.TTL, Admitted: true, Buyer: upgraded}, out)
@@ -34,7 +26,6 @@ func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 	}
 }
 
-// refuseBuyer returns ErrHeldLimit if these seats, with the buyer's other claims and offers, exceed what one buyer may hold.
 func (e *ModelEvent) refuseBuyer(asked *terms, seats []uint32, out *shard.Result) error {
 	held := uint32(0)
 	limit := max(e.defaultSeats(asked.guest), e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
@@ -81,7 +72,7 @@ func (e *ModelEvent) life(buyer bool) int64 {
 	return unlimitedLife
 }
 
-// capTTL caps the TTL of a new hold at the event's limit. A TTL of over an hour needs a permission, and is exempt.
+// capTTL exempts a TTL of over an hour, which needs a permission.
 func (e *ModelEvent) capTTL(ttl int64) int64 {
 	if ttl > hour {
 		return ttl
@@ -107,10 +98,7 @@ func (m *Model) lifeEnd(e *ModelEvent, h *ModelHold, buyer bool) int64 {
 	return h.HeldAt + life
 }
 
-// extendedEnd returns the end of a hold after an extension. It returns false, and sets out.Err, if the extension is refused.
-//
-// c.BuyerTTL is set only if the command comes from a buyer, and is the most by which the buyer may extend. If the caller is not a buyer and
-// asks for more than an hour, no limit applies.
+// extendedEnd returns false and sets out.Err if the extension is refused. c.BuyerTTL is set only for a buyer.
 func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Extend, out *shard.Result) (int64, bool) {
 	buyer := c.BuyerTTL > 0
 	end := now + c.TTL
@@ -118,7 +106,7 @@ func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Ext
 		return end, true
 	}
 
-	// No extension goes beyond the hold's life. A buyer cannot extend an offer at all.
+	// A buyer cannot extend an offer at all.
 	lifeEnd := m.lifeEnd(e, h, buyer)
 	if buyer && h.Offer {
 		lifeEnd = h.HeldAt
@@ -132,7 +120,6 @@ func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Ext
 		return end, true
 	}
 
-	// A later end is refused if the life is used up, and is otherwise cut to what the limits allow.
 	if h.Ends >= lifeEnd {
 		out.Err = inventory.ErrNotExtendable
 		out.Expires = h.Ends
@@ -145,8 +132,7 @@ func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Ext
 	return max(h.Ends, min(end, lifeEnd)), true
 }
 
-// payingEnd returns the end of a hold while it is being paid. The grace period is cut at the end of the hold's life, unless the hold
-// already lasts beyond that.
+// payingEnd cuts the grace period at the end of the hold's life, unless the hold already lasts beyond that.
 func (m *Model) payingEnd(e *ModelEvent, h *ModelHold, c *shard.Pay) int64 {
 	last := m.lifeEnd(e, h, c.Key.Buyer() != 0)
 	if h.Ends > last {
@@ -157,8 +143,7 @@ func (m *Model) payingEnd(e *ModelEvent, h *ModelHold, c *shard.Pay) int64 {
 
 // refuseKey returns why there is no room for this key's result, or nil.
 func (e *ModelEvent) refuseKey(k *inventory.Key) error {
-	// Count the entries of all buyers, and this buyer's stored results. An entry with a Link only leads from a second hash of a key to a
-	// result, so it does not count against the buyer's own share.
+	// A link is not a stored result, so it does not count against the buyer's own share.
 	own := 0
 	buyers := 0
 	size := e.maxKeys()
@@ -186,8 +171,8 @@ func (e *ModelEvent) refuseKey(k *inventory.Key) error {
 	return nil
 }
 
-// charge uses up one entry of a buyer's share of the idempotency table, if there is room. It is for commands that create a record without
-// storing a result, such as a further try to pay, so that the share limits those too. The entry has no hash, so no request matches it.
+// charge uses up an entry of a buyer's share of the idempotency table, so that the share also limits commands that create a
+// record without storing a result. The entry has no hash, so no request matches it.
 func (e *ModelEvent) charge(now int64, k *inventory.Key) {
 	if k.Buyer() != 0 && e.refuseKey(k) == nil {
 		e.Answers = append(e.Answers, ModelAnswer{Key: inventory.Key{Print: k.Print}, At: now})

@@ -8,15 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of starting a checkout with Pay, and of forgetting completed checkouts. model_settle.go handles the provider's
-// reports in between. Each command's method writes into out the result that the real state machine must return.
-//
-// A checkout is "lapsed" if its hold expired during the payment, and "unwinding" while money that cannot buy seats is returned. It is
-// forgotten when the real state drops its record. A bundle is a hold over several events, with one part in each. e.replay answers a retry
-// from the idempotency table, and e.refuseKey says why that table has no room for a key.
-
-// ModelCheckout is one attempt to pay for a hold. The model never removes checkouts, but marks them as
-// forgotten.
+// ModelCheckout is one attempt to pay for a hold. The model marks as forgotten the checkouts that the real state drops.
 type ModelCheckout struct {
 	shard.CheckoutInfo
 	Own       int64 // the hold's end without the checkout
@@ -29,7 +21,7 @@ type ModelCheckout struct {
 // anyReason stands for any text that the state machine chooses as a reason.
 const anyReason = "some reason"
 
-// checkout returns the checkout with this number; nil if there is none or it is forgotten.
+// checkout returns nil for an unknown or forgotten checkout.
 func (m *Model) checkout(n uint32) *ModelCheckout {
 	if n < 1 || int(n) > len(m.Checkouts) || m.Checkouts[n-1].Forgotten {
 		return nil
@@ -37,7 +29,6 @@ func (m *Model) checkout(n uint32) *ModelCheckout {
 	return m.Checkouts[n-1]
 }
 
-// checkoutOf returns the latest checkout of a hold that is not forgotten.
 func (m *Model) checkoutOf(event, hold uint32) *ModelCheckout {
 	for i := len(m.Checkouts) - 1; i >= 0; i-- {
 		if c := m.Checkouts[i]; !c.Forgotten && c.Event == event && c.Hold == hold {
@@ -47,7 +38,6 @@ func (m *Model) checkoutOf(event, hold uint32) *ModelCheckout {
 	return nil
 }
 
-// pay starts a checkout, and makes the hold last while it is being paid.
 func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	e := m.event(c.Event, out)
 	if e == nil || e.replay(now, &c.Key, out) {
@@ -58,7 +48,7 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		return
 	}
 
-	// A retried request can be known under two hashes of its idempotency key. Continue with the hash under which it is stored.
+	// A retried request can have two hashes of its key. Continue with the stored one.
 	linked := *c
 	linked.Key = e.linked(now, c.Key)
 	c = &linked
@@ -67,7 +57,6 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		return
 	}
 
-	// Start the checkout, unless the hold cannot be used or is being paid, or the key is in use or has no room.
 	h := m.usableHold(now, e, c.Hold, c.Token, out)
 	switch {
 	case h == nil:
@@ -83,11 +72,10 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	case e.refuseKey(&c.Key) != nil:
 		out.Err = e.refuseKey(&c.Key)
 	default:
-		// The first checkout starts the feed of booking changes, which webhooks read.
 		m.beginFeed()
 		k := m.newCheckout(now, e, h, c)
 		if k.Try > 0 {
-			e.charge(now, &c.Key) // each further try counts against a buyer's share of the table
+			e.charge(now, &c.Key)
 		}
 		h.Paying = k.Number
 		h.setEnd(k.Until)
@@ -95,14 +83,12 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	}
 }
 
-// paysWithKey reports whether an unfinished payment uses this idempotency key. That includes a payment whose hold has expired meanwhile.
 func (m *Model) paysWithKey(key *inventory.Key) bool {
 	return !key.IsZero() && slices.ContainsFunc(m.Checkouts, func(k *ModelCheckout) bool {
 		return (k.State == shard.CheckoutPaying || k.State == shard.CheckoutLapsed) && k.Key.Hash == key.Hash
 	})
 }
 
-// parts returns the number of holds that are paid together.
 func (h *ModelHold) parts() int {
 	if h.Bundle == nil {
 		return 1
@@ -110,7 +96,6 @@ func (h *ModelHold) parts() int {
 	return len(h.Bundle.Parts)
 }
 
-// isBadPay reports whether a Pay is invalid by itself. The prices of the parts must add up to the amount.
 func isBadPay(c *shard.Pay) bool {
 	sum := int64(0)
 	for _, p := range c.Parts {
@@ -143,7 +128,6 @@ func (m *Model) payAgain(e *ModelEvent, c *shard.Pay, k *ModelCheckout, out *sha
 	}
 }
 
-// answerPay writes the result of a Pay into out: the hold's token and new end, and the checkout's number and state.
 func (m *Model) answerPay(e *ModelEvent, k *ModelCheckout, out *shard.Result) {
 	e.answerHold(e.Holds[k.Hold-1], k.Until, out)
 	out.Number, out.Checkout = k.Number, k.State
@@ -161,9 +145,8 @@ func (m *Model) newCheckout(now int64, e *ModelEvent, h *ModelHold, c *shard.Pay
 	}})
 }
 
-// addCheckout stores a checkout, and sets its number and its Try. The try is included in the provider's key for the charge, so it must
-// differ between the checkouts of one hold. It is normally one more than that of the hold's latest checkout. For a hold so old that its
-// checkouts may be forgotten, the try is the checkout's number, which is unique.
+// addCheckout sets the checkout's number and Try. The try is part of the provider's key for the charge, so it must differ between
+// the checkouts of one hold. For a hold so old that its checkouts may be forgotten, it is the checkout's unique number.
 func (m *Model) addCheckout(k ModelCheckout) *ModelCheckout {
 	k.Number = uint32(len(m.Checkouts) + 1)
 	h := m.Events[k.Event].Find(k.Hold)
@@ -178,7 +161,7 @@ func (m *Model) addCheckout(k ModelCheckout) *ModelCheckout {
 	return &k
 }
 
-// checkNotPaying puts a rejection into out if the hold is being paid. It reports whether the command may proceed.
+// checkNotPaying returns false, with a rejection in out, if the hold is being paid.
 func (h *ModelHold) checkNotPaying(out *shard.Result) bool {
 	if h.Paying != 0 {
 		out.Err = shard.ErrPaymentOpen
@@ -188,7 +171,6 @@ func (h *ModelHold) checkNotPaying(out *shard.Result) bool {
 	return h.Paying == 0
 }
 
-// endUnpaidCheckout updates the checkout of a hold that has just ended.
 func (m *Model) endUnpaidCheckout(h *ModelHold) {
 	if h.Paying == 0 {
 		return
@@ -202,7 +184,7 @@ func (m *Model) endUnpaidCheckout(h *ModelHold) {
 	}
 }
 
-// forget clears the fields that are needed only while a payment is possible. The checkout itself stays, and is not marked as Forgotten.
+// forget clears the fields that are needed only while a payment is possible. It does not set Forgotten.
 func (k *ModelCheckout) forget() {
 	k.Parts = nil
 	k.Options = nil
@@ -219,7 +201,6 @@ func (k *ModelCheckout) unwind() {
 	k.Reason = anyReason
 }
 
-// finish completes a checkout.
 func (k *ModelCheckout) finish(now int64, st shard.CheckoutState) {
 	k.forget()
 	k.State = st
@@ -229,8 +210,8 @@ func (k *ModelCheckout) finish(now int64, st shard.CheckoutState) {
 	k.Next = 0
 }
 
-// checkoutsPerChunk is how many checkouts with consecutive numbers are forgotten together. All of them must have been complete for at least
-// Retention. A checkout whose money was captured, and did not arrive late, need not wait that long, because its booking has all its data.
+// checkoutsPerChunk is how many consecutive checkouts are forgotten together. One whose money was captured, and not late, need
+// not wait for Retention, because its booking has all its data.
 const checkoutsPerChunk = 64
 
 // checkoutsForgettable returns when the chunk of checkouts that begins at index first can be forgotten, or never.
@@ -252,7 +233,6 @@ func (m *Model) checkoutsForgettable(first int) int64 {
 	return at
 }
 
-// forgetCheckouts forgets up to left chunks of checkouts that are due.
 func (m *Model) forgetCheckouts(now int64, left int) {
 	for first := 0; first < len(m.Checkouts) && left > 0; first += checkoutsPerChunk {
 		if m.checkoutsForgettable(first) <= now {

@@ -8,29 +8,17 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This is the model of the Claim command. A claim has one "item" for each event, which names seats or asks for the best available. It
-// gets all its items or none. With Any it gets only the first possible item, and with Same it gets the same seats at every event. A claim
-// with a Txn prepares this group's share of a multi-event hold, a "bundle".
-//
-// A list of seats may end in area codes, each of which packs a standing area's number with a count of places. An orphan is a free seat
-// that would be left without a free neighbour, which a policy may forbid. A channel keeps seats for buyers who know its key. A house is
-// the model's brute-force search over an event's free seats. m.event(no, out) returns an event, and also writes its number and present
-// version into out.
-
-// itemSeats is what one item of a claim gets.
 type itemSeats struct {
 	item  int
 	seats []uint32
 }
 
-// claim applies a claim to the model, and writes the expected result into out.
 func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	if out.Err = m.checkClaim(c); out.Err != nil {
 		return
 	}
 
-	// A retry gets the stored result. The first item's event keeps the idempotency key. With Any, the result's Count is the index of
-	// the granted item, which gives the event of the hold.
+	// The first item's event keeps the idempotency key. With Any, the stored Count is the index of the granted item.
 	keyEvent := m.event(c.Items[0].Event, out)
 	if keyEvent.replay(now, &c.Key, out) {
 		if c.Any && out.Err == nil && int(out.Count) < len(c.Items) {
@@ -39,13 +27,11 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 		return
 	}
 
-	// A claim with a Txn has no key. replayTxn answers it if it was applied before, or if its bundle has ended or is unknown.
 	if m.replayTxn(c, out) {
 		return
 	}
 
-	// Some claims depend on more than the status of their own seats, for example because they search for the best seats. Before such a
-	// claim is decided, all expired holds of its event are ended.
+	// A claim that depends on more than its own seats first ends all expired holds of its event.
 	for i := range c.Items {
 		it := &c.Items[i]
 		looksAtOtherSeats := c.Buyer || searches(it) || it.Orphans != seating.OrphansAllow
@@ -55,8 +41,6 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	}
 	m.event(keyEvent.No, out)
 
-	// Choose the seats, and grant them unless something is refused. refuseKey checks that the idempotency table has room. In a refusal,
-	// markUndecided flags the seats that an uncommitted bundle holds, since they may become free in a moment.
 	picks := m.choose(now, c, out)
 	if out.Err == nil {
 		out.Err = keyEvent.refuseKey(&c.Key)
@@ -72,7 +56,6 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	keyEvent.remember(now, &c.Key, out)
 }
 
-// searches reports whether an item may need a search: for the best seats, or for substitutes.
 func searches(it *inventory.Item) bool { return it.Best != nil || it.IfGone != inventory.GoneRefuse }
 
 // checkClaim makes the checks of a claim that need no event.
@@ -96,7 +79,7 @@ func (m *Model) checkClaim(c *shard.Claim) error {
 			return inventory.ErrBadRequest
 		}
 
-		// With Any only one item is granted, so the limit on seats applies to each item, and not to their total.
+		// With Any only one item is granted, so the limit applies to each item.
 		totalTooHigh := !c.Any && total > seating.MaxSeatsPerHold
 		if n > seating.MaxSeatsPerHold || totalTooHigh {
 			return inventory.ErrBadRequest
@@ -106,7 +89,6 @@ func (m *Model) checkClaim(c *shard.Claim) error {
 	return nil
 }
 
-// hasBadOptions reports whether a claim has too few or too many items, or options that do not go together.
 func hasBadOptions(c *shard.Claim) bool {
 	switch {
 	case len(c.Items) < 1 || len(c.Items) > shard.MaxItems:
@@ -121,12 +103,10 @@ func hasBadOptions(c *shard.Claim) bool {
 		return false
 	}
 
-	// A claim that prepares a bundle must name a valid one, and can have neither Any nor a key.
 	badTxn := c.Txn.Bundle == 0 || c.Txn.Home > shard.MaxGroups
 	return badTxn || c.Any || !c.Key.IsZero()
 }
 
-// isBadItem reports whether an item contradicts itself.
 func isBadItem(it *inventory.Item) bool {
 	unknownPolicy := it.IfGone > inventory.GoneSuggest || it.Orphans > seating.OrphansForbid
 	versionsMismatch := it.Versions != nil && len(it.Versions) != len(it.Seats)
@@ -137,14 +117,12 @@ func isBadItem(it *inventory.Item) bool {
 		return len(it.Seats) == 0
 	}
 
-	// A search for the best seats may add places in areas, but can have neither named seats nor the options for them.
 	namesSeats := len(seatsIn(it.Seats)) > 0
 	optionsForNamedSeats := it.IfGone != inventory.GoneRefuse || it.Versions != nil || it.IfSince
 	tooManyApart := it.Best.Apart && it.Best.Quantity > inventory.MaxApart
 	return namesSeats || optionsForNamedSeats || tooManyApart
 }
 
-// choose finds seats for all items, or with Any for the first possible one.
 func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []itemSeats) {
 	var together []uint32
 	if c.Same {
@@ -153,8 +131,8 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 			return nil
 		}
 	}
-	var firstErr error            // with Any, the claim fails with the error of its first item
-	var details inventory.Outcome // the outcome that came with that error
+	var firstErr error // with Any, the claim fails with the error of its first item
+	var details inventory.Outcome
 	for i := range c.Items {
 		e := m.Events[c.Items[i].Event]
 		before := len(out.Conflicts)
@@ -197,7 +175,7 @@ type terms struct {
 	orphansChecked bool            // the seats come from a search that has already applied the policy
 }
 
-// refuseItem returns the terms of one item, and the error of the first failed check that does not depend on the seats' status.
+// refuseItem makes the checks that do not depend on the seats' status.
 func (e *ModelEvent) refuseItem(now int64, c *shard.Claim, it *inventory.Item) (terms, error) {
 	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer, guest: c.Mark != 0 && e.LimitsGuests, orphans: it.Orphans}
 	var err error
@@ -225,7 +203,7 @@ func (e *ModelEvent) refuseItem(now int64, c *shard.Claim, it *inventory.Item) (
 	return asked, nil
 }
 
-// chooseItem returns the seats for item i of a claim, or why it is refused. together holds the common seats of a claim with Same.
+// chooseItem returns the seats for item i. together holds the common seats of a claim with Same.
 func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, together []uint32, out *shard.Result) ([]uint32, error) {
 	item := &c.Items[i]
 	asked, err := e.refuseItem(now, c, item)
@@ -249,8 +227,6 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 		return seats, e.refuseExactly(now, seats, &asked, out)
 	}
 
-	// The item names its seats. They must be unchanged since the caller read them. IfGone says what happens if some are taken: the claim
-	// is refused (GoneRefuse), gets substitutes (GoneReplace), or is refused with the substitutes as a suggestion (GoneSuggest).
 	if err := e.refuseChanged(item, out); err != nil {
 		return nil, err
 	}
@@ -264,7 +240,7 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 	seats := append(slices.Clone(got), areas...)
 
 	substituted := !slices.Equal(got, wanted)
-	asked.orphansChecked = substituted // the search for substitutes has applied the policy on orphans
+	asked.orphansChecked = substituted
 	if substituted && item.IfGone == inventory.GoneSuggest {
 		out.Granted = append(out.Granted, inventory.Granted{Event: e.No, Version: e.Version(), Seats: seats})
 		return nil, e.refuseUnavailable(now, item.Seats, asked.channel, out)
@@ -272,13 +248,11 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 	return seats, e.refuseExactly(now, seats, &asked, out)
 }
 
-// refuseUnavailable returns ErrSeatsUnavailable and lists the seats that are not available.
 func (e *ModelEvent) refuseUnavailable(now int64, seats []uint32, channel int, out *shard.Result) error {
 	out.Conflicts = append(out.Conflicts, e.conflicts(now, seats, channel)...)
 	return inventory.ErrSeatsUnavailable
 }
 
-// refuseChanged lists the seats that have changed since the holder read them.
 func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err error) {
 	for i, code := range it.Seats {
 		version := uint64(0)
@@ -298,14 +272,12 @@ func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err e
 	return err
 }
 
-// sameSeats returns the best seats that are free at all the claim's events.
 func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32 {
 	first := m.Events[c.Items[0].Event]
 	var common *house
 	var nights []night
 	policy := seating.OrphansAllow
 
-	// Intersect the free seats of all events.
 	for i := range c.Items {
 		it := &c.Items[i]
 		e := m.event(it.Event, out)
@@ -328,8 +300,6 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 		common = h
 	}
 
-	// c.Adjacent names the events just before and after the claimed ones, such as the nights around a hotel stay. The search prefers a seat
-	// that is taken at those events, so that the new stay leaves no gap next to an existing one.
 	m.event(first.No, out)
 	for _, no := range c.Adjacent {
 		if int(no) < len(m.Events) && m.Events[no].Create.Plan == first.Create.Plan {
@@ -359,14 +329,13 @@ func (e *ModelEvent) house(channel int) *house {
 	return h
 }
 
-// grantAll creates a hold for each pick. All of them get the same end, and several holds or a Txn make a bundle.
 func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shard.Result) {
 	ends := now + c.TTL
 	for _, pick := range picks {
 		ends = min(ends, now+m.Events[c.Items[pick.item].Event].capTTL(c.TTL))
 	}
 
-	// Find or create the bundle. With a Txn the holds have no end until the commit, and a Home of 0 means that this group decides it.
+	// With a Txn the holds have no end until the commit.
 	var bundle *ModelBundle
 	switch {
 	case c.Txn == shard.Txn{} && len(picks) > 1:
@@ -379,7 +348,7 @@ func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shar
 		}
 	}
 
-	// Grant the holds. The result describes the first of them, and its Count is the index of the first granted item.
+	// The result describes the first hold.
 	var parts []ModelPart
 	for _, pick := range picks {
 		e := m.Events[c.Items[pick.item].Event]

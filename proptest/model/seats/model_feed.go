@@ -7,29 +7,24 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of the feed, which lists each booking at its last change. Changes have ascending sequence numbers (Seq). Webhooks
-// subscribe to the feed, and a change that a webhook's receiver rejects becomes a dead letter ("aside"), until an operator retries or
-// drops it.
-//
-// Each command's method writes the expected result into out. Copies of the model share the list of subscribers, so every change clones the
-// list first.
+// Copies of the model share the list of subscribers, so every change clones the list first.
 
 // ModelFeed is the state of the feed. The entries themselves are in the bookings.
 type ModelFeed struct {
 	Begun       bool // the feed starts with its first use, and then lists the older bookings too
 	Seq         uint64
-	Key         shard.FeedKey // a secret for the ids of changes and for cursors; zero until a KeyFeed command sets it
+	Key         shard.FeedKey
 	Subscribers []ModelSubscriber
 }
 
-// ModelSubscriber is a webhook: how far it has received the feed, and what it refused.
+// ModelSubscriber is a webhook, which has received the feed up to Seq.
 type ModelSubscriber struct {
 	ID    [16]byte
 	Seq   uint64
 	Aside []ModelAside // its dead letters, including superseded changes, which no longer count
 }
 
-// ModelAside is a rejected change that was dead-lettered.
+// ModelAside is a dead letter.
 type ModelAside struct {
 	Seq    uint64
 	At     int64
@@ -37,7 +32,6 @@ type ModelAside struct {
 	Retry  bool   // an operator has asked to send it again
 }
 
-// beginFeed adds all existing bookings to the feed, event by event.
 func (m *Model) beginFeed() {
 	if m.Feed.Begun {
 		return
@@ -59,7 +53,6 @@ func (m *Model) bookings() (all []*ModelBooking) {
 	return all
 }
 
-// changed records a change of a booking, once the feed has begun.
 func (m *Model) changed(now int64, b *ModelBooking, kind inventory.ChangeKind) {
 	// Once the feed has a key, the times of one booking's changes strictly increase.
 	if !m.Feed.Key.IsZero() && now <= b.Last.At {
@@ -75,15 +68,13 @@ func (m *Model) appendToFeed(at int64, b *ModelBooking, kind inventory.ChangeKin
 	b.Last = inventory.FeedEntry{Seq: m.Feed.Seq, Kind: kind, At: at, Event: b.Event, Booking: b.Number}
 }
 
-// hasRoomFor reports whether the feed accepts a new subscriber. Once the feed has a key, the webhooks of venues have a separate
-// limit, which the generators never reach.
+// hasRoomFor ignores the separate limit on the webhooks of venues, which the generators never reach.
 func (m *Model) hasRoomFor(id [16]byte) bool {
 	countedApart := func(id [16]byte) bool { return !m.Feed.Key.IsZero() && shard.IsVenueSubscriber(id) }
 	counted := slices.DeleteFunc(slices.Clone(m.Feed.Subscribers), func(h ModelSubscriber) bool { return countedApart(h.ID) })
 	return countedApart(id) || len(counted) < shard.MaxSubscribers
 }
 
-// feedAfter returns the changes after seq.
 func (m *Model) feedAfter(seq uint64) (list []inventory.FeedEntry) {
 	for _, b := range m.bookings() {
 		if b.Last.Seq > seq {
@@ -94,7 +85,6 @@ func (m *Model) feedAfter(seq uint64) (list []inventory.FeedEntry) {
 	return list
 }
 
-// deliver records a subscriber's progress, or removes the subscriber.
 func (m *Model) deliver(c *shard.Deliver, out *shard.Result) {
 	i := m.subscriberAt(c.Subscriber)
 	switch {
@@ -107,12 +97,10 @@ func (m *Model) deliver(c *shard.Deliver, out *shard.Result) {
 	}
 }
 
-// subscriberAt returns a subscriber's index, or -1.
 func (m *Model) subscriberAt(id [16]byte) int {
 	return slices.IndexFunc(m.Feed.Subscribers, func(h ModelSubscriber) bool { return h.ID == id })
 }
 
-// setDelivered records that a subscriber, perhaps a new one, has received all changes up to seq.
 func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	i := m.subscriberAt(id)
 	end := m.Feed.Seq
@@ -133,10 +121,6 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	return nil
 }
 
-// setAside applies a command about a subscriber's dead letters, and counts the affected ones in out.Count. c.Step is the kind of command:
-//   - AsideSet makes change c.Seq a dead letter, unless a later change of its booking has superseded it. If the change is a dead letter
-//     already, its entry is replaced.
-//   - AsideRetry marks dead letters to be sent again, and AsideDrop removes them. With Seq 0, both apply to all dead letters.
 func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	byOperator := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
 	switch {
@@ -151,7 +135,7 @@ func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	}
 }
 
-// addDeadLetter applies AsideSet. A dead letter counts as delivered, so that the subscriber moves on.
+// addDeadLetter counts the change as delivered, so that the subscriber moves on.
 func (m *Model) addDeadLetter(now int64, c *shard.SetAside, out *shard.Result) {
 	isThisChange := func(a ModelAside) bool { return a.Seq == c.Seq }
 	isDeadLetter := slices.ContainsFunc(m.aside(c.Subscriber), isThisChange)
@@ -169,7 +153,6 @@ func (m *Model) addDeadLetter(now int64, c *shard.SetAside, out *shard.Result) {
 	m.storeDeadLetters(c.Subscriber, list)
 }
 
-// retryOrDropDeadLetters applies AsideRetry or AsideDrop.
 func (m *Model) retryOrDropDeadLetters(c *shard.SetAside, out *shard.Result) {
 	var list []ModelAside
 	for _, a := range m.aside(c.Subscriber) {
@@ -187,7 +170,6 @@ func (m *Model) retryOrDropDeadLetters(c *shard.SetAside, out *shard.Result) {
 	m.storeDeadLetters(c.Subscriber, list)
 }
 
-// storeDeadLetters replaces a subscriber's dead letters. It does nothing for an unknown subscriber.
 func (m *Model) storeDeadLetters(subscriber [16]byte, list []ModelAside) {
 	if i := m.subscriberAt(subscriber); i >= 0 {
 		m.Feed.Subscribers = slices.Clone(m.Feed.Subscribers)
@@ -195,12 +177,11 @@ func (m *Model) storeDeadLetters(subscriber [16]byte, list []ModelAside) {
 	}
 }
 
-// isNewestChange reports whether a change is the last one of its booking.
 func (m *Model) isNewestChange(seq uint64) bool {
 	return slices.ContainsFunc(m.bookings(), func(b *ModelBooking) bool { return b.Last.Seq == seq })
 }
 
-// aside returns a subscriber's refused changes that no later change has replaced, in the order of the feed.
+// aside returns a subscriber's dead letters that no later change has superseded.
 func (m *Model) aside(subscriber [16]byte) (list []ModelAside) {
 	if i := m.subscriberAt(subscriber); i >= 0 {
 		for _, a := range m.Feed.Subscribers[i].Aside {
@@ -213,7 +194,6 @@ func (m *Model) aside(subscriber [16]byte) (list []ModelAside) {
 	return list
 }
 
-// delivered returns the sequence number up to which a subscriber has received the feed, or 0 for an unknown subscriber.
 func (m *Model) delivered(subscriber [16]byte) uint64 {
 	if i := m.subscriberAt(subscriber); i >= 0 {
 		return m.Feed.Subscribers[i].Seq

@@ -8,16 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This is the model of holds: granting named seats, extending and releasing. Each command's method writes into out the result that the
-// real state machine must return. A hold whose time is up keeps its seats in the state until a command ends it, but already counts as
-// expired.
-//
-// m.begin makes the checks that commands share, and returns nil for a rejection or a retry. e.replay and e.remember read and write the
-// idempotency table. A list of seats may end in area codes, each of which packs a standing area's number with a count of places. A channel
-// keeps seats for buyers who know its key, and 0 stands for none. Fencing tokens count up from the base of an era, and each restore from a
-// backup begins a new era.
-
-// ModelHold is a hold. The model never removes holds, but marks them as forgotten.
+// ModelHold is a hold. The model marks as forgotten the holds that the real state drops.
 type ModelHold struct {
 	Number    uint32
 	Seats     []uint32 // seats, and places in areas
@@ -27,19 +18,17 @@ type ModelHold struct {
 	Ends      int64 // only while held
 	EndedAt   int64 // when it was released, expired or booked
 	Booking   uint32
-	Lease     bool         // every later command must present its fencing token
-	Buyer     bool         // a buyer has claimed it, or was offered it
-	Offer     bool         // it was offered to a buyer, who cannot extend it
-	Bundle    *ModelBundle // the multi-event hold that it is part of, or nil
-	Paying    uint32       // the number of the checkout that pays for it, or 0 if there is none
-	Forgotten bool         // it can no longer be read
+	Lease     bool
+	Buyer     bool // a buyer has claimed it, or was offered it
+	Offer     bool // it was offered to a buyer, who cannot extend it
+	Bundle    *ModelBundle
+	Paying    uint32 // the checkout that pays for it, or 0
+	Forgotten bool
 }
 
-// isDue reports whether a hold has reached its end, even if it has not been swept yet. At exactly its end,
-// the seats are free.
+// isDue reports whether a hold has reached its end, swept or not. At exactly its end, the seats are free.
 func (h *ModelHold) isDue(now int64) bool { return h.State == inventory.HoldHeld && h.Ends <= now }
 
-// hold grants exactly the named seats of one event, or refuses them.
 func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 	e := m.event(c.Event, out)
 	if e == nil || e.replay(now, &c.Key, out) {
@@ -60,15 +49,13 @@ func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 	e.remember(now, &c.Key, out)
 }
 
-// needsWholeEvent reports whether a claim of these seats depends on more than their own status. Then all
-// expired holds of the event are ended first.
+// needsWholeEvent reports whether a claim of these seats depends on more than their own status.
 func (e *ModelEvent) needsWholeEvent(seats []uint32) bool {
 	r := e.Create.Rules
 	hasAreas := len(seats) > 0 && isArea(seats[len(seats)-1])
 	return r.PerHolder > 0 || r.Orphans != seating.OrphansAllow || hasAreas
 }
 
-// grant ends the expired holds of these seats, and creates a new hold.
 func (m *Model) grant(now int64, e *ModelEvent, h ModelHold) *ModelHold {
 	for _, seat := range seatsIn(h.Seats) {
 		if e.Seats[seat].Status == inventory.Held {
@@ -87,7 +74,7 @@ func (m *Model) grant(now int64, e *ModelEvent, h ModelHold) *ModelHold {
 	return &h
 }
 
-// refuseHold returns why a Hold is refused, or nil. The order of the checks decides which error a caller sees.
+// refuseHold's order of checks decides which error a caller sees.
 func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) error {
 	if err := e.checkSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
@@ -102,7 +89,6 @@ func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) err
 	return e.refuseKey(&c.Key)
 }
 
-// refuseTerms makes the checks that do not depend on the seats.
 func (e *ModelEvent) refuseTerms(now int64, asked *terms) error {
 	badTTL := asked.ttl < inventory.MinTTL || asked.ttl > inventory.MaxLongTTL
 	badHolder := len(asked.holder) < 1 || len(asked.holder) > inventory.MaxHolderLen
@@ -123,8 +109,6 @@ func (e *ModelEvent) saleOver(now int64) bool {
 	return e.Create.OffsaleAt != 0 && now >= e.Create.OffsaleAt
 }
 
-// refuseExactly returns why exactly these seats cannot be held: some are taken, the holder would exceed the
-// limit, or single seats would be left over.
 func (e *ModelEvent) refuseExactly(now int64, seats []uint32, asked *terms, out *shard.Result) error {
 	if list := e.conflicts(now, seats, asked.channel); len(list) > 0 {
 		out.Conflicts = append(out.Conflicts, list...)
@@ -140,7 +124,6 @@ func (e *ModelEvent) refuseExactly(now int64, seats []uint32, asked *terms, out 
 		}
 	}
 
-	// Finally, the claim must not leave single free seats ("orphans") that the policy forbids.
 	policy := max(e.Create.Rules.Orphans, asked.orphans)
 	if policy == seating.OrphansAllow || asked.orphansChecked || len(seatsIn(seats)) == 0 {
 		return nil
@@ -158,7 +141,6 @@ func (e *ModelEvent) refuseExactly(now int64, seats []uint32, asked *terms, out 
 	return nil
 }
 
-// conflicts returns the seats and areas that a claim with this channel cannot have.
 func (e *ModelEvent) conflicts(now int64, seats []uint32, channel int) (list []inventory.Conflict) {
 	for _, code := range seats {
 		if no, wanted, area := inventory.SplitCode(code); area {
@@ -177,7 +159,7 @@ func (e *ModelEvent) conflicts(now int64, seats []uint32, channel int) (list []i
 	return list
 }
 
-// markUndecided marks a conflict if the seat belongs to an open bundle, and so may become free in a moment.
+// markUndecided flags a seat of an open bundle, which may become free in a moment.
 func (e *ModelEvent) markUndecided(conflict *inventory.Conflict) {
 	if isArea(conflict.Seat) || conflict.Status != inventory.Held {
 		return
@@ -186,8 +168,7 @@ func (e *ModelEvent) markUndecided(conflict *inventory.Conflict) {
 	conflict.Undecided = b != nil && b.State == shard.BundleOpen
 }
 
-// checkSeats checks that a list has 1…limit seats and areas of the event, ascending and without duplicates.
-// Errors in the list itself come before errors in a seat, and those before errors in an area.
+// checkSeats reports errors in the list itself before errors in a seat, and those before errors in an area.
 func (e *ModelEvent) checkSeats(seats []uint32, limit int) error {
 	if len(seats) < 1 || len(seats) > limit {
 		return inventory.ErrBadRequest
@@ -224,7 +205,6 @@ func (e *ModelEvent) checkSeats(seats []uint32, limit int) error {
 	return nil
 }
 
-// statusAt returns a seat's status for a read at the time now.
 func (e *ModelEvent) statusAt(now int64, seat uint32) inventory.Status {
 	s := e.Seats[seat]
 	if s.Status == inventory.Held && s.Granted.isDue(now) {
@@ -233,7 +213,7 @@ func (e *ModelEvent) statusAt(now int64, seat uint32) inventory.Status {
 	return s.Status
 }
 
-// end ends a held hold and frees its seats. endBundles then ends the rest of its bundle.
+// end ends a held hold. The caller must then call endBundles, which ends the rest of its bundle.
 func (m *Model) end(now int64, e *ModelEvent, h *ModelHold, as inventory.HoldState) {
 	if h.State != inventory.HoldHeld {
 		return
@@ -247,7 +227,6 @@ func (m *Model) end(now int64, e *ModelEvent, h *ModelHold, as inventory.HoldSta
 	}
 }
 
-// answerHold fills out with the result for a hold.
 func (e *ModelEvent) answerHold(h *ModelHold, expires int64, out *shard.Result) {
 	out.Token = e.token(h.Number)
 	out.Number = h.Number
@@ -255,7 +234,6 @@ func (e *ModelEvent) answerHold(h *ModelHold, expires int64, out *shard.Result) 
 	out.Expires = expires
 }
 
-// token returns a hold's fencing token: the base of its era plus its number.
 func (e *ModelEvent) token(hold uint32) uint64 {
 	base := e.Create.TokenBase
 	for _, era := range e.Eras {
@@ -266,7 +244,6 @@ func (e *ModelEvent) token(hold uint32) uint64 {
 	return base + uint64(hold)
 }
 
-// base returns the base of the present era.
 func (e *ModelEvent) base() uint64 {
 	if n := len(e.Eras); n > 0 {
 		return e.Eras[n-1].Base
@@ -274,7 +251,7 @@ func (e *ModelEvent) base() uint64 {
 	return e.Create.TokenBase
 }
 
-// Find returns the hold with this number; nil if there is none or it is forgotten.
+// Find returns nil for an unknown or forgotten hold.
 func (e *ModelEvent) Find(n uint32) *ModelHold {
 	if n < 1 || int(n) > len(e.Holds) || e.Holds[n-1].Forgotten {
 		return nil
@@ -304,7 +281,6 @@ func (m *Model) extend(now int64, c *shard.Extend, out *shard.Result) {
 	e.remember(now, &c.Key, out)
 }
 
-// release ends a hold. Releasing a hold that was already released or has expired succeeds too.
 func (m *Model) release(now int64, c *shard.Release, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	noRoomForKey := out.Err == inventory.ErrKeyShare || out.Err == inventory.ErrIdempotencyFull
@@ -343,8 +319,7 @@ func (m *Model) release(now int64, c *shard.Release, out *shard.Result) {
 	e.remember(now, &c.Key, out)
 }
 
-// shownHold returns the hold if a caller may use it directly and its token is right. A token of 0 is not
-// checked.
+// shownHold returns the hold if a caller may use it directly. A token of 0 is not checked.
 func (e *ModelEvent) shownHold(n uint32, token uint64, out *shard.Result) *ModelHold {
 	h := e.Find(n)
 	switch {
@@ -358,8 +333,7 @@ func (e *ModelEvent) shownHold(n uint32, token uint64, out *shard.Result) *Model
 	return nil
 }
 
-// usableHold returns the hold if it is still held and the token is right. If it has expired but was not swept
-// yet, usableHold ends it.
+// usableHold returns nil and sets out.Err if the hold cannot be used. It ends a hold that has expired but was not swept yet.
 func (m *Model) usableHold(now int64, e *ModelEvent, n uint32, token uint64, out *shard.Result) *ModelHold {
 	h := e.Find(n)
 	if out.Err = e.checkUsable(now, n, token); out.Err == nil {
@@ -373,8 +347,6 @@ func (m *Model) usableHold(now int64, e *ModelEvent, n uint32, token uint64, out
 	return nil
 }
 
-// checkUsable returns why a hold cannot be used, or nil. A released or expired hold may have lost one of its seats to a later hold. The
-// error is then ErrStaleFencingToken, and not ErrHoldReleased or ErrHoldExpired.
 func (e *ModelEvent) checkUsable(now int64, n uint32, token uint64) error {
 	var out shard.Result
 	h := e.shownHold(n, token, &out)
@@ -393,7 +365,6 @@ func (e *ModelEvent) checkUsable(now int64, n uint32, token uint64) error {
 	return inventory.ErrHoldExpired
 }
 
-// grantedSince reports whether one of h's seats has been granted to a later hold.
 func (e *ModelEvent) grantedSince(h *ModelHold) bool {
 	for _, seat := range seatsIn(h.Seats) {
 		if e.Seats[seat].Granted != h {

@@ -6,17 +6,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file is the model of the seat search. Seats are numbered along their rows, and a seat's Row or Aisle flag means that a new row or
-// an aisle begins before it. A request (q) counts its Category, Section and NearSeat from 1, with 0 for any. The policy on orphans either
-// allows them, avoids them where possible, or forbids them. A "group" here is a run of neighbouring seats.
-
-// house is a chart with its free seats. It implements by brute force the rules for best seats, for substitutes of taken seats, and for
-// orphans, which are free seats without a free neighbour.
+// house is a chart with its free seats. It implements by brute force the rules for best seats, substitutes and orphans, which are
+// free seats without a free neighbour. A group here is a run of neighbouring seats.
 type house struct {
 	spec *seating.PlanSpec
 	free []bool // by seat: it can be taken
 
-	// adjacent holds the houses of the events just before and just after a span of consecutive events.
+	// adjacent holds the events just before and after a span.
 	adjacent []*house
 
 	// nights holds the events of a claim for the same seats in each, and taken the seats that the search has chosen so far.
@@ -30,7 +26,6 @@ type night struct {
 	policy seating.Orphans
 }
 
-// beside reports whether seats i and i+1 are neighbours.
 func (h *house) beside(i int, acrossAisle bool) bool {
 	if i < 0 || i+1 >= len(h.spec.Seats) {
 		return false
@@ -40,14 +35,12 @@ func (h *house) beside(i int, acrossAisle bool) bool {
 	return !next.Row && !partedByAisle
 }
 
-// orphan reports whether seat i is free and has no free neighbour on its side of any aisle.
 func (h *house) orphan(i int) bool {
 	freeBefore := h.beside(i-1, false) && h.free[i-1]
 	freeAfter := h.beside(i, false) && h.free[i+1]
 	return h.free[i] && !freeBefore && !freeAfter
 }
 
-// without returns a copy of the house in which these seats are taken.
 func (h *house) without(seats []uint32) *house {
 	n := &house{h.spec, slices.Clone(h.free), h.adjacent, h.nights, slices.Concat(h.taken, seats)}
 	for _, i := range seats {
@@ -56,7 +49,6 @@ func (h *house) without(seats []uint32) *house {
 	return n
 }
 
-// newOrphans returns the free seats that lose their last free neighbour if these seats are taken.
 func (h *house) newOrphans(taken []uint32) (list []uint32) {
 	after := h.without(taken)
 	for i := range h.free {
@@ -67,8 +59,8 @@ func (h *house) newOrphans(taken []uint32) (list []uint32) {
 	return list
 }
 
-// forbiddenOrphans returns the new orphans that violate the policy. OrphansAvoid treats each run of free seats
-// separately: an orphan is allowed if all other seats of its run are taken, since it cannot be avoided.
+// forbiddenOrphans returns the new orphans that violate the policy. OrphansAvoid allows the last seat of a run of free seats,
+// since that orphan cannot be avoided.
 func (h *house) forbiddenOrphans(taken []uint32, policy seating.Orphans) (list []uint32) {
 	if policy == seating.OrphansAllow {
 		return nil
@@ -78,7 +70,6 @@ func (h *house) forbiddenOrphans(taken []uint32, policy seating.Orphans) (list [
 		return orphans
 	}
 
-	// Visit each run of free neighbours, which covers the seats in [from, to).
 	for from := 0; from < len(h.free); from++ {
 		if !h.free[from] {
 			continue
@@ -109,8 +100,6 @@ func count(seats []uint32, yes func(uint32) bool) (n int) {
 	return n
 }
 
-// isGroup reports whether the n seats from first on are free neighbours that match the request, with exactly the given numbers of
-// accessible and companion seats.
 func (h *house) isGroup(q *seating.Best, first, n, accessible, companion int) bool {
 	for i := first; i < first+n; i++ {
 		s := &h.spec.Seats[i]
@@ -131,7 +120,7 @@ func (h *house) isGroup(q *seating.Best, first, n, accessible, companion int) bo
 	return accessible == 0 && companion == 0
 }
 
-// distance measures how far the middle of two seats is from the requested point. It is the square of twice the distance, an integer.
+// distance returns the square of twice the distance from the middle of two seats to the requested point, which is an integer.
 func (h *house) distance(q *seating.Best, first, last int) int64 {
 	a, b := h.spec.Seats[first], h.spec.Seats[last]
 	x, y := h.spec.FocalX, h.spec.FocalY
@@ -145,9 +134,8 @@ func (h *house) distance(q *seating.Best, first, last int) int64 {
 	return dx*dx + dy*dy
 }
 
-// sidesTaken rates how well the n seats from first on fit between existing bookings, such as hotel stays. A seat scores one point for each
-// adjacent event in which it is taken, and the result is the lowest score among the seats. The result is always 0 if the request asks to be
-// near a seat or a point.
+// sidesTaken rates how well n seats fit between existing bookings: a seat scores a point for each adjacent event in which it is
+// taken, and the lowest score counts.
 func (h *house) sidesTaken(q *seating.Best, first, n int) int {
 	if q.NearSeat > 0 || q.NearPoint {
 		return 0
@@ -165,8 +153,6 @@ func (h *house) sidesTaken(q *seating.Best, first, n int) int {
 	return least
 }
 
-// isBetter reports whether the n seats from a on are better than those from b on. Seats that are taken in the adjacent events win, and
-// then the nearer seats.
 func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 	if ofA, ofB := h.sidesTaken(q, a, n), h.sidesTaken(q, b, n); ofA != ofB {
 		return ofA > ofB
@@ -174,7 +160,7 @@ func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 	return h.distance(q, a, a+n-1) < h.distance(q, b, b+n-1)
 }
 
-// group returns the best group of n seats, or nil. Unless the policy allows orphans, it prefers a group that leaves none.
+// group returns the best group of n seats, or nil.
 func (h *house) group(q *seating.Best, n, accessible, companion int, policy seating.Orphans) []uint32 {
 	matches := func(first int) bool { return h.isGroup(q, first, n, accessible, companion) }
 	if h.nights != nil {
@@ -190,8 +176,7 @@ func (h *house) group(q *seating.Best, n, accessible, companion int, policy seat
 	return h.bestAmong(q, n, matches)
 }
 
-// groupOfNights returns the best matching group that every night grants, or nil. It prefers one that leaves no orphan on any night with
-// a policy.
+// groupOfNights returns the best matching group that every night grants, or nil.
 func (h *house) groupOfNights(q *seating.Best, n int, matches func(first int) bool) []uint32 {
 	granted := func(first int) bool {
 		return matches(first) && !slices.ContainsFunc(h.nights, func(there night) bool {
@@ -209,7 +194,6 @@ func (h *house) groupOfNights(q *seating.Best, n int, matches func(first int) bo
 	return h.bestAmong(q, n, granted)
 }
 
-// bestAmong returns the best group of n seats among those that qualify, or nil. qualifies gets a group's first seat.
 func (h *house) bestAmong(q *seating.Best, n int, qualifies func(first int) bool) []uint32 {
 	best := -1
 	for first := 0; first+n <= len(h.free); first++ {
@@ -233,7 +217,6 @@ func seatsFrom(first, n int) (seats []uint32) {
 	return seats
 }
 
-// best returns the best group, or with Apart the best smaller groups, or nil.
 func (h *house) best(q *seating.Best, policy seating.Orphans) []uint32 {
 	all := int(q.Quantity)
 	accessible := int(q.Accessible)
@@ -242,7 +225,7 @@ func (h *house) best(q *seating.Best, policy seating.Orphans) []uint32 {
 		return g
 	}
 
-	// Split the party. Accessible and companion seats stay together, and the others take the largest groups that are left.
+	// Accessible and companion seats stay together, and the others take the largest groups that are left.
 	var taken []uint32
 	if accessible+companion > 0 {
 		taken = h.group(q, accessible+companion, accessible, companion, policy)
@@ -264,7 +247,6 @@ func (h *house) best(q *seating.Best, policy seating.Orphans) []uint32 {
 	return taken
 }
 
-// fits reports whether the request is valid for this house.
 func (h *house) fits(q *seating.Best) bool {
 	inside := func(v int32) bool { return v >= 0 && v <= seating.MaxCoordinate }
 	if q.NearPoint && !(inside(q.X) && inside(q.Y)) {
@@ -275,8 +257,7 @@ func (h *house) fits(q *seating.Best) bool {
 	return validCounts && inChart
 }
 
-// substitutes returns the seats of a claim that accepts substitutes for taken seats, or nil. It prefers to keep
-// the free wanted seats and to add neighbours; if that fails, it moves the whole group.
+// substitutes prefers to keep the free wanted seats and add neighbours. Otherwise it moves the whole party, or returns nil.
 func (h *house) substitutes(wanted []uint32, policy seating.Orphans) []uint32 {
 	var party []uint32
 	for _, i := range wanted {
@@ -301,7 +282,6 @@ func (h *house) substitutes(wanted []uint32, policy seating.Orphans) []uint32 {
 	return h.moveParty(wanted, policy)
 }
 
-// moveParty returns the group of seats nearest to the middle of the wanted ones, or nil. They must be plain seats of one category.
 func (h *house) moveParty(wanted []uint32, policy seating.Orphans) []uint32 {
 	n := len(wanted)
 	q := &seating.Best{Quantity: uint16(n), Category: h.spec.Seats[wanted[0]].Category + 1, NearPoint: true}
@@ -319,8 +299,6 @@ func (h *house) moveParty(wanted []uint32, policy seating.Orphans) []uint32 {
 	return h.group(q, n, 0, 0, policy)
 }
 
-// substitute returns a replacement for the taken seat gone, or -1. The replacement must be free, be next to one of the party's seats, and
-// have the same category and accessibility flags as gone. Of those seats, the one nearest to gone wins.
 func (h *house) substitute(gone uint32, party []uint32) int {
 	best := -1
 	least := 0

@@ -7,17 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This is the model of what a payment provider's "report" (a Settle command) does to a checkout k, its hold and its booking.
-// docs/internals/architecture.md has the diagram of the states. A checkout is "unwinding" while money that cannot buy seats is being
-// released or refunded.
-//
-// A report's Word says what the provider did. A checkout is "lapsed" if its hold expired during the payment. k.Taken means that the money
-// to return was captured. k.Returned is refunded already, k.Refunding is being refunded, and k.Next waits its turn. A report names a
-// refund by its Step, the amount refunded before it. Methods write the expected result into out, and e.replay and e.remember read and
-// write the idempotency table.
-
-// applyReport applies a provider's report to a checkout. Each pair of state and report that has an effect
-// has its own case.
 func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 	k := m.checkout(c.Checkout)
 	if k == nil {
@@ -29,7 +18,6 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 		return
 	}
 
-	// Ignore a retry, and a report about another payment. Any other report first lets the hold expire if its time is up.
 	e := m.event(k.Event, out)
 	var ignored bool
 	switch {
@@ -54,7 +42,7 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 	}
 }
 
-// isBadSettle reports whether a report is invalid by itself. The payment's id must fit into a booking's "method:id".
+// isBadSettle requires the payment's id to fit into a booking's "method:id".
 func isBadSettle(c *shard.Settle) bool {
 	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
 	badWord := c.Word < shard.ReportAuthorized || c.Word > shard.ReportUncollected
@@ -65,8 +53,7 @@ func isBadSettle(c *shard.Settle) bool {
 	return badWord || badID || badNumbers || len(c.Reason) > inventory.MaxReasonLen
 }
 
-// otherPayment reports whether the report is about another payment than the checkout's. A checkout in one of the four listed states has no
-// money yet, so it accepts a report about any payment.
+// otherPayment reports whether the report is about another payment. A checkout that has no money yet accepts any.
 func (k *ModelCheckout) otherPayment(c *shard.Settle) bool {
 	switch k.State {
 	case shard.CheckoutPaying, shard.CheckoutDeclined, shard.CheckoutFailed, shard.CheckoutVoided:
@@ -75,7 +62,6 @@ func (k *ModelCheckout) otherPayment(c *shard.Settle) bool {
 	return len(c.Payment) > 0 && k.Payment != "" && k.Payment != string(c.Payment)
 }
 
-// changeCheckout applies a new, valid report according to its kind.
 func (m *Model) changeCheckout(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	switch c.Word {
 	case shard.ReportAuthorized, shard.ReportCaptured:
@@ -95,7 +81,6 @@ func (m *Model) changeCheckout(now int64, e *ModelEvent, k *ModelCheckout, c *sh
 	}
 }
 
-// onPaid handles the report that the money is reserved or captured.
 func (m *Model) onPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	captured := c.Word == shard.ReportCaptured
 	switch k.State {
@@ -129,7 +114,6 @@ func (m *Model) onPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Sett
 	}
 }
 
-// amountMatches reports whether the paid amount is the requested one.
 func (k *ModelCheckout) amountMatches(c *shard.Settle) bool {
 	if k.Amount == 0 {
 		return c.Amount == 0
@@ -137,23 +121,21 @@ func (k *ModelCheckout) amountMatches(c *shard.Settle) bool {
 	return c.Amount == k.Amount && c.Currency == k.Currency
 }
 
-// startReturn starts to return the money.
 func (k *ModelCheckout) startReturn(c *shard.Settle) {
 	k.unwind()
 	k.Payment = string(c.Payment)
 	k.Taken = c.Word == shard.ReportCaptured
 }
 
-// returnUnwanted starts to return money that has arrived after its checkout had ended without it.
+// returnUnwanted returns money that arrives after its checkout has ended.
 func (m *Model) returnUnwanted(now int64, k *ModelCheckout, c *shard.Settle) {
 	k.startReturn(c)
 	m.setMoney(now, k, inventory.ChangeCancelled, func(b *ModelBooking) { b.Money = inventory.MoneyReturning })
 }
 
-// onLatePaid handles money for a hold that has ended. For a hold over several events, the seats must have
-// been reserved again before that: the report then has the new hold in Anew, or Gone if the seats are taken.
+// onLatePaid handles money for a hold that has ended. A bundle's seats must have been claimed again first: the report has the new
+// hold in Anew, or Gone.
 func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
-	// Find the hold to book. It is nil if the money must be returned.
 	h := e.Find(k.Hold)
 	switch {
 	case !k.amountMatches(c) || h == nil:
@@ -179,8 +161,7 @@ func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 	m.sellPaid(now, e, k, h, c)
 }
 
-// replacement returns newHold if it can be booked in place of old, a hold over several events; else
-// nil.
+// replacement returns newHold if it can be booked in place of the bundle old, or else nil.
 func (m *Model) replacement(now int64, old, newHold *ModelHold) *ModelHold {
 	if newHold == nil || newHold.Bundle == nil || !newHold.isShown() {
 		return nil
@@ -203,8 +184,6 @@ func (m *Model) replacement(now int64, old, newHold *ModelHold) *ModelHold {
 	return newHold
 }
 
-// grantAgain grants the seats of an ended hold to its holder once more. It returns nil if a seat is taken or the
-// sale has ended.
 func (m *Model) grantAgain(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHold) *ModelHold {
 	if e.needsWholeEvent(h.Seats) {
 		m.endDue(now, e)
@@ -218,7 +197,6 @@ func (m *Model) grantAgain(now int64, e *ModelEvent, k *ModelCheckout, h *ModelH
 	return m.grant(now, e, ModelHold{Seats: h.Seats, Holder: h.Holder, Lease: h.Lease})
 }
 
-// sellPaid books a hold whose money is reserved or captured.
 func (m *Model) sellPaid(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHold, c *shard.Settle) {
 	k.Payment = string(c.Payment)
 	book := shard.Book{Amount: k.Amount, Currency: k.Currency, Payment: []byte(k.Method + ":" + k.Payment), Parts: k.Parts}
@@ -247,7 +225,6 @@ func (m *Model) sellPaid(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHol
 	e.remember(now, &key, &answer)
 }
 
-// onCaptured completes a booked checkout, or starts the refund that was waiting for the capture.
 func (m *Model) onCaptured(now int64, k *ModelCheckout) {
 	money := inventory.MoneyTaken
 	if k.Next > 0 {
@@ -261,12 +238,8 @@ func (m *Model) onCaptured(now int64, k *ModelCheckout) {
 	m.setMoney(now, k, inventory.ChangeCaptured, func(b *ModelBooking) { b.Money = money })
 }
 
-// onNotPaid handles the report that no money is reserved. The effect depends on how far the checkout has come:
-//   - During the payment, a decline releases the hold. Any other report fails the checkout, and the hold gets its own end back.
-//   - After the booking, a void means that the money cannot be captured, which cancels the booking.
-//   - After the hold has expired, a void completes the checkout. A decline or a failure completes it only if no payment is known. If one
-//     is known, the report is older than that payment, and is ignored.
-//   - While reserved money is being released, a void completes the checkout, and other reports are ignored.
+// onNotPaid handles the report that no money is reserved. After the hold has expired, a decline or a failure is ignored if a
+// payment is known, because the report is older than that payment.
 func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	switch {
 	case k.State == shard.CheckoutPaying && c.Word == shard.ReportDeclined:
@@ -293,7 +266,6 @@ func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.S
 	}
 }
 
-// onVoided completes a checkout that has taken no money. It keeps the checkout's reason, if there is one.
 func (m *Model) onVoided(now int64, k *ModelCheckout, c *shard.Settle) {
 	why := k.Reason
 	k.noteRefusal(c)
@@ -304,7 +276,6 @@ func (m *Model) onVoided(now int64, k *ModelCheckout, c *shard.Settle) {
 	m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) { b.Money = inventory.MoneyReturned })
 }
 
-// noteRefusal records the reason and the payment of a refusal.
 func (k *ModelCheckout) noteRefusal(c *shard.Settle) {
 	k.Reason = string(c.Reason)
 	if len(c.Payment) > 0 {
@@ -312,7 +283,6 @@ func (k *ModelCheckout) noteRefusal(c *shard.Settle) {
 	}
 }
 
-// onDeclined ends a checkout whose payment was declined, and releases its hold.
 func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	h := e.Find(k.Hold)
 	key := k.Key
@@ -330,14 +300,12 @@ func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 	e.remember(now, &key, &answer)
 }
 
-// onUncollected handles reserved money that cannot be captured.
 func (m *Model) onUncollected(now int64, k *ModelCheckout, c *shard.Settle) {
 	k.noteRefusal(c)
 	k.finish(now, shard.CheckoutUncollected)
 	m.cancelTogether(now, k.Event, k.Booking, inventory.ChangeUncollected, func(b *ModelBooking) { b.Money = inventory.MoneyUncollected })
 }
 
-// finishRefund completes the present refund and starts the next one, if there is one.
 func (m *Model) finishRefund(now int64, k *ModelCheckout) {
 	k.Returned += k.Refunding
 	k.Refunding = k.Next
@@ -360,7 +328,6 @@ func (m *Model) finishRefund(now int64, k *ModelCheckout) {
 	})
 }
 
-// finishReturn completes a checkout whose whole amount is refunded.
 func (m *Model) finishReturn(now int64, k *ModelCheckout) {
 	k.Returned = k.Amount
 	k.finish(now, shard.CheckoutRefunded)
@@ -370,7 +337,6 @@ func (m *Model) finishReturn(now int64, k *ModelCheckout) {
 	})
 }
 
-// setMoney changes the state of the money in all bookings of a checkout.
 func (m *Model) setMoney(now int64, k *ModelCheckout, kind inventory.ChangeKind, change func(*ModelBooking)) {
 	if k.Booking == 0 {
 		return
@@ -381,8 +347,7 @@ func (m *Model) setMoney(now int64, k *ModelCheckout, kind inventory.ChangeKind,
 	}
 }
 
-// endPayment ends a refund, or the release of reserved money, that an operator has dealt with. It records that in m.Endings, and sets
-// out.Count to 1. If the checkout is complete already (not Busy) or has moved on to another refund, the command succeeds without effect.
+// endPayment ends a refund or a release of money that an operator has dealt with.
 func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	k := m.checkout(c.Checkout)
 	badName := len(c.By) < 1 || len(c.By) > shard.MaxByLen
@@ -403,7 +368,7 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	switch {
 	case moneyWanted:
 		out.Err = shard.ErrMoneyWanted
-	case !applies: // the command succeeds without effect
+	case !applies:
 	case k.State == shard.CheckoutRefunding:
 		m.finishRefund(now, k)
 	case k.Taken:
@@ -435,7 +400,6 @@ func (k *ModelCheckout) amountOwed() int64 {
 	return k.Refunding
 }
 
-// owedSince returns when the checkout began to wait for its provider's next step.
 func (m *Model) owedSince(k *ModelCheckout) int64 {
 	if k.Booking == 0 {
 		return k.Began

@@ -9,13 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has helpers that treat all commands alike, through reflection: to read or replace an idempotency key, and to name a command
-// in a message.
-
 // Op is a shard.Command, a *Repeated or an *Offer. It never changes after its creation, so several replicas can apply the same log.
 type Op any
 
-// Apply runs a command on the real state machine.
 func Apply(s *shard.State, now int64, op Op, out *shard.Result) {
 	switch c := op.(type) {
 	case *Repeated:
@@ -27,7 +23,7 @@ func Apply(s *shard.State, now int64, op Op, out *shard.Result) {
 	}
 }
 
-// fieldOf returns the address of a command's field; nil if it has none with this name and type.
+// fieldOf returns nil if op has no field with this name and type.
 func fieldOf[T any](op Op, name string) (field *T) {
 	if f := reflect.ValueOf(op).Elem().FieldByName(name); f.IsValid() {
 		field, _ = f.Addr().Interface().(*T)
@@ -35,7 +31,6 @@ func fieldOf[T any](op Op, name string) (field *T) {
 	return field
 }
 
-// keyOf returns the command's idempotency key; nil if it has no such field.
 func keyOf(op Op) *inventory.Key { return fieldOf[inventory.Key](op, "Key") }
 
 // eventOf returns the event that the command's idempotency key belongs to.
@@ -49,7 +44,6 @@ func eventOf(op Op) (uint32, bool) {
 	return 0, false
 }
 
-// withKey returns a copy of the command with another key.
 func withKey(op Op, k inventory.Key) Op {
 	if keyOf(op) == nil {
 		return op
@@ -60,19 +54,14 @@ func withKey(op Op, k inventory.Key) Op {
 	return changed.Interface()
 }
 
-// zeros matches a long run of zero bytes in a printed array.
 var zeros = regexp.MustCompile(`( 0){8,}`)
 
-// show formats a command for a failure message.
 func show(op Op) string { return zeros.ReplaceAllString(fmt.Sprintf("%T%+v", op, op), " 0…") }
 
-// commandName returns the type's name without its package, e.g. "Hold" for a *shard.Hold.
 func commandName(op Op) string { return reflect.TypeOf(op).Elem().Name() }
 
-// answerName names a result of a command, for the counts of what a run has reached.
 func answerName(op string, err error) string { return fmt.Sprintf("%s → %v", op, err) }
 
-// pairName names a provider's report in a state of a checkout, for the counts of what a run has reached.
 func pairName(st shard.CheckoutState, w shard.Report) string {
 	return fmt.Sprintf("report %d in state %d", w, st)
 }

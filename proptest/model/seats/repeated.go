@@ -8,26 +8,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file tests commands that arrive with two idempotency keys: their own, and a former one under which an earlier attempt may have
-// been applied. The file has the call of the real state machine, the model, and the generator.
-//
-// The command must take effect only once, even if the earlier attempt is delayed and arrives last. So after a success, the idempotency
-// table may store a "link" from the former key to the command's own, through which that attempt finds the stored result.
-//
-// A key has a Hash, which identifies it, and a Print, the fingerprint of its request. The idempotency table of an event is e.Answers, and
-// e.newest returns its latest entry with a hash. A payment in flight and an open bundle (a hold over several events) keep their keys
-// themselves.
+// A retried command may carry a former hash of its idempotency key. It must take effect only once, even if the attempt with the
+// former hash arrives last. So after a success, the idempotency table may store a link from the former hash to the command's own.
 
-// Repeated is a command whose idempotency key has two hashes. An earlier attempt may have been applied under the Former one.
+// Repeated is a command that an earlier attempt may have applied under the Former hash.
 type Repeated struct {
 	Op     Op // has a key
 	Former [16]byte
 }
 
-// String implements fmt.Stringer.
 func (c *Repeated) String() string { return fmt.Sprintf("%s, formerly %x", show(c.Op), c.Former) }
 
-// apply runs the command on the real state machine.
 func (c *Repeated) apply(s *shard.State, now int64, out *shard.Result) {
 	op := withKey(c.Op, *keyOf(c.Op)) // a copy, whose key may be replaced
 	event, _ := eventOf(op)
@@ -44,8 +35,6 @@ func (x *Run) asKnown(now int64, op Op) Op {
 	return withKey(c.Op, x.state.KnownKey(now, event, *keyOf(c.Op), &c.Former))
 }
 
-// repeated applies a command that has two keys. If the same request is known under the former key and not under its own, the former key is
-// used. In every other case the command's own key is used.
 func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 	no, _ := eventOf(c.Op)
 	if int(no) >= len(m.Events) {
@@ -60,7 +49,6 @@ func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 		}
 	}
 
-	// The command is new, or known under its own key. After a first success, link the former key to it if the table has room.
 	out := m.Apply(now, c.Op)
 	firstSuccess := out.Err == nil && !out.Replayed
 	hasRoom := len(e.Answers) < e.maxKeys()/2
@@ -89,7 +77,7 @@ func (m *Model) knows(now int64, e *ModelEvent, k inventory.Key) (known, same bo
 	return false, false
 }
 
-// linked returns the key under which a command's result is stored: the target of k's link if there is one, and otherwise k.
+// linked returns the key under which k's result is stored.
 func (e *ModelEvent) linked(now int64, k inventory.Key) inventory.Key {
 	if a := e.newest(now, k.Hash); a != nil && a.Link != [16]byte{} && sameRequest(a.Key, k) {
 		k.Hash = a.Link
@@ -97,8 +85,6 @@ func (e *ModelEvent) linked(now int64, k inventory.Key) inventory.Key {
 	return k
 }
 
-// repeat returns a Repeated command, in one of two forms. Either the command keeps its key and gets an unused Former hash, or it gets a new
-// key and its old hash becomes Former. A command without a key is returned as it is.
 func (g *gen) repeat() Op {
 	g.keys++
 	fresh := [16]byte{3, byte(g.keys), byte(g.keys >> 8)}

@@ -8,25 +8,19 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file tests that replicas of one group's state machine stay equal. The leader is a Run, which generates random commands. A digest is
-// a hash of a state's data. Freeze captures a state for a snapshot, which may be written later while commands continue.
-
-// Replicas simulates a group in one goroutine. Every command of the leader is compared with the model. The
-// followers apply its log at different speeds: they fall behind, crash, restore old snapshots and replay,
-// or get the snapshot of another follower. At each index every follower must have the leader's digest, and
-// must return the same results as the first follower there.
+// Replicas simulates a group in one goroutine. The followers fall behind, crash, replay from old snapshots, or get another
+// follower's snapshot. At each index a follower must have the leader's digest, and the results of the first follower there.
 type Replicas struct {
 	property.Dice
 	leader    *Run
-	lead      func() error // makes a step of the leader
+	lead      func() error
 	followers []*follower
 	log       []Entry
-	open      bool             // the last entry may still get commands
-	digests   []uint64         // the leader's digest after each complete entry
-	results   [][]shard.Result // results of each entry's commands
+	open      bool     // the last entry may still get commands
+	digests   []uint64 // the leader's digest after each complete entry
+	results   [][]shard.Result
 }
 
-// follower is one replica.
 type follower struct {
 	id       int
 	s        *shard.State
@@ -37,7 +31,6 @@ type follower struct {
 	diskAt   int           // the number of entries that disk covers
 }
 
-// NewReplicas creates a group with one leader and this number of followers.
 func NewReplicas(d property.Dice, followers int) (*Replicas, error) {
 	r := &Replicas{Dice: d, leader: newRun(d)}
 	for i := range followers {
@@ -48,7 +41,6 @@ func NewReplicas(d property.Dice, followers int) (*Replicas, error) {
 	return r, r.leader.addEvents()
 }
 
-// append adds a command to the log, in the last entry or a new one.
 func (r *Replicas) append(stamp int64, op Op) {
 	n := len(r.log)
 	fitsLastEntry := r.open && n > 0 && r.log[n-1].Stamp == stamp
@@ -61,7 +53,6 @@ func (r *Replicas) append(stamp int64, op Op) {
 	r.open = true
 }
 
-// close completes the last entry, and records the leader's digest after it.
 func (r *Replicas) close() {
 	r.open = false
 	if len(r.digests) < len(r.log) {
@@ -69,7 +60,6 @@ func (r *Replicas) close() {
 	}
 }
 
-// Step makes one random step of the leader or of a follower.
 func (r *Replicas) Step() error {
 	f := r.followers[r.Roll(len(r.followers))]
 	switch r.Roll(12) {
@@ -86,7 +76,6 @@ func (r *Replicas) Step() error {
 	}
 }
 
-// follow lets a follower apply up to n entries.
 func (r *Replicas) follow(f *follower, n int) error {
 	for ; n > 0 && f.index < len(r.log); n-- {
 		if f.index == len(r.log)-1 {
@@ -111,11 +100,8 @@ func (f *follower) apply(e Entry) (results []shard.Result) {
 	return results
 }
 
-// agree compares a follower's digest with the leader's. It also compares the follower's results with those of the first follower that
-// applied this entry.
-//
-// With a mutant (a deliberate bug), some results may be missing, and agree then compares only the digest. In production nobody sees a
-// follower's results, so the digest alone must reveal such a bug.
+// agree compares only the digest if a mutant has left some results missing. In production nobody sees a follower's results, so
+// the digest alone must reveal such a bug.
 func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	i := f.index - 1
 	if digest := f.s.Digest(); digest != r.digests[i] {
@@ -132,7 +118,7 @@ func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	for k := range ops {
 		out := results[k]
 		want := r.results[i][k]
-		// More says that a sweep has work left. It is only an estimate, which may differ between replicas.
+		// More is only an estimate, which may differ between replicas.
 		out.More = false
 		want.More = false
 		if err := CompareResult(ops[k], out, want); err != nil {
@@ -156,8 +142,7 @@ func (f *follower) snapshot() error {
 	return err
 }
 
-// restart simulates kill -9: everything that was not written is lost, and the log is replayed from the last
-// snapshot.
+// restart simulates kill -9.
 func (f *follower) restart() error {
 	f.frozen = nil
 	if f.disk == nil {
@@ -187,7 +172,6 @@ func (r *Replicas) install(to, from *follower) error {
 	return to.load(b, from.index)
 }
 
-// CatchUp lets all followers catch up, and compares every byte of them with the leader.
 func (r *Replicas) CatchUp() error {
 	want, err := property.Snapshot(r.leader.state.Freeze())
 	if err != nil {

@@ -12,16 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file tests the search for the best seats. A plan is a chart's geometry, and a ranking is the state machine's cached order of
-// candidate seats for a request. A channel keeps seats for buyers who know its key, and an orphan is a free seat left without a free
-// neighbour. x.Roll(n) draws a number below n.
-
 // SearchRun is a random sale of a chart that is too large for the [Model]. The state machine keeps rankings from one search to
 // the next. The run compares each result with that of [seating.Plan.FindBest] or [seating.Plan.Substitute], which start from nothing.
 type SearchRun struct {
 	property.Dice
-	S       *shard.State   // the state machine under test
-	Reached map[string]int // how often each notable outcome occurred
+	S       *shard.State
+	Reached map[string]int
 
 	spec     seating.PlanSpec
 	now      int64
@@ -30,10 +26,8 @@ type SearchRun struct {
 	holds    []inventory.Granted
 }
 
-// searchEvents is the number of events of a SearchRun. They begin with one plan.
 const searchEvents = 2
 
-// PlaySearches runs a sale of the given number of steps, and calls the state's Check after every checkEvery steps.
 func PlaySearches(d property.Dice, spec *seating.PlanSpec, steps, checkEvery int) (*SearchRun, error) {
 	x := &SearchRun{Dice: d, S: shard.New(), Reached: make(map[string]int), spec: *spec}
 	x.now = x.S.Advance(runStart)
@@ -58,7 +52,6 @@ func PlaySearches(d property.Dice, spec *seating.PlanSpec, steps, checkEvery int
 	return x, err
 }
 
-// putPlan stores a placeholder chart and the plan for spec, and returns their checksums.
 func (x *SearchRun) putPlan(spec *seating.PlanSpec) (chart, plan [32]byte, err error) {
 	put := func(doc []byte) [32]byte {
 		x.charts++
@@ -73,7 +66,7 @@ func (x *SearchRun) putPlan(spec *seating.PlanSpec) (chart, plan [32]byte, err e
 // step does one random thing. Commands other than searches may be refused: they only have to stir the seats.
 func (x *SearchRun) step() error {
 	var out shard.Result
-	event := uint32(x.Roll(5) / 4) // mostly the first event
+	event := uint32(x.Roll(5) / 4)
 	switch n := x.Roll(1000); {
 	case n < 600:
 		return x.claim(property.Pick(x.Dice, x.requests...))
@@ -116,12 +109,10 @@ func (x *SearchRun) ttl() int64 {
 	return property.Pick[int64](x.Dice, 5_000, inventory.MaxTTL, inventory.MaxTTL)
 }
 
-// channel mostly returns the zero key of the general sale, and sometimes the key of one of two channels.
 func (x *SearchRun) channel() [16]byte {
 	return [16]byte{property.Pick[byte](x.Dice, 0, 0, 0, 0, 0, 0, 1, 2)}
 }
 
-// seats returns up to limit seats with consecutive numbers, often near those of a hold.
 func (x *SearchRun) seats(event uint32, limit int) []uint32 {
 	count := int(x.S.Event(event).Seats())
 	first := x.Roll(count)
@@ -131,7 +122,6 @@ func (x *SearchRun) seats(event uint32, limit int) []uint32 {
 	return seatsFrom(first, min(1+x.Roll(limit), count-first))
 }
 
-// request returns a request with any of the options of Best.
 func (x *SearchRun) request() inventory.Item {
 	q := &seating.Best{Quantity: uint16(1 + x.Roll(6)), Apart: property.OneIn(x.Dice, 3), AcrossAisle: property.OneIn(x.Dice, 3)}
 	if property.OneIn(x.Dice, 8) {
@@ -158,13 +148,12 @@ func (x *SearchRun) request() inventory.Item {
 	return inventory.Item{Event: uint32(x.Roll(5) / 4), Best: q, Orphans: seating.Orphans(x.Roll(7) / 3), Channel: x.channel()}
 }
 
-// claim makes a claim that needs a search, and compares its result and the early rejection with the plain search.
+// claim compares a claim's result and its early rejection with the plain search.
 func (x *SearchRun) claim(it inventory.Item) error {
 	c := &shard.Claim{Items: []inventory.Item{it}, TTL: x.ttl(), Holder: []byte("ann")}
 	var early, out shard.Result
 	refused := x.S.RefuseClaim(x.now, c, &early)
 
-	// Compute the expected seats with the plain search, on the seats that are free now.
 	x.S.EndExpired(x.now, it.Event)
 	e := x.S.Event(it.Event)
 	free := seating.SeatSet(e.FreeForKey(it.Channel))
@@ -176,7 +165,6 @@ func (x *SearchRun) claim(it inventory.Item) error {
 		want, _ = e.Plan().Substitute(it.Seats, free, policy, &seating.Buffers{})
 	}
 
-	// Apply the claim, and compare.
 	x.S.Apply(x.now, c, &out)
 	namedSeatsFree := it.Best == nil && slices.Equal(want, it.Seats)
 	switch {
@@ -207,7 +195,6 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	return nil
 }
 
-// endHold releases or books a hold, and may cancel the booking.
 func (x *SearchRun) endHold() {
 	if len(x.holds) == 0 {
 		return
@@ -224,9 +211,8 @@ func (x *SearchRun) endHold() {
 	}
 }
 
-// overrunRing tests a cached ranking that has fallen too far behind. A ranking normally catches up from the event's ring buffer of recent
-// changes. overrunRing changes some seats, and then makes so many other changes that the ring no longer has the first ones. The next search
-// must still be right.
+// overrunRing makes so many changes that the event's ring of recent changes loses the first ones, so that a cached ranking cannot
+// catch up from it.
 func (x *SearchRun) overrunRing(event uint32) {
 	x.endHold()
 	x.endHold()
@@ -239,7 +225,6 @@ func (x *SearchRun) overrunRing(event uint32) {
 	}
 }
 
-// growChart changes an event's chart: it adds a row at the front, and removes the last seat unless that is held or booked.
 func (x *SearchRun) growChart(event uint32) error {
 	e := x.S.Event(event)
 	if e.ChartHasChanged() {
@@ -263,12 +248,11 @@ func (x *SearchRun) growChart(event uint32) error {
 	return errors.Join(err, x.S.ChangeChart(x.now, event, &inventory.ChartChange{Chart: chart, Sum: plan}, nil, &shard.Result{}))
 }
 
-// DrawHall returns a random plan of up to about this many seats, with all kinds of seats, tables, and rows that are longer
-// than a word of 64 seats.
+// DrawHall returns a random plan of up to about this many seats. Rows may be longer than a word of 64 seats.
 func DrawHall(d property.Dice, seats int) *seating.PlanSpec {
 	s := &seating.PlanSpec{Categories: 3, Sections: 4, FocalX: int32(d.Roll(30)), FocalY: int32(d.Roll(30))}
 
-	// Draw the hall's traits. special, tables and aisles are rarities: a value of n means once in n times.
+	// For special, tables and aisles, a value of n means once in n times.
 	longest := property.Pick(d, 6, 20, 20, 150)
 	special := property.Pick(d, 4, 30, 1000)
 	tables := property.Pick(d, 4, 1000)

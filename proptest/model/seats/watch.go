@@ -6,14 +6,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// These checks of a Run need no model. A reader that follows change notifications must miss nothing. The state's digest must change
-// whenever the data that it covers changes. And the feed's era must change only with a restore; the era is an id, and a position in the
-// feed is valid only within one era.
-//
-// The feed lists the changes of bookings for its subscribers, the webhooks. A checkout is an attempt to pay, which a Settle command
-// advances. A SetAside command handles the changes that a webhook has refused. A notification is a rise of the state's ChangeCount, and
-// the digest is a hash of the state's data.
-
 // watcher knows only what it read after each notification of a change, like the workers that execute
 // checkouts and the callers that wait for them.
 type watcher struct {
@@ -25,13 +17,11 @@ type watcher struct {
 	retries   [maxSubscriber]int // number of messages that each subscriber must be sent again
 }
 
-// follow reads the changed checkouts, and checks that the watcher then knows all of them.
 func (w *watcher) follow(s *shard.State) error {
 	changes := s.ChangeCount()
 	changed, ok := s.ChangedCheckouts(w.since, nil)
 	unnotified := w.begun && changes == w.since
 
-	// At the first call, or if the list of changes is incomplete, read every checkout.
 	if !w.begun || !ok {
 		w.known = make(map[uint32]shard.CheckoutInfo)
 		changed = nil
@@ -55,8 +45,6 @@ func (w *watcher) follow(s *shard.State) error {
 	return w.followFeed(s, unnotified)
 }
 
-// followFeed checks that there was a notification if the feed has grown, or if a subscriber's progress or retries have changed. unnotified
-// says that there was none since the last read. AsideChanges lists a subscriber's refused changes, and Retry marks those to send again.
 func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
 	var delivered [maxSubscriber]uint64
 	var retries [maxSubscriber]int
@@ -79,7 +67,6 @@ func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
 	return nil
 }
 
-// compareEra checks that the feed's era has not changed without a restore.
 func (x *Run) compareEra() error {
 	era := x.state.FeedEra()
 	if x.eras == nil {
@@ -92,7 +79,6 @@ func (x *Run) compareEra() error {
 	return nil
 }
 
-// newEra checks that the feed's era after a restore was never used before.
 func (x *Run) newEra() error {
 	x.era = x.state.FeedEra()
 	if x.eras[x.era] {
@@ -102,15 +88,14 @@ func (x *Run) newEra() error {
 	return nil
 }
 
-// digestBefore records the state's digest before a Settle or a SetAside, and for a Settle also its checkout.
 type digestBefore struct {
 	c      shard.CheckoutInfo
-	aside  bool // the command may change the list of a subscriber's refused changes
+	aside  bool
 	digest uint64
 }
 
-// digestBefore records what compare needs after the command op. Of the SetAside commands it covers only an operator's retry or drop of
-// refused changes, not the refusal itself (AsideSet). For all other commands it returns the zero value, which checks nothing.
+// digestBefore records what compare needs after a Settle, or after an operator's retry or drop of dead letters. For other
+// commands it returns the zero value, which checks nothing.
 func (x *Run) digestBefore(op Op) (was digestBefore) {
 	switch c := op.(type) {
 	case *shard.Settle:
@@ -123,8 +108,7 @@ func (x *Run) digestBefore(op Op) (was digestBefore) {
 	return was
 }
 
-// compare checks that the digest has changed if the command changed a checkout or a subscriber's list. Otherwise
-// replicas could differ there without notice.
+// compare checks that the digest has changed with a checkout or with dead letters. Otherwise replicas could differ there unnoticed.
 func (was digestBefore) compare(x *Run) error {
 	if was.aside && x.last.Count > 0 && x.state.Digest() == was.digest {
 		return fmt.Errorf("a subscriber's list of refused changes has changed, but the digest is still %016x", was.digest)

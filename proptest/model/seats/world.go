@@ -12,24 +12,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file creates the random events with which a Run begins. A "house" is a chart with a plan, which holds the geometry that searches
-// for the best seats need.
-//
-// A "night" is an event. x.Do applies a command to the real state machine and to its model, and x.Roll(n) draws a number below n.
-
 const runStart = int64(1_700_000_000_000)
 
-// NewRun creates a small world. It has two nights of one random house, with areas and rules, and up to two
-// more events of 6 to 40 seats. Some have no plan, and some have extreme settings: few keys, a future sale,
-// high tokens, or limits.
 func NewRun(d property.Dice) (*Run, error) {
 	x := newRun(d)
 	x.highest = make(map[string]uint64)
 	return x, x.addEvents()
 }
 
-// newRun returns a run without events. By default the run never restores a backup, because that would break a simulation in which the run
-// is only one part. To allow restores, the caller creates the map x.highest.
+// newRun returns a run without events. It restores backups only if the caller creates x.highest, because a restore would break a
+// larger simulation that includes the run.
 func newRun(d property.Dice) *Run {
 	return &Run{Dice: d, m: NewModel(), state: shard.New(), now: runStart, stamp: runStart}
 }
@@ -46,8 +38,7 @@ func (x *Run) addEvents() error {
 	return err
 }
 
-// newGroup creates one of several groups: a house with some nights on sale, and a leader whose clock is
-// some milliseconds ahead. The caller creates the bundles over several groups.
+// newGroup creates one of several groups, whose leader's clock is ahead by that many milliseconds.
 func newGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
 	x := newRun(d)
 	x.bundlesByCaller = true
@@ -55,7 +46,6 @@ func newGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
 	return x, x.addHouse(0, nights)
 }
 
-// putChart stores a chart or a plan, and returns its checksum, which is simply id.
 func (x *Run) putChart(id byte, seats uint32, doc []byte) ([32]byte, error) {
 	chart := &shard.ChartChunk{Sum: [32]byte{id}, Blob: sha256.Sum256(doc), Seats: seats, Size: uint32(len(doc)), Data: doc}
 	return chart.Sum, x.Do(chart)
@@ -67,7 +57,7 @@ func (x *Run) addPlain(i int) error {
 	return errors.Join(err, x.addEvent(i, chart, [32]byte{}, inventory.Rules{PerHolder: property.Pick[uint32](x.Dice, 0, 0, 0, 5)}))
 }
 
-// addHouse creates nights events with one random plan. i is the number of the first event.
+// addHouse creates events with one random plan, numbered from i.
 func (x *Run) addHouse(i, nights int) error {
 	spec := drawHouse(uint64(x.Roll(1 << 12)))
 	chart, err := x.putChart(byte(i+1), uint32(len(spec.Seats)), fmt.Append(nil, "chart ", i))
@@ -100,9 +90,7 @@ func (x *Run) addEvent(i int, chart, plan [32]byte, rules inventory.Rules) error
 	return x.Do(create)
 }
 
-// drawHouse returns a small random plan that can have every feature: rows of up to ten seats, aisles, two
-// categories and sections, accessible and companion seats, equal distances, and up to two areas. It has its
-// own random numbers, because a plan needs too many for a fuzzer's input.
+// drawHouse returns a small random plan. It has its own random numbers, because a plan needs too many for a fuzzer's input.
 func drawHouse(seed uint64) *seating.PlanSpec {
 	r := rand.New(rand.NewPCG(seed, 7))
 	s := &seating.PlanSpec{Categories: 2, Sections: 2, FocalX: r.Int32N(12), FocalY: r.Int32N(4)}
