@@ -22,9 +22,8 @@ func newShopWithRoom(t *testing.T) *testServer {
 // TestShopsVerifyTokens checks the verifier that the documentation gives to shops. It must accept real tokens and no
 // others.
 func TestShopsVerifyTokens(t *testing.T) {
-	_, ours, _ := strings.Cut(readFile("admission_verifier_test.go"), "\n\ntype admission struct")
-	if block := verifierIn(t, "go"); block != "type admission struct"+ours+"\n" {
-		t.Errorf("the documentation has another verifier than admission_verifier_test.go:\n%s", block)
+	if !strings.Contains(readFile("../docs/reference/waiting-room.md"), "/admission_verifier_test.go)") {
+		t.Error("the documentation does not link to admission_verifier_test.go")
 	}
 
 	h := newShopWithRoom(t)

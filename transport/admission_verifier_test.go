@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// The rest of this file is a shop's own verifier. docs/reference/waiting-room.md has the same code. TestShopsVerifyTokens compares
-// the two, and checks them with real tokens.
+// The rest of this file is a shop's own verifier. docs/reference/waiting-room.md links to it, and TestShopsVerifyTokens checks it
+// with real tokens.
 
 type admission struct {
 	V      int    `json:"v"`
