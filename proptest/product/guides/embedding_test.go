@@ -44,7 +44,7 @@ func TestEmbeddingSnippets(t *testing.T) {
 			t.Errorf("no test runs this snippet:\n%s", snippet)
 		}
 	}
-	if len(all) < 8 {
+	if len(all) < 7 {
 		t.Errorf("only %d snippets were found", len(all))
 	}
 }

@@ -32,8 +32,6 @@ func TestGuides(t *testing.T) {
 		"shop.md":         {"npm init", "export npm_config_offline=true npm_config_update_notifier=false && npm init"},
 		"payments.md":     {"--stripe-key-file", "--stripe-url " + stripe.URL + " --stripe-key-file"},
 	}
-	instead["go-production.md"] = instead["go.md"]
-	instead["bus.md"] = instead["go.md"]
 	instead["hotel.md"] = instead["go.md"]
 	elsewhere := httptest.NewServer(http.HandlerFunc(answerCharts))
 	t.Cleanup(elsewhere.Close)
