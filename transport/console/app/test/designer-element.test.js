@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { createEvent, Designer, Person, PLAYHOUSE, Server, startSite, until } from './support/index.js';
 
-const guide = readFileSync(new URL('../../../../docs/console/embedding.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../../docs/console/designer.md', import.meta.url), 'utf8');
 
 /** Runs before the element's script, and notes what that must leave alone. */
 const WITNESS = `

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import esbuild from 'esbuild';
 import { Designer, Person, Server, startSite } from './support/index.js';
 
-const guide = readFileSync(new URL('../../../../docs/console/embedding.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../../docs/console/designer.md', import.meta.url), 'utf8');
 const [, imports, call] = /## With a bundler[^]*?```js\n(.*)\n([^]*?)```/.exec(guide);
 
 test('a bundled page loads the designer from a node, also after a failure, and only once', async (t) => {

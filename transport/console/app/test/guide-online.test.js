@@ -3,12 +3,13 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Buyer, Camera, colourAt, linkIn, LOGO, Mailpit, Person, PHONE, readQrCode, Server, Visitor } from './support/index.js';
 
-const guide = readFileSync(new URL('../../../../docs/console/sell-online.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../../docs/console/first-sale.md', import.meta.url), 'utf8');
 const phone = { ...PHONE, viewport: { width: 390, height: 780 } };
 
 test('the guide leads from an empty server to a guest who is checked in with the code from their mail', async (t) => {
   // The test takes the command, each label and each value from the guide, in its order. It makes no call of the API.
-  const steps = guide.slice(guide.indexOf('## 2.')).replace(/^\|.*/gm, '');
+  // guide.test.js sells at the counter and reads the report.
+  const steps = guide.slice(guide.indexOf('## 2.'), guide.indexOf('## 8.')) + guide.slice(guide.indexOf('## Go live'));
   const words = [...steps.matchAll(/\*\*(.+?)\*\*|`(.+?)`/g)].map(([, label, value]) => label ?? value);
   const next = () => words.shift();
   /** Takes some values, each followed by its field's label. @param {number} count @returns {Record<string, string>} */

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { Designer, Person, Server } from './support/index.js';
 
 const inDocs = (name) => fileURLToPath(new URL(`../../../../docs/${name}`, import.meta.url));
-const guide = readFileSync(inDocs('console/draw-a-venue.md'), 'utf8');
+const guide = readFileSync(inDocs('console/designer.md'), 'utf8').split(/^## /m).find((section) => section.startsWith('Draw a venue'));
 
 /** The plan is 1000 by 700, and its seats are 20 apart. */
 const PLAN = { width: 1000, height: 700, pitch: 20 };

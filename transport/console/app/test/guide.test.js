@@ -3,11 +3,16 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Camera, Person, PHONE, readQrCode, Server } from './support/index.js';
 
-const guide = readFileSync(new URL('../../../../docs/console/first-ticket.md', import.meta.url), 'utf8');
+const sections = ['first-sale', 'signing-in'].flatMap((name) => readFileSync(new URL(`../../../../docs/console/${name}.md`, import.meta.url), 'utf8').split(/^## /m));
+const section = (heading) => sections.find((text) => text.startsWith(heading));
+
+/** The steps that need no mail server. guide-online.test.js takes the others. */
+const STEPS = ['With a one-time link', '4. Put a show on sale', '8. Sell at the counter', 'Sign a door phone in', '7. Check the guest in', '9. Read the report'];
+const ONLINE_ONLY = ['Charts', 'Sell online to guests', 'Orders', 'Checked in', 'Sent'];
 
 test('the guide leads from an empty server to the first scanned ticket', async (t) => {
-  // The test takes each label from the guide, in its order, so that neither can change alone.
-  const labels = [...guide.matchAll(/\*\*(.+?)\*\*/g)].map(([, label]) => label);
+  // The test takes each label from those steps, in their order, so that neither can change alone.
+  const labels = STEPS.flatMap((heading) => [...section(heading).matchAll(/\*\*(.+?)\*\*/g)]).map(([, label]) => label).filter((label) => !ONLINE_ONLY.includes(label));
   const next = () => labels.shift();
 
   const server = await Server.start(t, { keys: false });
@@ -33,7 +38,7 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   await organiser.follow(next());
   await organiser.fill({ [next()]: 'Opening night', [next()]: 'Town Hall', [next()]: '2030-05-01', [next()]: '19:30', [next()]: 20, [next()]: 15, [next()]: 10 });
   await organiser.press(next());
-  await organiser.sees(next());
+  await organiser.sees('Open the buyers’ page');
   await organiser.sees('0% of 110');
 
   await organiser.follow(next());

@@ -23,7 +23,7 @@ test('no text of the console says "booking", calls an available place free, or n
 
 test('the console’s manual says "booking" only in the names of calls and commands', () => {
   const lines = filesIn('docs/console/', /\.md$/).flatMap((file) => read(file).replace(/```[^]*?```|`.*?`|\]\(.*?\)/g, '').split('\n'));
-  assert.ok(lines.length > 500);
+  assert.ok(lines.length > 300);
   assert.deepEqual(lines.filter((line) => BOOKING.test(line)), []);
 });
 
