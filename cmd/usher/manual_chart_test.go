@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestManualChart checks that the chart in docs/reference/chart-files.md can be imported, and that nothing about it is doubtful.
+// TestManualChart checks that the chart in docs/reference/files.md can be imported, and that nothing about it is doubtful.
 func TestManualChart(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/chart-files.md")
+	page, err := os.ReadFile("../../docs/reference/files.md")
 	if err != nil {
 		t.Fatal(err)
 	}
