@@ -65,7 +65,7 @@ docs() {
 	pending "$RAN" slow | grep -E "^$MODULE/proptest(/product/(docs|guides))? | TestManual" | grep -Ev ' Test\w*Guides?$' |
 		run_listed go_test_slow
 	need_weblint
-	node .ci/weblint/manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
+	node .ci/weblint/manual.mjs docs/reference/components.md transport/web/types/usher.d.ts
 }
 
 # permissions makes every call of the API as every kind of caller, and measures what it costs.

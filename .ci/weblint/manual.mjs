@@ -1,13 +1,13 @@
-// Compiles the TypeScript program of a page as its reader would, with the tsconfig.json that the page shows:
+// Compiles the TypeScript program below a page's heading "TypeScript" as its reader would, with the tsconfig.json shown there:
 //
-//   node manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
+//   node manual.mjs docs/reference/components.md transport/web/types/usher.d.ts
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const [page, types] = process.argv.slice(2);
-const text = readFileSync(page, 'utf8');
+const text = readFileSync(page, 'utf8').split(/^#+ /m).find((section) => section.startsWith('TypeScript\n'));
 
 function compile() {
   const block = (language) => text.match(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms'))?.[1];

@@ -61,8 +61,8 @@ test('the page with a bundler sells through a waiting room', async (t) => {
   await buy(ada, 'west-1-1-2');
 });
 
-test('looks, language and texts change as the guide says', async (t) => {
-  const changed = PAGE.replace('</style>', `${guideCode('Change the styling', 'css')}</style>`).replace(/<\/script>\s*$/, `${guideCode('Change the language', 'js')}</script>`);
+test('looks, language and texts change as the manual says', async (t) => {
+  const changed = PAGE.replace('</style>', `${guideCode('Styling', 'css')}</style>`).replace(/<\/script>\s*$/, `${guideCode('Localization', 'js')}</script>`);
   const ada = await open(t, changed);
   const looks = await ada.page.locator('[data-key=join]').evaluate((button) => {
     const { backgroundColor, color, borderRadius } = getComputedStyle(button);

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,48 +76,29 @@ func TestReadmeNode(t *testing.T) {
 	runProgram(t, dir, "./usher", "event", "create", "--server", addr, "--chart-id", "metalist", "--venue-id", "metalist",
 		"--event-date", "2030-06-01", "--waiting-room", "500,3000")
 
-	// Deltas may arrive together with the snapshot. The example's second run, below, must find the seat taken that this
-	// one buys.
-	client := blocks(t, "docs/reference/javascript-client.md", "js")
-	runScript(t, dir, addr, client[0]+client[1], `\d+ seats are free`, `^booked$`)
+	// Deltas may arrive together with the snapshot. The example's second run must find the seat taken that the first one buys.
+	buy := clientExample(t, "Live updates")
+	runScript(t, dir, addr, buy, `\d+ seats are free`, `^booked$`)
 	speakFrames(t, "ws://"+addr+"/v1/live", blocks(t, "docs/api/live.md", "text")[0])
-	runClientExamples(t, dir, addr)
+	runScript(t, dir, addr, buy, `^\d+ seats are free`, `^taken: .*west-1-1-3.*instead: `)
+	runScript(t, dir, addr, clientExample(t, "Join a queue"), `^admitted`)
 }
 
-// runClientExamples runs the examples of the JavaScript client. The first one is the beginning of all others.
-func runClientExamples(t *testing.T, dir, addr string) {
+// clientExample returns the example of the JavaScript client below a heading, after the lines that all examples begin with.
+func clientExample(t *testing.T, heading string) string {
 	t.Helper()
-	prints := [][]string{
-		{`^\d+ seats are free`, `^taken: .*west-1-1-3.*instead: `},
-		{`^the token is fetched`, `^tom has .*west-1-1-4`},
-		{`^west-1-1-3 is booked`},
-		{`^held: .*north-`},
-		{`^admitted`},
-		{`^costs .*16200`, `^came in at north`},
-		{`^still held: .*north-`},
+	page, err := os.ReadFile(filepath.Join(repository, "docs/reference/components.md"))
+	if err != nil {
+		t.Fatal(err)
 	}
-	examples := blocks(t, "docs/reference/javascript-client.md", "js")
-	if len(examples) != 1+len(prints) {
-		t.Fatalf("docs/reference/javascript-client.md has %d examples", len(examples))
+	_, client, _ := strings.Cut(string(page), "\n## JavaScript client\n")
+	examples := slices.DeleteFunc(Blocks(client), func(b Block) bool { return b.Language != "js" })
+	i := slices.IndexFunc(examples, func(b Block) bool { return b.Heading == heading })
+	if len(examples) != 3 || i < 1 {
+		t.Fatalf("the JavaScript client has %d examples, want its setup and two more, one of them below %q", len(examples), heading)
 	}
-	// The shop of this example has a server that makes tokens, and says nothing by itself.
-	examples[2] = tokenServer + examples[2] + `
-const held = await shop.reserve({ event_id, seat_ids: ['west-1-1-4'], holder_id: 'tom' });
-console.log('tom has', held.seat_ids);
-`
-	for i, lines := range prints {
-		runScript(t, dir, addr, examples[0]+examples[i+1], lines...)
-	}
+	return examples[0].Text + examples[i].Text
 }
-
-// tokenServer answers fetch('/token').
-const tokenServer = `const fetched = globalThis.fetch;
-globalThis.fetch = (url, ...rest) => {
-  if (url !== '/token') return fetched(url, ...rest);
-  console.log('the token is fetched');
-  return Promise.resolve(new Response('header.claims.signature'));
-};
-`
 
 // runScript runs a script of the manual against a node, and checks that its output has matching lines.
 func runScript(t *testing.T, dir, addr, script string, lines ...string) {
