@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-var update = flag.Bool("update", false, "rewrite the keys in docs/reference/configuration.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/configuration.md")
 
 // keysOfServers returns the keys of usher serve and usher gateway.
 func keysOfServers() map[string][]*kong.Flag {
@@ -160,27 +160,32 @@ func keyTables() string {
 	}
 	var page strings.Builder
 	for _, group := range groups {
-		fmt.Fprintf(&page, "\n### %s\n\n| Key | Value | For | Description |\n|---|---|---|---|\n%s", group, rows[group])
+		fmt.Fprintf(&page, "\n## %s\n\n| Key | Value | For | Description |\n|---|---|---|---|\n%s", group, rows[group])
 	}
 	return page.String()
 }
 
-// The reference ends with the tables of keys, which go generate writes from the help.
+// referenceIntro is what the reference says above its tables.
+const referenceIntro = "<!-- Generated from the flags of cmd/usher by `go generate ./cmd/usher`. Edit the source. -->\n\n" +
+	"# Configuration\n\n" +
+	"These are the settings of `usher serve` (a node) and `usher gateway`. " +
+	"Each is a flag, an environment variable and a key of a [configuration file](../operations/server.md#use-a-configuration-file). " +
+	"A value in parentheses is the default.\n"
+
+// The reference is what go generate writes from the help.
 func TestReferenceHasAllKeys(t *testing.T) {
-	const path, heading = "../../docs/reference/configuration.md", "\n## Keys\n"
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	page := strings.ReplaceAll(string(raw), "\r\n", "\n")
-	before, after, _ := strings.Cut(page, heading)
-	intro, _, _ := strings.Cut(after, "\n### ")
-	switch want := before + heading + intro + keyTables(); {
-	case *update:
+	const path = "../../docs/reference/configuration.md"
+	want := referenceIntro + keyTables()
+	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	case page != want:
+	}
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.ReplaceAll(string(page), "\r\n", "\n") != want {
 		t.Errorf("%s is out of date: run go generate ./cmd/usher", path)
 	}
 }
