@@ -42,9 +42,9 @@ var elsewhere = map[string]string{
 	installPage + ": With Go":                                 "TestInstallWithGo, in the step release",
 	serverPage + ": With Let's Encrypt":                       ".ci/acme, with Pebble as the authority",
 	"docs/operations/gateways.md: Try it on one machine":      "TestGatewayGuide in proptest/product/guides",
-	"docs/operations/slow-calls.md: Try it on one machine":    "TestSlowCallGuide in proptest/product/guides",
-	"docs/operations/panics.md: Find the command":             "TestClusterPanic in proptest/cluster",
-	"docs/operations/panics.md: Skip the command":             "TestClusterPanic in proptest/cluster",
+	"docs/operations/monitoring.md: Explain a slow call":      "TestSlowCallGuide in proptest/product/guides",
+	"docs/operations/troubleshooting.md: Find the command":    "TestClusterPanic in proptest/cluster",
+	"docs/operations/troubleshooting.md: Skip the command":    "TestClusterPanic in proptest/cluster",
 	"docs/operations/payments.md: Chargebacks":                "bookings.txtar in cmd/usher",
 	"docs/operations/payments.md: Resolve a payment manually": "payments.txtar in cmd/usher, which has a refund that fails",
 }

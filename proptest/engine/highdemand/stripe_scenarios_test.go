@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/internal/fakestripe"
 )
 
-// TestStripeScenarios plays sales of a minute, and prints the table of docs/operations/payments.md.
+// TestStripeScenarios plays sales of a minute, and prints a table of the results. docs/operations/payments.md rests on them.
 func TestStripeScenarios(t *testing.T) {
 	const minute, bank = time.Minute, 20 * time.Second
 	table := "| Sales | Requests per sale | Of them creations | 429s | Approved to booked: median | p90 | max |\n|---|---|---|---|---|---|---|\n"
