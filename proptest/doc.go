@@ -1,5 +1,4 @@
-// Package proptest tests Usher's guarantees. Its packages may import any other, and no package outside
-// imports them. They are grouped by what they test.
+// Package proptest tests Usher's guarantees. No package outside imports its packages.
 //
 // model compares the state machines with models of them. These tests start no process and wait for no clock:
 //
@@ -50,8 +49,7 @@
 //
 // # Mutation tests
 //
-// A test that cannot fail checks nothing, so each model must kill the mutants in its testdata directory.
-// `go run ./proptest/mutants` runs them all.
+// Each model must kill the mutants in its testdata directory. `go run ./proptest/mutants` runs them all.
 //
 // # Running for longer
 //
@@ -69,9 +67,7 @@
 //	USHER_PROPTEST_DEPTH=6 USHER_PROPTEST_MERGED_DEPTH=20 USHER_PROPTEST_TILL_DEPTH=12 go test ./proptest/model/seats -run Tiny
 //	go test ./proptest/model/seats -run XXX -fuzz FuzzShard -fuzzminimizetime 1x
 //
-// The merged search of the tiny world is complete at depth 16: 25,496 situations and 603,394 moves, in half
-// a minute. There are 3.3 million different sequences of 6 moves.
+// The merged search of the tiny world is complete at depth 16.
 //
-// -fuzzminimizetime is needed because Go's fuzzer minimizes each new input for up to a minute. With inputs
-// of several kilobytes it would do nothing else.
+// Without -fuzzminimizetime, the fuzzer would do nothing but minimize its inputs of several kilobytes.
 package proptest

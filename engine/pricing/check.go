@@ -19,7 +19,7 @@ const (
 	MaxAmount = 1e12      // minor units of a price, fee or voucher
 	MaxUses   = 1_000_000 // of a voucher, and its tickets
 	maxFees   = boxoffice.MaxFees
-	maxTaxes  = 5 // on one ticket or fee
+	maxTaxes  = 5
 )
 
 // Problem describes an invalid setting.

@@ -13,10 +13,10 @@ type List struct {
 	currency  string
 	step      int64 // the smallest amount that can be charged
 	fees      []namedFee
-	taxed     bool // the event has prices, and some ticket or fee has a tax
+	taxed     bool
 	taxes     *tax.Set
-	typeTaxes map[string]*tax.Set // by ticket type, in place of taxes
-	share     *share              // nil unless the sale is of several nights
+	typeTaxes map[string]*tax.Set
+	share     *share // nil unless the sale is of several nights
 }
 
 type namedFee struct {
@@ -88,7 +88,7 @@ func (s *List) Taxed() bool { return s.taxed }
 type Line struct {
 	price int64
 	taxes *tax.Set
-	fee   int // the index in List.fees, or notAFee
+	fee   int
 }
 
 const notAFee = -1

@@ -6,8 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Package holds the prices of a package, such as a season ticket, as one of its nights sees them. They are multiples of
-// [payment.Step].
+// Package holds the prices of a package as one of its nights sees them. They are multiples of [payment.Step].
 type Package struct {
 	Prices      map[string]Money            // of all nights together, by category; other categories are not sold
 	TicketTypes map[string]map[string]Money // by ticket type, then by category; anything they omit falls back to Prices
@@ -50,15 +49,13 @@ type PackageSale struct {
 	Voucher Voucher // zero: none
 }
 
-// share is one night's share of the sale of a package or a span.
 type share struct {
-	Package       // zero for a span
-	isSpan  bool  // the places have their usual prices
-	total   int64 // the discounted prices of all nights
-	off     int64 // this night's share of the discount
+	Package      // zero for a span
+	isSpan  bool // the places have their usual prices
+	total   int64
+	off     int64
 }
 
-// discount returns what a voucher takes off a night whose places cost sum.
 func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	switch {
 	case s == nil, s.isSpan && v.Amount == nil:
@@ -71,7 +68,7 @@ func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	return s.off
 }
 
-// withShare returns the list for one night of a sale. Only the first night keeps the fees per booking.
+// withShare keeps the fees per booking only for the first night.
 func (s *List) withShare(night *share, first bool) *List {
 	l := *s
 	l.share = night

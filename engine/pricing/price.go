@@ -269,7 +269,7 @@ func spread(amounts []int64, sum, off, step int64) {
 	var sumSoFar, deducted int64
 	for i, amount := range amounts {
 		sumSoFar += amount
-		offSoFar := decimal.Share(sumSoFar, off, sum*step, 0) * step // sumSoFar × off / sum, rounded down to a step
+		offSoFar := decimal.Share(sumSoFar, off, sum*step, 0) * step
 		amounts[i] -= offSoFar - deducted
 		deducted = offSoFar
 	}

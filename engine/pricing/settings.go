@@ -84,8 +84,8 @@ type Voucher struct {
 	Tickets int `json:"tickets,omitempty"`
 	// TicketsPerUse is how many tickets a hold with the voucher may have; 0 means unlimited.
 	TicketsPerUse int `json:"tickets_per_use,omitempty"`
-	// Scope says where Uses and Tickets are counted. Empty, or "event", means for this event alone. With "series", all events of the
-	// series that have the same code and this scope share one count. A hold or booking of several nights is then one use.
+	// Scope says where Uses and Tickets are counted. Empty, or "event", means this event alone. With "series", the series' events
+	// with the same code and scope share one count, and a hold or booking of several nights is one use.
 	Scope string `json:"scope,omitempty"`
 }
 

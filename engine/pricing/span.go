@@ -19,8 +19,8 @@ func (s *List) InSpan(night SpanShare) *List {
 	return s.withShare(&share{isSpan: true, total: night.Total, off: night.Off}, night.First)
 }
 
-// SpanAmount returns what one place costs on all nights of a span, without a voucher: the sum of the bills that the nights' InSpan lists
-// would make. It does not allocate. Both slices are by night. A night whose list has no currency has no prices, and adds nothing.
+// SpanAmount returns what one place costs on all nights of a span, without a voucher: the sum of the bills of the nights' InSpan
+// lists. It does not allocate. Both slices are by night. A night without prices adds nothing.
 func SpanAmount(nights []*List, places []Place) (amount int64) {
 	var prices int64
 	charges := make([]Line, 0, 8)
@@ -64,7 +64,6 @@ func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
 		}
 	}
 
-	// The first night carries the fees per booking, so it alone needs the total.
 	shares := make([]SpanShare, len(sums))
 	shares[0].First = true
 	for i := range sums {

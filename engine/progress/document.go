@@ -60,8 +60,8 @@ type Night struct {
 
 // Lane is one of the queues within a line: the general one, or that of a tier. Admissions alternate between the lanes.
 type Lane struct {
-	// Tier is empty for the general lane. A tier, a class of buyers with priority, gets Share admissions for every Every general
-	// ones. Served counts its admissions since Document.Clock was at Base.
+	// Tier is empty for the general lane. A tier gets Share admissions for every Every general ones. Served counts its admissions
+	// since Document.Clock was at Base.
 	Tier   string `json:"tier,omitempty"`
 	Every  int64  `json:"every,omitempty"`
 	Share  int64  `json:"share,omitempty"`
@@ -69,8 +69,8 @@ type Lane struct {
 	Served int64  `json:"served,omitempty"`
 
 	Waiting int `json:"waiting"` // including those whose position is being drawn
-	// Runs says which positions still wait, as pairs of numbers: the length of a stretch of positions, and how many of them wait. The
-	// stretches follow each other from position 1.
+	// Runs divides the lane into stretches from position 1, and has two numbers for each: its length, and how many of its
+	// positions still wait.
 	Runs []int `json:"runs"`
 	// Fronts lists, for each of the document's nights, the first position that waits for it, or else the first position that has
 	// not been given out yet.

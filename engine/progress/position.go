@@ -12,7 +12,6 @@ func (d *Document) Position(t Ticket) int {
 	return d.position(lane, t.Drawn)
 }
 
-// laneOf returns false for an unknown tier, and for a ticket in the lobby.
 func (d *Document) laneOf(t Ticket) (int, bool) {
 	for i := range d.Lanes {
 		if d.Lanes[i].Tier == t.Tier {
@@ -31,7 +30,6 @@ func (d *Document) position(lane, drawn int) int {
 	if lane > 0 {
 		due = d.Lanes[lane].dueAt(rank)
 
-		// One general ticket goes first for each tick until then.
 		ticks := max(due-d.Clock, 0)
 		n += min(ticks, int64(d.Lanes[0].Waiting))
 	}
@@ -47,23 +45,21 @@ func (d *Document) position(lane, drawn int) int {
 	return int(n)
 }
 
-// dueAt returns the value of the clock at which a tier's ticket of this rank is admitted.
+// dueAt returns the Clock at which a tier's ticket of this rank is admitted.
 func (l *Lane) dueAt(rank int64) int64 {
 	admissions := l.Served + rank
 	ticks := (admissions*l.Every + l.Share - 1) / max(l.Share, 1)
 	return l.Base + ticks
 }
 
-// dueBy returns how many waiting tickets of a tier are due when the clock is at a time.
 func (l *Lane) dueBy(at int64) int64 {
 	earned := (at - l.Base) * l.Share / max(l.Every, 1)
 	return min(max(earned-l.Served, 0), int64(l.Waiting))
 }
 
-// mark counts the positions of a lane up to some point, and the waiting ones among them.
 type mark struct{ tickets, waiting int64 }
 
-// rank returns the rank of a drawn position among those that wait in its lane, from 1.
+// rank counts from 1, and only the tickets that still wait in the lane.
 func (d *Document) rank(lane, drawn int) int64 {
 	d.indexed.Do(d.index)
 	marks := d.marks[lane]

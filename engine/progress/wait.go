@@ -48,8 +48,8 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	first := min(n, float64(p.Free))
 	t := first/p.FreePerSecond + (n-first)/p.PerSecond
 
-	// The line also shrinks because people give up. If it moves at the rate r, and a share g gives up each second, then n' = −r − g·n.
-	// That shortens the wait t = n/r by the factor ln(1+x)/x, where x = g·t.
+	// People also give up. At the rate r, with a share g giving up each second, n' = −r − g·n. That shortens the wait t = n/r by
+	// the factor ln(1+x)/x, where x = g·t.
 	if x := p.GiveUp * t; x > 0 {
 		t *= math.Log1p(x) / x
 	}
@@ -76,5 +76,4 @@ func (p Pace) LobbyWait(people int, opensIn time.Duration) *Span {
 	return s
 }
 
-// seconds limits an estimate to 1e9, for lines that hardly move.
 func seconds(s float64) int { return int(min(s, 1e9)) }

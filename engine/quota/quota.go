@@ -90,8 +90,7 @@ func serviceOf(quotas *Quotas) (s *service) {
 	return s
 }
 
-// New returns the Quotas of an engine. Only package engine calls it. ready returns an error if the engine cannot serve a call or its
-// input is invalid, and venues returns the venues to which the caller is restricted.
+// New is for package engine. ready returns why a call cannot be served, and venues those to which the caller is restricted.
 func New(set cluster, ready func(context.Context, ...error) error, venues func(context.Context) []string) *Quotas {
 	return &Quotas{&service{set, ready, venues}}
 }

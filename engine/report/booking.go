@@ -96,9 +96,8 @@ type adder struct {
 	// both can subtract the duplicates.
 	repeats repeats
 
-	// These fields describe the booking that is being added.
-	earlier eventList // its nights before this event
-	tickets []sums    // what each of its tickets adds
+	earlier eventList
+	tickets []sums
 
 	// dayOf caches its last result, which is valid in [dayFrom, dayTo).
 	day            string
@@ -132,7 +131,7 @@ func (a *adder) addBooking(b *booking) {
 		}
 		hasOneVoucher = hasOneVoucher && ticket.Voucher == b.Detail.Voucher
 	}
-	add("", "", &whole) // the event's total
+	add("", "", &whole)
 	if hasOneVoucher {
 		add(ByVoucher, b.Detail.Voucher, &whole)
 	} else { // exchanges have brought tickets of sales with different vouchers together

@@ -28,7 +28,7 @@ type entry struct {
 	size  int           // of the tally, in cells; guarded by cache.mu
 }
 
-// renew calls fn with an event's cached tally, which may be nil, and stores the tally that fn returns. Calls for one event take turns.
+// renew replaces an event's cached tally, which may be nil, by the result of fn. Calls for one event take turns.
 func (c *cache) renew(ctx context.Context, eventID string, fn func(old *tally) (*tally, error)) (*tally, error) {
 	e := c.entry(eventID)
 	if err := replicas.Acquire(ctx, e.turn); err != nil {
@@ -55,13 +55,13 @@ func (c *cache) entry(eventID string) *entry {
 	return c.events[eventID]
 }
 
-// resize notes an entry's new size, and evicts others at random while the cache is too large. With LRU eviction, a report on a
-// venue that does not quite fit would miss the cache for every event.
+// resize evicts other entries at random while the cache is too large. With LRU, a report on a venue that does not quite fit would
+// miss for every event.
 func (c *cache) resize(eventID string, e *entry, size int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.events[eventID] != e {
-		return // it was evicted meanwhile
+		return
 	}
 	c.cells = c.cells + size - e.size
 	e.size = size

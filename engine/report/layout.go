@@ -10,7 +10,7 @@ import (
 // layout lists the categories and sections of a chart in the chart's order, so that a report has them even if they have sold nothing.
 type layout struct {
 	capacity int
-	zones    map[By][]zone // under ByCategory and BySection
+	zones    map[By][]zone
 }
 
 type zone struct {
@@ -18,7 +18,6 @@ type zone struct {
 	capacity  int
 }
 
-// resizedAreas returns the capacities of the areas that adjustments have changed, by id.
 func resizedAreas(v txn.View) map[string]int {
 	resized := make(map[string]int)
 	for no := range v.Head().Areas() {

@@ -22,8 +22,8 @@ type LedgerQuery struct {
 
 // Share is one event's share of a booking's ledger.
 //
-// The ledger's ForResale, which the buyer gets back once their returned tickets are resold, can be too low. A share sees only its
-// own event's tickets, and may deduct a chargeback that really covers another event's.
+// The ledger's ForResale can be too low. A share sees only its own event's tickets, and may deduct a chargeback that really
+// covers another event's.
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event
@@ -48,7 +48,7 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 			return nil
 		}
 		for i := 0; uint32(i)*blockSize < t.records; i++ {
-			if t.blocks != nil && (t.blocks[i].lastMovedAt < since || !t.blocks[i].sellers.mayHave(wanted)) { // small events cache no blocks
+			if t.blocks != nil && (t.blocks[i].lastMovedAt < since || !t.blocks[i].sellers.mayHave(wanted)) {
 				continue
 			}
 			if err := cmp.Or(ctx.Err(), s.sharesOf(ctx, t, i, &q, fn)); err != nil {

@@ -66,7 +66,7 @@ func (s *service) findFirstEvents(ctx context.Context, own *catalog.Event, list 
 			return nil, err
 		}
 	}
-	delete(byEvent, catalog.Key{}) // these bookings were not found in their groups
+	delete(byEvent, catalog.Key{})
 	return byEvent, nil
 }
 

@@ -1,7 +1,7 @@
 // Package report adds up what was sold, paid, refunded and checked in. boxoffice.Office.Reports returns an engine's [Service].
 //
-// Every amount comes from the bookings' ledgers, so a report's total is their sum, and its items add up to its total.
-// docs/reference/reports.md has the rules by which money is divided among the items.
+// Every amount comes from the bookings' ledgers, and a report's items add up to its total. docs/reference/reports.md has the
+// rules by which money is divided among the items.
 //
 // The sums of one event are its tally, which has a cell for each item of each grouping. Start reading at tally.go.
 package report
@@ -110,8 +110,8 @@ type Figures struct {
 	Fees        payment.Money `json:"fees"`      // in the prices of Tickets, and of their bookings
 	Discounts   payment.Money `json:"discounts"` // how much more Tickets would have cost without vouchers
 
-	// Transferred is the part of Net that comes from exchanges: the money of tickets that were moved here from other nights, less that of
-	// tickets that were moved away. If that is 0, the field is the zero Money, without a currency.
+	// Transferred is the part of Net from exchanges: the money of tickets moved here from other nights, less that of those moved
+	// away. If that is 0, it has no currency.
 	Transferred payment.Money `json:"transferred,omitzero"`
 
 	// Tax is the tax in Net; nil if no ledger in this currency has any, and in the items of groupings by a property of tickets.

@@ -27,10 +27,9 @@ func newReport(by By, top int, tallies []*tally) Report {
 	return r
 }
 
-// draft is a report while it is being added up.
 type draft struct {
 	by     By
-	main   string // the currency of most bookings
+	main   string
 	sheets map[string]*sheet
 }
 
@@ -81,7 +80,6 @@ func (d *draft) subtractRepeats(tallies []*tally) {
 	}
 }
 
-// sheet collects the rows of a report in one currency.
 type sheet struct {
 	by    By
 	total row
@@ -93,8 +91,8 @@ type row struct {
 	sums
 	key, name string
 	capacity  int
-	tax       *tax.Breakdown // the tax of the taxed share of Net; may be nil
-	ordered   bool           // it keeps its position in the chart or the list of events, and is not sorted by key
+	tax       *tax.Breakdown
+	ordered   bool // it keeps its position in the chart or the list of events, and is not sorted by key
 }
 
 // fold normalizes a key. Sellers' names are case-insensitive, and their row shows the spelling of the first sale.
@@ -186,7 +184,6 @@ func (s *sheet) sorted() []*row {
 	return s.rows
 }
 
-// cut removes all but the top rows by net, and then by tickets. It returns the sums of the others.
 func (s *sheet) cut(top int) (rest row) {
 	ranked := slices.SortedStableFunc(slices.Values(s.sorted()), func(a, b *row) int {
 		return cmp.Or(cmp.Compare(b.Net(), a.Net()), cmp.Compare(b.tickets, a.tickets))
@@ -260,7 +257,6 @@ func mainCurrency(tallies []*tally) string {
 	return slices.MaxFunc(slices.Sorted(maps.Keys(weights)), func(a, b string) int { return weights[a] - weights[b] })
 }
 
-// newAttendance counts the tickets of an event, whatever their currency.
 func newAttendance(by By, t *tally) Attendance {
 	s := &sheet{by: by, byKey: make(map[string]*row)}
 	s.addEvent(t)

@@ -67,7 +67,6 @@ type tally struct {
 	stamp   stamp // zero if the sums are not those of one moment
 	sources sources
 
-	// These let the next walk continue.
 	basis   basis
 	seq     uint64  // the blocks include the feed's changes up to here
 	records uint32  // how many booking records the blocks cover
@@ -99,8 +98,8 @@ type walk struct {
 	tally
 	ref      *catalog.Event
 	outdated []bool // by block
-	left     int    // how many blocks are outdated
-	next     int    // no earlier block is outdated
+	left     int
+	next     int // no earlier block is outdated
 	adder    adder
 	changes  []inventory.FeedEntry
 }
@@ -119,7 +118,7 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 		maxSteps := 3*len(w.blocks) + 32 // enough to read each block three times, with a margin for small events
 		following = following && steps <= maxSteps
 
-		// Under the lock, find out what has changed and copy the next block. Add it up without the lock.
+		// Under the lock, only find the changes and copy the next block.
 		var read map[int][]booking
 		err := txn.Local(ctx, w.ref, func(v txn.View) (err error) {
 			caughtUp := true
@@ -369,7 +368,7 @@ func (w *walk) finish(c *cache) *tally {
 	return &t
 }
 
-// size returns about how much memory the tally takes, in cells.
+// size estimates the tally's memory, in cells.
 func (t *tally) size() int {
 	n := 4 + len(t.cells) + t.taxes.size() + len(t.repeats)
 	for _, b := range t.blocks {

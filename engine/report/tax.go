@@ -33,7 +33,6 @@ func (all *taxSums) add(h heading, more *tax.Breakdown, sign int64) {
 	sum.Add(more, sign)
 }
 
-// size returns about how much memory the sums take, in cells.
 func (all taxSums) size() (n int) {
 	for _, sum := range all {
 		n += 2 + cap(sum.Rates)/2
@@ -132,7 +131,6 @@ func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 	}
 }
 
-// completeRates gives the rows of ByTax their tax, and adds the row for everything that no rate covers.
 func (s *sheet) completeRates() {
 	for _, it := range cmp.Or(s.total.tax, &tax.Breakdown{}).Rates {
 		s.row(TaxKey(it.Key)).tax = &tax.Breakdown{Net: it.Base, Amount: it.Amount, Gross: it.Base + it.Amount, Rates: []tax.Item{it}}

@@ -50,7 +50,6 @@ func explainOn(m measure, x float64, in *Inputs, b Band, t *Table) string {
 	return m.value(x, in) + ", " + leave + m.bound(b.Leave)
 }
 
-// explainOff explains why a signal is off. It is only for signals that high values turn on.
 func explainOff(m measure, x float64, in *Inputs, b Band, t *Table) string {
 	if b.entered(x) {
 		return m.value(x, in) + ", but below " + m.bound(b.Leave) + " in the last " + number(t.DwellSeconds) + " s"

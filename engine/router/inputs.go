@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Inputs holds everything that the router's choice of an allocation pattern depends on.
+// Inputs holds all that the choice of a pattern depends on.
 type Inputs struct {
-	// Signals of the event. Only these change its State.
+	// The signals of the event, up to LatencyP99. Only these change its State.
 
 	Contention  float64       // share of recent attempts that lost, 0…1
 	Window      time.Duration // the time that "recent" covers, for the explanation; 0 if unknown
@@ -15,15 +15,11 @@ type Inputs struct {
 	Left        float64       // share of the seats that are available, 0…1
 	LatencyP99  time.Duration // of booking on this node, measured on claims with strategy auto
 
-	// Properties of the event.
-
 	Free        int  // available seats
 	ShowTime    bool // the event has a show time; a hotel's night has none
 	Series      bool // the event belongs to a series
 	SeriesShows int  // shows of the series in the week around the event, including it
 	WaitingRoom bool // the event has a waiting room
-
-	// Properties of the request.
 
 	Tier       string // of the holder; "" for none
 	Nights     int    // the number of events in the request

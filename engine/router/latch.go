@@ -1,8 +1,7 @@
 package router
 
-// Band is a threshold with two values, so that small changes around one of them do not turn
-// a signal on and off. If Enter is above Leave, the band is entered at Enter or more and
-// left below Leave. If Enter is below Leave, it is entered at Enter or less and left above Leave.
+// Band is a threshold with hysteresis. If Enter is above Leave, the band is entered at Enter or more and left below Leave.
+// Otherwise it is entered at Enter or less and left above Leave.
 type Band struct {
 	Enter float64 `json:"enter"`
 	Leave float64 `json:"leave"`
@@ -29,8 +28,7 @@ type Latch struct {
 	Since int64 // unix milliseconds; 0 if the signal has never changed, so it may change immediately
 }
 
-// next returns the latch after a measurement. dwell is the minimum time between two changes, in ms. It starts again if the clock
-// has gone back.
+// next returns the latch after a measurement. The dwell time, in ms, starts again if the clock has gone back.
 func (l Latch) next(b Band, x float64, now, dwell int64) Latch {
 	l.Since = min(l.Since, now)
 	isCrossed := b.entered(x)

@@ -18,8 +18,8 @@ type QueueTable struct {
 	Crush     Band `json:"crush"`      // share of attempts lost; needs CrushRate as well
 	CrushRate Band `json:"crush_rate"` // attempts a second
 	Latency   Band `json:"latency_ms"` // p99 of booking, milliseconds
-	// PriorityTiers get the pattern queue later: at PriorityFactor (at least 1) times Rate, or when
-	// booking is slow. They need an admission like everybody else.
+	// PriorityTiers get the pattern queue only at PriorityFactor (at least 1) times Rate, or when booking is slow. They still
+	// need an admission.
 	PriorityTiers  []string `json:"priority_tiers"`
 	PriorityFactor float64  `json:"priority_factor"`
 }

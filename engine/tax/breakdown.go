@@ -111,8 +111,8 @@ func (b *Breakdown) Add(other *Breakdown, times int64) {
 	}
 }
 
-// Sum returns the breakdown of the amount gross, given the breakdowns of some shares of it. Whatever the shares do not cover is
-// untaxed. Nil shares are skipped, and the result is nil if all shares are nil.
+// Sum returns the breakdown of gross, given those of some shares of it. The rest is untaxed. Nil shares are skipped, and the
+// result is nil if all are nil.
 func Sum(gross int64, shares ...*Breakdown) (sum *Breakdown) {
 	for _, share := range shares {
 		if share == nil {

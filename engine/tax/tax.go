@@ -44,8 +44,8 @@ func (p *Percent) UnmarshalJSON(data []byte) (err error) {
 type Rate struct {
 	Percent  Percent `json:"percent"`  // of the net amount; 0 is a rate of its own in reports
 	Included bool    `json:"included"` // prices include the tax; otherwise it is added to them
-	// RoundTax rounds an included tax instead of the net amount, so that half a minor unit counts as tax. If one of several included
-	// taxes has it, their sum is rounded. An added tax is always rounded itself. RoundTax is never set in the Key of an Item.
+	// RoundTax rounds an included tax instead of the net amount, so that half a minor unit counts as tax. If one of several
+	// included taxes has it, their sum is rounded. It has no effect on an added tax, and is never set in an Item's Key.
 	RoundTax bool `json:"round_tax,omitempty"`
 }
 

@@ -138,7 +138,6 @@ func (s *Service) confirm(ctx context.Context, q *CloseRequest, number uint32) (
 	return first.Closing, nil
 }
 
-// check validates a request, sorts its counts and completes its span.
 func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	switch {
 	case q.To.IsZero() || q.To.After(s.audit.Now().Add(clockSkew)):
@@ -165,7 +164,7 @@ func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	return q.complete(ctx)
 }
 
-// record is a closing as the audit log stores it. The entry itself has the time, the person and the reason.
+// record is a closing's note in the audit log. The entry itself has the time, the person and the reason.
 type record struct {
 	Closing
 	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
@@ -190,7 +189,6 @@ func (r *record) concerns(venues []string) bool {
 	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
 }
 
-// isWithin reports whether a caller who is restricted to venues may see the closing's sums.
 func (r *record) isWithin(venues []string) bool {
 	if len(venues) == 0 {
 		return true
@@ -202,7 +200,6 @@ func (r *record) isWithin(venues []string) bool {
 	return !slices.ContainsFunc(r.Venues, isOutside)
 }
 
-// overlaps reports whether a closing that is earlier in the log may cover some of the same money as r.
 func (r *record) overlaps(earlier record) bool {
 	if !earlier.concerns(r.Venues) {
 		return false
@@ -269,7 +266,6 @@ func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, erro
 	return slices.DeleteFunc(valid, func(r record) bool { return !r.concerns(venues) }), err
 }
 
-// recordsOf returns the attempts to close a till that concern these venues and were not rejected, the oldest first.
 func (s *Service) recordsOf(ctx context.Context, seller string, venues []string) ([]record, error) {
 	entries, err := s.audit.Notes(ctx, action, seller, venues)
 	all := make([]record, 0, len(entries))
@@ -278,7 +274,7 @@ func (s *Service) recordsOf(ctx context.Context, seller string, venues []string)
 		if json.Unmarshal([]byte(e.Note), &r) == nil {
 			r.ClosedAt, r.ClosedBy = e.At, e.Name
 			r.Tax.restore(r.Items)
-			_, r.Reason, _ = strings.Cut(e.Reason, "\n") // store puts a summary on the first line
+			_, r.Reason, _ = strings.Cut(e.Reason, "\n") // the first line is a summary
 			all = append(all, r)
 		}
 	}
@@ -381,7 +377,7 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 }
 
 func (s *Service) store(ctx context.Context, r *record, reason string) (uint32, error) {
-	note, _ := json.Marshal(r) // the times were validated, so this cannot fail
+	note, _ := json.Marshal(r)
 	e := entryOf(ctx)
 	e.Note = string(note)
 	e.Reason = strings.TrimSpace(r.summary() + "\n" + reason)

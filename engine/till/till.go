@@ -1,9 +1,9 @@
-// Package till tells what one seller has taken and paid out in a span of time, over all events in the caller's scope, and
-// records when that till is closed.
+// Package till tells what one seller has taken and paid out in a span of time, over all events in the caller's scope, and records
+// when that till is closed.
 //
-// A till is identified by a case-insensitive name: the Seller of payments and the PaidOutBy of payouts. Its money is read from the
-// ledgers, through package report, and its closings are entries of the audit log. Each span begins where the last one ended, so
-// that a payment is in exactly one. A closing covers only its caller's venues; money in other venues stays in the next span.
+// A till is identified by a case-insensitive name: the Seller of payments and the PaidOutBy of payouts. Its money comes from the
+// ledgers, and its closings are entries of the audit log. Each span begins where the last one ended, so that a payment is in
+// exactly one. A closing covers only its caller's venues; money in other venues stays in the next span.
 package till
 
 import (
@@ -93,7 +93,7 @@ func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
 	return s.ReportUpTo(ctx, q, math.MaxInt)
 }
 
-// ReportUpTo is like Report, but lists only the newest entries, up to the given number. The sums still include all entries.
+// ReportUpTo is like Report, but lists only this many of the newest entries. The sums include all.
 func (s *Service) ReportUpTo(ctx context.Context, q Span, entries int) (Report, error) {
 	ctx = engine.WithConsistency(ctx, engine.Linearizable)
 	q.To = cmp.Or(q.To, s.audit.Now())
@@ -156,7 +156,7 @@ func (q *Span) has(seller string, at time.Time) bool {
 	return seller == q.Seller || spelling.Caseless(seller) == spelling.Caseless(q.Seller)
 }
 
-// bytesOf returns about how much memory entries take with their ids and taxes, in a list that grows.
+// bytesOf estimates the memory of entries in a list that grows.
 func bytesOf(entries []Entry) (n int) {
 	for i := range entries {
 		n += 300
@@ -176,7 +176,7 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 
 	exchanges := make(map[exchange]Entry)
 	var memoryErr error
-	counted := 0 // the entries that were charged to the caller's memory budget
+	counted := 0
 	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx)), Seller: q.Seller}, func(share report.Share) {
 		spanInVenue := Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To}
 		r.addShare(share, spanInVenue, exchanges)
@@ -201,14 +201,14 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	return r, nil
 }
 
-// keepNewest leaves the n newest entries, the oldest first. Those of one millisecond stay in their order.
+// keepNewest leaves the n newest entries, the oldest first.
 func (r *Report) keepNewest(n int) {
 	slices.SortStableFunc(r.Entries, func(a, b Entry) int { return a.At.Compare(b.At) })
 	r.Entries = slices.Delete(r.Entries, 0, max(len(r.Entries)-n, 0))
 }
 
 func compareKinds(currencyA, methodA, currencyB, methodB string) int {
-	// Trimming turns "cash" into the empty string, which sorts first.
+	// Trimming makes "cash" sort first.
 	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
 }
 
@@ -238,10 +238,10 @@ func (r *Report) addShare(share report.Share, span Span, exchanges map[exchange]
 		case ledger.TaxAdjustment:
 			e.Type = taxAdjustment
 			r.add(e)
-		default: // a transfer, which matters only if the two transfers of its exchange differ in tax
+		default:
 			key := exchange{share.BookingID, taking.When.UnixMilli()}
 			other, hasOther := exchanges[key]
-			if hasOther && taking.Type == ledger.TransferOut { // name the event that the tickets have moved to
+			if hasOther && taking.Type == ledger.TransferOut {
 				e.EventID = other.EventID
 			}
 			e.Type = taxAdjustment

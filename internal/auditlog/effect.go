@@ -26,7 +26,7 @@ type Place struct {
 
 type effectKey struct{}
 
-// Context returns a context in which the engine fills in the effect. The caller may read it once the engine's method has returned.
+// Context returns a context in which the engine fills in e before its method returns.
 func (e *Effect) Context(ctx context.Context) context.Context {
 	return context.WithValue(ctx, effectKey{}, e)
 }
@@ -63,7 +63,7 @@ func eventsOf(places []Place) (events []Place) {
 	return events
 }
 
-// ParseEffect decodes the result of [Effect.Note]. Any other text gives the zero Effect.
+// ParseEffect returns the zero Effect for any text but a result of [Effect.Note].
 func ParseEffect(note string) (e Effect) {
 	_ = json.Unmarshal([]byte(note), &e)
 	return e

@@ -1,12 +1,13 @@
 // Package auditlog records frequent requests in the audit log without commands of their own. The log is in the directory, while a
-// request's change is in the log of another group, and its result is known only to the node that serves it. So an entry goes two ways:
+// request's change is in the log of another group, and its result is known only to the node that serves it. So an entry goes two
+// ways:
 //
 //  1. The request's command carries the action, and its group keeps a copy in an outbox. No change is made without its entry.
 //  2. After the request, the serving node's [Filer] files action and result in the directory, together with those of other requests.
 //
-// The directory makes one entry of all copies with the same ID, so each step may be repeated. A group's leader trims the outbox, and
-// first files the copies that the directory lacks, such as those of a node that has stopped. A reader of the log does not wait for
-// that: see [Filer.Collect].
+// The directory makes one entry of all copies with the same ID, so each step may be repeated. A group's leader trims the outbox,
+// and first files the copies that the directory lacks, such as those of a node that has stopped. Readers do not wait for that:
+// see [Filer.Collect].
 package auditlog
 
 import (
@@ -44,7 +45,7 @@ func From(ctx context.Context) *Entry {
 	return e
 }
 
-// Attach makes a command for a group of events carry the entry, unless an earlier command has stored it.
+// Attach makes a group's command carry the entry, unless an earlier command has stored it.
 func (e *Entry) Attach(to *command.Envelope) {
 	if !e.Stored() {
 		to.Audit = &e.action
@@ -62,8 +63,7 @@ func (e *Entry) Observe(result *shard.Result) {
 // Stored reports whether the entry is known to be in a log, or is nil.
 func (e *Entry) Stored() bool { return e == nil || e.stored.Load() }
 
-// End adds the result of a request that may have changed something: the response's status, and the path of the created resource, if
-// any. It does not wait.
+// End adds the result of a request that may have changed something, without waiting. made is the path of the created resource, if any.
 func (e *Entry) End(status int, made string) { e.EndNote(status, made, "") }
 
 func (e *Entry) EndNote(status int, made, note string) {
@@ -71,7 +71,7 @@ func (e *Entry) EndNote(status int, made, note string) {
 	e.end(rejected, directory.AuditRecord{Status: status, Made: made, Note: note})
 }
 
-// Reject adds the result of a request that has changed nothing. It does not wait.
+// Reject is End for a request that has changed nothing.
 func (e *Entry) Reject(status int) {
 	const rejected = true
 	e.end(rejected, directory.AuditRecord{Status: status})

@@ -17,7 +17,6 @@ import (
 )
 
 const (
-	// linger is how long ended entries collect before they are filed, unless somebody waits for them.
 	linger = 25 * time.Millisecond
 	// No entry is begun while a node's unfiled entries, or a group's outbox, have this many bytes.
 	maxBacklog = 8 << 20
@@ -36,14 +35,14 @@ type Cluster interface {
 
 // Filer begins the entries of one engine, and files them in bulk once they have ended.
 type Filer struct {
-	life    context.Context // ends when the engine is closed
+	life    context.Context
 	cluster Cluster
 	origin  uint64
 
 	begun      atomic.Uint64
 	backlog    atomic.Int64 // the bytes in queue; changed under mu
 	outboxFull atomic.Bool
-	hurry      chan struct{} // ends the linger; capacity 1
+	hurry      chan struct{}
 
 	mu       sync.Mutex
 	queue    []queued      // ended, and not known to be filed; run is running if, and only if, there are any

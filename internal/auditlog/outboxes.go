@@ -11,14 +11,13 @@ import (
 	"github.com/usherhq/usher/shard/audit"
 )
 
-// Logs is what emptying an outbox needs, of a running cluster or of the state machines of a restore.
+// Logs is what emptying an outbox needs of a cluster, or of a restore's state machines.
 type Logs struct {
 	ViewDirectory func(func(*directory.Directory)) error
-	// Commit applies a command, and waits until views show it.
+	// Commit must wait until views show the command.
 	Commit func(ctx context.Context, group int, c command.Command) error
 }
 
-// Empty files what the directory lacks of a copy of a group's outbox, and then trims all that the copy has.
 func (l Logs) Empty(ctx context.Context, group int, outbox audit.Outbox) error {
 	if len(outbox.Entries()) == 0 {
 		return nil
@@ -67,14 +66,14 @@ func (f *Filer) logs() Logs {
 
 const trimInterval = time.Second
 
-// KeepTrimmed starts the job that empties the outbox of a group that this process leads. Each run takes the entries that the
-// previous run has seen, so that their own nodes have had time to file them with their results.
+// KeepTrimmed starts the leader's job that empties a group's outbox. Each run takes the entries that the previous one saw, so
+// that their own nodes have had time to file them with their results.
 func (f *Filer) KeepTrimmed(term *jobs.Runner, group int) {
 	var seen audit.Outbox
 	term.Poll(trimInterval, func() time.Duration {
 		hadEntries := len(seen.Entries()) > 0
 		if f.logs().Empty(term.Context(), group, seen) != nil {
-			return jobs.Never // the next poll retries
+			return jobs.Never
 		}
 		seen, _ = f.cluster.Reader(group).AuditOutbox() // a replica that has halted stops leading
 		if !hadEntries && len(seen.Entries()) > 0 {
@@ -99,8 +98,8 @@ func (f *Filer) WatchOutboxes(r *jobs.Runner) {
 
 const resultWait = 8 * linger
 
-// Collect makes this process's directory show its own ended entries, and all entries that its replicas of the groups have. It calls
-// pause before it waits for anything. A group that cannot be read is an error, but the others are still collected.
+// Collect makes this process's directory show its own ended entries and those in its replicas' outboxes. It calls pause before it
+// waits. An unreadable group is an error, but the others are still collected.
 func (f *Filer) Collect(ctx context.Context, pause func()) error {
 	logs := f.logs()
 	var unfiled []*audit.Entry

@@ -33,7 +33,7 @@ func filings(entries []queued) []directory.AuditFiling {
 // withoutPersonalData removes from an action all that any erasure might, including path segments that could be an e-mail address.
 func withoutPersonalData(action string) string {
 	var record directory.AuditRecord
-	_ = json.Unmarshal([]byte(action), &record) // this process has encoded it
+	_ = json.Unmarshal([]byte(action), &record)
 	path, _, _ := strings.Cut(record.Action, "?")
 	segments := strings.Split(path, "/")
 	for i, segment := range segments {

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Error says why bytes are not text. Callers add the ways out, which depend on the kind of file.
+// Error says why bytes are not text. Callers add the remedy.
 type Error struct {
 	Line  int // from 1; 0 if the charset's name is unknown
 	Cause string
@@ -36,7 +36,7 @@ func Decode(data []byte, name string) ([]byte, error) {
 	}
 
 	// BOMOverride does not validate what follows a UTF-8 byte order mark. After an error, text is what precedes the invalid byte.
-	// Unlike transform.Bytes, transform.String does not copy megabytes that it leaves unchanged.
+	// Unlike transform.Bytes, transform.String does not copy unchanged input.
 	decoder := transform.Chain(unicode.BOMOverride(from), encoding.UTF8Validator)
 	decoded, _, err := transform.String(decoder, unsafe.String(unsafe.SliceData(data), len(data)))
 	text := unsafe.Slice(unsafe.StringData(decoded), len(decoded))
@@ -60,9 +60,9 @@ func errorAfter(text []byte, cause string) *Error {
 	return &Error{Line: 1 + max(bytes.Count(text, []byte("\n")), bytes.Count(text, []byte("\r"))), Cause: cause}
 }
 
-// NewReader is for input that has no names in it, such as keys, certificates and scanned tickets. It obeys a byte order mark, which
-// Windows PowerShell writes when it redirects output. Unlike [Decode], it passes invalid UTF-8 on to the caller's parser, so that
-// neither a misread barcode nor a comment in a PEM file ends the input. The first Read waits for three bytes or EOF.
+// NewReader is for input without names, such as keys and scanned tickets. It obeys a byte order mark, which PowerShell writes
+// when it redirects output. It passes invalid UTF-8 on, so that neither a misread barcode nor a comment in a PEM file ends the
+// input. The first Read waits for three bytes or EOF.
 func NewReader(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }

@@ -1,10 +1,9 @@
-// Package errcode lets package transport read the engine's table of errors, so that an HTTP response has the same code and the same
-// advice to retry as engine.Code and engine.Retryable. The table is in package engine, which declares the errors.
+// Package errcode shares the engine's table of errors with package transport, so that HTTP responses agree with engine.Code and
+// engine.Retryable.
 package errcode
 
-// Kind is what all errors with one code have in common.
 type Kind struct {
-	Status    int // in HTTP
+	Status    int
 	Code      string
 	Title     string
 	Retryable bool
@@ -15,7 +14,7 @@ type Entry struct {
 	Kind Kind
 }
 
-// Carrier is an error that has a kind of its own, such as a refusal by package transport.
+// Carrier is an error with a kind of its own.
 type Carrier interface {
 	error
 	ErrorKind() Kind
@@ -27,7 +26,6 @@ type Redacted interface {
 	Redacted() string
 }
 
-// The kinds that errors get by their type, or for lack of an entry.
 var (
 	BadRequest = Kind{400, "bad_request", "Bad Request", false}
 	BadChart   = Kind{422, "bad_chart", "The chart is invalid", false}
@@ -35,7 +33,7 @@ var (
 	Internal   = Kind{500, "internal", "Internal Server Error", false}
 )
 
-// Package engine sets these when it is initialized.
+// Package engine sets these.
 var (
 	// Table has the sentinel errors. The first entry that matches counts.
 	Table []Entry

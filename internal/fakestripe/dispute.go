@@ -14,8 +14,7 @@ type dispute struct {
 	dueBy  int64 // unix seconds
 }
 
-// SetDispute opens the dispute of a captured intent, or changes it. status is Stripe's, such as "needs_response", "won" or
-// "lost". As at Stripe, a chargeback makes pending refunds fail.
+// SetDispute opens or changes a captured intent's dispute. As at Stripe, a chargeback makes pending refunds fail.
 func (s *Server) SetDispute(intentID, status string, amount int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,11 +1,9 @@
-// Package fakestripe imitates the part of Stripe's API that package stripe uses. It keeps state and
-// produces faults on request. (stripe-mock is the opposite: it checks the format of requests and
-// keeps no state.)
+// Package fakestripe imitates the part of Stripe's API that package stripe uses. Unlike stripe-mock, it keeps state and produces
+// faults on request.
 //
-// As at Stripe, a repeated idempotency key gets the same response, errors included, and a key with
-// other parameters is refused. Intents can be canceled, or refunded in
-// parts. Unlike Stripe, a Server handles one request at a time, so a key is never in use (request a
-// Busy fault for that), and it forgets keys only in ForgetKeys.
+// As at Stripe, a repeated idempotency key gets the same response, errors included, and a key with other parameters is refused.
+// Unlike Stripe, a Server handles one request at a time, so a key is never in use (request a Busy fault for that), and it forgets
+// keys only in ForgetKeys.
 //
 // Payment methods:
 //

@@ -27,7 +27,7 @@ type intent struct {
 	created                   int64 // unix seconds
 	metadata                  map[string]string
 	lastError                 *apiError
-	sdk                       bool // the buyer's page handles the bank's authentication
+	sdk                       bool
 	charge                    string
 	captures                  int // how often the money was taken; more than once is a bug in this package
 	refunds                   []*refund

@@ -101,7 +101,7 @@ func (s *Server) updateRefund(id string, form url.Values) response {
 type RefundInfo struct {
 	ID, Status, Why string
 	Amount          int64
-	Call            string // metadata[usher_call]
+	Call            string
 }
 
 func (s *Server) Refunds(intentID string) (all []RefundInfo) {

@@ -55,7 +55,7 @@ func (a response) write(w http.ResponseWriter, replayed bool) {
 		w.Header().Set("Idempotent-Replayed", "true")
 	}
 	w.WriteHeader(a.status)
-	_, _ = w.Write(a.body) // the client may have left
+	_, _ = w.Write(a.body)
 }
 
 func requestOf(r *http.Request) string {

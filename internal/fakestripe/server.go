@@ -74,16 +74,16 @@ const (
 type Server struct {
 	cfg    Config
 	closed chan struct{}
-	outbox *outbox // nil: no webhooks
+	outbox *outbox
 
 	mu      sync.Mutex
 	calls   int64
 	ids     int64
 	intents map[string]*intent
-	order   []*intent // oldest first
+	order   []*intent
 	keys    map[string]*storedResponse
 	usage   usage
-	events  []storedEvent // oldest first
+	events  []storedEvent
 }
 
 func New(cfg Config) *Server {
@@ -95,8 +95,7 @@ func New(cfg Config) *Server {
 	return s
 }
 
-// Close ends hanging requests, drops the events that are not sent yet, and waits for those in
-// progress.
+// Close ends hanging requests, drops unsent events, and waits for those in flight.
 func (s *Server) Close() {
 	s.mu.Lock()
 	select {
@@ -110,7 +109,6 @@ func (s *Server) Close() {
 	}
 }
 
-// Drain waits until every event has been sent or given up.
 func (s *Server) Drain() {
 	if s.outbox != nil {
 		s.outbox.drain()

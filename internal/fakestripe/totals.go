@@ -55,8 +55,8 @@ func (t *Totals) of(p Payment) *Sum {
 type Payment struct {
 	ID        string
 	Charge    string // metadata[usher_charge]
-	Hold      string // metadata[hold_id]
-	Status    string // Stripe's
+	Hold      string
+	Status    string
 	Amount    int64  // in minor units, as is Refunded
 	Currency  string // in lower case
 	Declined  bool   // the last confirmation was declined

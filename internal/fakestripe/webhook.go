@@ -20,7 +20,7 @@ import (
 
 type Webhook struct {
 	URL    string // empty: no events are sent
-	Secret string // "whsec_…"
+	Secret string
 	// Sendings returns one delay for each time that an event is sent, so an empty list loses it. nil means once, at once. It is
 	// called for one event at a time, and must not call the Server.
 	Sendings func(Event) []time.Duration
@@ -51,7 +51,7 @@ type outbox struct {
 	all    sync.WaitGroup
 
 	mu      sync.Mutex
-	changed *sync.Cond // signals a change of queue, busy or ctx
+	changed *sync.Cond
 	queue   sendings
 	busy    int
 	lost    int64

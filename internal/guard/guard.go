@@ -36,7 +36,7 @@ type Guard struct {
 	alarm func()
 
 	mu     sync.Mutex
-	logged map[string]time.Time // when a panic was last logged, by Panic.In
+	logged map[string]time.Time
 }
 
 // New returns a guard that calls alarm for each panic that it logs. log should come from Logger.

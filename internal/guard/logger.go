@@ -20,8 +20,8 @@ func Logger(l *slog.Logger) *slog.Logger {
 // handler must never log through the guarded logger, which would call it again.
 type handler struct {
 	inner    slog.Handler
-	fallback slog.Handler // with the attributes and groups of inner
-	first    *sync.Once   // reports the first panic; shared with derived handlers
+	fallback slog.Handler
+	first    *sync.Once // reports the first panic; shared with derived handlers
 }
 
 func (h *handler) runSafely(f func()) (done bool) {

@@ -19,7 +19,7 @@ type decoder struct {
 	source bytes.Buffer
 	text   string
 	err    error
-	ahead  *decoder // reused by lookAhead
+	ahead  *decoder
 }
 
 func (d *decoder) Reset(text string) {
@@ -40,7 +40,7 @@ func (d *decoder) Step() {
 	}
 }
 
-// More reports whether the open object or list goes on. If not, it reads the closing bracket.
+// More reads the closing bracket if the open object or list has ended.
 func (d *decoder) More() bool {
 	if kind := d.Peek(); kind == '}' || kind == ']' {
 		d.Step()
@@ -68,7 +68,6 @@ func (d *decoder) lookAhead() *decoder {
 	return d.ahead
 }
 
-// Malformed says where a text stops being JSON in UTF-8.
 type Malformed struct {
 	Offset int    // of the wrong byte, from 0; of the last byte if the text is truncated
 	Syntax string // what is wrong with the JSON; "" if the byte is not UTF-8
@@ -76,7 +75,7 @@ type Malformed struct {
 
 type Checker struct{ in decoder }
 
-// Check returns nil if text is one well-formed value in UTF-8. It recurses for each level of the value.
+// Check returns nil if text is one well-formed value in UTF-8. It recurses for each level.
 func (c *Checker) Check(text string) *Malformed {
 	d := &c.in
 	d.Reset(text)

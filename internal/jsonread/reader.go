@@ -14,8 +14,7 @@ const (
 	maxPath     = 64        // keys and indexes that lead to a value that is read
 )
 
-// Problem is one error and its location: a path ("zones[0].rows[3].seats[2].seat_guid"), "chart" for the whole
-// document, or the line and column at which the text is not valid JSON.
+// Problem is an error and its location: a path, "chart" for the whole document, or a line and column for invalid JSON.
 type Problem struct{ Where, Problem string }
 
 // Reader reads one chart document. It is not safe for concurrent use.
@@ -77,7 +76,6 @@ func (r *Reader) stop(where, problem string) {
 	}
 }
 
-// Stopped reports whether the document exceeds a limit, so that only its beginning was read.
 func (r *Reader) Stopped() bool { return r.stopped }
 
 func (r *Reader) Count(what string, limit int) {
@@ -131,7 +129,7 @@ func (r *Reader) Has(key string) (found bool) {
 	return found
 }
 
-// Keys returns the first thousand keys of the next value, or none if it is not an object.
+// Keys returns at most a thousand keys of the next value, without moving the Reader.
 func (r *Reader) Keys() (keys []string) {
 	r.eachKey(func(key string) bool { keys = append(keys, key); return len(keys) < 1000 })
 	return keys

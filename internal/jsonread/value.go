@@ -7,7 +7,7 @@ import (
 
 func (r *Reader) Skip() { r.in.Value() }
 
-// Text reads a string. Like the other methods that read a value, it notes and skips one of the wrong type, and returns a zero value.
+// Text reads a string. Like its siblings, it notes and skips a value of the wrong type, and returns zero.
 func (r *Reader) Text() string {
 	if r.in.Peek() != '"' {
 		r.wrong("a string")

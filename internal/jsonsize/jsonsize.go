@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	nameSize   = 14 // with quotes, colon and comma
+	nameSize   = 14
 	scalarSize = 6
 	timeSize   = 26
 )
@@ -39,7 +39,7 @@ func sizeOf(v reflect.Value) (n int) {
 		for i := range v.NumField() {
 			switch field := v.Field(i); {
 			case field.IsZero():
-				n += scalarSize // most are left out
+				n += scalarSize
 			case field.CanInterface() || field.Kind() == reflect.Struct: // an embedded struct need not be exported
 				n += nameSize + sizeOf(field)
 			}

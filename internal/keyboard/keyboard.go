@@ -1,9 +1,7 @@
-// Package keyboard recovers a signed ticket that a barcode scanner has typed with the
-// wrong keyboard layout, or with Caps Lock on.
+// Package keyboard recovers a signed ticket that a barcode scanner has typed with the wrong keyboard layout, or with Caps Lock on.
 //
-// Such a scanner sends keystrokes, usually those of a US keyboard, and the computer turns them into characters by its own layout.
-// Undoing that admits nobody by mistake, because the signature is verified afterwards. Engine.CheckIn does both. This package is
-// for offline scanners.
+// Recovery admits nobody by mistake, because the signature is verified afterwards. Engine.CheckIn does both. This package is for
+// offline scanners.
 package keyboard
 
 import (
@@ -36,7 +34,6 @@ func Recover(text string) (string, Fault) {
 		}
 	}
 
-	// No known layout explains the text, but its beginning may still show what is wrong.
 	switch {
 	case strings.HasPrefix(text, header):
 		return text, WrongLayout
@@ -120,7 +117,7 @@ func withCapsLock(layout string) []rune {
 			typed[plain], typed[shifted] = typed[shifted], typed[plain]
 		}
 	}
-	for i := range 26 { // the keys a to z, whose shifted characters follow 26 positions later
+	for i := range 26 {
 		swap(i, 26+i)
 	}
 	swap(strings.IndexByte(alphabet, '-'), strings.IndexByte(alphabet, '_'))

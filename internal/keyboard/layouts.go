@@ -1,12 +1,10 @@
 package keyboard
 
-// A barcode scanner types a ticket's code as keystrokes. If the scanner and the computer have different keyboard layouts, other
-// characters arrive. Each string in the tables below lists what arrives for each character of alphabet, in the same order.
-
 // alphabet lists the characters of a signed ticket. British, Polish, Romanian and Brazilian layouts have them on the same keys as the US one.
 const alphabet = `abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.`
 
-// layouts lists what the alphabet becomes on a computer with another layout than its US scanner, as xkeyboard-config defines them.
+// layouts lists what arrives for each character of alphabet when a US scanner types on a computer with another layout, as
+// xkeyboard-config defines them.
 var layouts = []string{
 	`abcdefghijklmnopqrstuvwxzyABCDEFGHIJKLMNOPQRSTUVWXZY0123456789ß?.`, // German, Austrian
 	`abcdefghijklmnopqrstuvwxzyABCDEFGHIJKLMNOPQRSTUVWXZY0123456789'?.`, // Swiss, Croatian, Slovene
@@ -31,7 +29,7 @@ var layouts = []string{
 	`qbcdefghijkl;noparstuvzxywQBCDEFGHIJKL:NOPARSTUVZXYW)!@#$%^&*(=+<`, // a Belgian scanner on a US computer
 }
 
-// shiftLocked lists the layouts with a Caps Lock that also shifts digits and punctuation.
+// shiftLocked has the layouts whose Caps Lock also shifts digits and punctuation.
 var shiftLocked = []string{
 	`ABCDEFGHIJKLMNOPQRSTUVWXZYabcdefghijklmnopqrstuvwxzy=!"§$%&/()?ß:`, // German
 	`QBCDEFGHIJKL?NOPARSTUVZXYWqbcdefghijkl,noparstuvzxyw0123456789°)/`, // French, Belgian

@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// A "driver" makes the calls to the payment provider for one checkout. The checkout's "record" in the log holds only its confirmed
-// steps. This file holds what the driver remembers in between, and when it makes its next call. Next reads that Memory to choose a
-// call, and JudgeAnswer updates it from the response.
-
 const (
 	backoffMin = 50 * time.Millisecond
 	backoffMax = 30 * time.Second
@@ -27,20 +23,17 @@ const (
 	giveUpAfter = 24 * 3_600_000
 )
 
-// Times holds the two clocks of a driver, and a random number.
 type Times struct {
 	Log int64         // the time of the event's Raft log, unix ms
 	Run time.Duration // the process's own clock, which never goes back
-	// Jitter in [0, 1) spreads out retries.
+	// Jitter is in [0, 1).
 	Jitter float64
 }
 
 // Memory is what a driver knows about a checkout beyond its record. It may be lost at any time; a
 // driver then starts with New.
 type Memory struct {
-	// The outcome of the last call.
-	//
-	// Doubt is set if that outcome is unknown, so that the payment must be looked up.
+	// Doubt is set if the outcome of the last call is unknown, so the payment must be looked up.
 	Doubt bool
 	// Refused is why the provider rejected the last call, for operators. A lookup must confirm the rejection. Words is the
 	// explanation for buyers, if the provider gave one.
@@ -48,9 +41,7 @@ type Memory struct {
 	// Unknown is set if the provider did not know the payment at the last look-up.
 	Unknown bool
 
-	// The progress of a refund.
-	//
-	// Left is how much of the captured amount can still be refunded, and LeftIn its currency. Both are valid if LeftKnown.
+	// Left is how much of the captured amount can still be refunded, in the currency LeftIn, if LeftKnown.
 	Left      int64
 	LeftIn    string
 	LeftKnown bool
@@ -60,54 +51,48 @@ type Memory struct {
 	// their action.
 	OnItsWay bool
 	Stuck    string
-	// Failed is set if a refund has failed. It is not retried; staff must refund the buyer.
+	// Failed is set if a refund has failed. It is not retried: staff must refund the buyer.
 	Failed bool
 
 	// Other is a payment of the wrong amount that must be voided or refunded. OtherSeen is set once that has been tried.
 	Other     *payment.Payment
 	OtherSeen bool
 
-	// The timing of the next call.
-	//
-	// Tries counts consecutive failed calls. Polls counts the look-ups that found the payment pending, or its refund in progress.
+	// Tries counts consecutive failed calls, and Polls the lookups that found the payment or its refund pending.
 	Tries, Polls int
 	// At is the earliest time for the next call, in Times.Run.
 	At time.Duration
 
-	// Buyer is the action that the provider requires of the buyer while the payment is pending.
+	// Buyer is the action that the provider requires of the buyer.
 	Buyer json.RawMessage
-	// PaymentID is the provider's id of a payment that is pending, and therefore not in the record. Finding a payment by its
-	// key may take the provider more requests.
+	// PaymentID is the id of a pending payment, which the record lacks. Finding it by its key may take the provider more requests.
 	PaymentID string
-	// Spoken is set if the last verdict had something to write to the log, and the record does not reflect it yet.
+	// Spoken is set if the record does not reflect the last verdict's Settle yet.
 	Spoken bool
 	// Cancelled is set if the buyer has given the payment up. It is then voided if it still waits for the buyer.
 	Cancelled bool
 	// Redirected is set if the last successful response was that the buyer is on another site, and may still pay.
 	Redirected bool
 
-	voidNext  bool // the next call voids the cancelled payment
+	voidNext  bool
 	voidTried bool // the last attempt to end the cancelled payment was a void, so the next is a poll
 	refusals  int  // how often in a row the provider has refused the refund
 
-	step  recordStep // when the record leaves this step, the memory is cleared
-	asked int64      // log time of the last call
+	step  recordStep
+	asked int64 // log time of the last call
 }
 
-// recordStep identifies the step of the record to which the memory belongs.
 type recordStep struct {
 	state    shard.CheckoutState
-	returned int64 // the amount refunded so far
-	taken    bool  // an unwanted payment was captured
+	returned int64
+	taken    bool
 	disputes dispute.Totals
 }
 
-// New returns the memory for a checkout that this node takes over. Another node may have called the
-// provider.
+// New returns the memory for a checkout that this node takes over.
 func New() Memory { return Memory{Doubt: true} }
 
-// Fresh returns the memory for a checkout that began on this node, before its provider is called.
-// Only that first call needs no look-up.
+// Fresh returns the memory for a checkout that began on this node, whose first call needs no lookup.
 func Fresh() Memory { return Memory{} }
 
 // follow clears the memory if the record has moved on to another step.
@@ -117,17 +102,16 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 		return
 	}
 
-	// A new step normally needs no lookup, since the record has just confirmed the last call. The cases below are the exceptions.
+	// A new step normally needs no lookup, since the record has just confirmed the last call.
 	before := m.step
 	first := before == recordStep{}
 	hadDoubt := m.Doubt
 	*m = Memory{step: here, PaymentID: m.PaymentID, Cancelled: m.Cancelled}
 	switch {
 	case first && hadDoubt:
-		m.Doubt = true // this driver has taken the checkout over from another node
+		m.Doubt = true // taken over from another node
 	case !first && before.disputes != here.disputes:
-		m.Doubt = true // the payment's disputes (chargebacks) have changed
-	// The hold has ended before the payment, or an unwanted payment was captured and must be refunded.
+		m.Doubt = true
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended
 	case c.State == shard.CheckoutRefunding && !first:
@@ -138,44 +122,37 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 // Wake makes the next call due now, because the provider may have an update.
 func (m *Memory) Wake() { m.At = 0 }
 
-// backOff delays the next call after a failed one.
 func (m *Memory) backOff(now Times) {
 	m.At = now.Run + spread(backoffMin<<min(m.Tries, 12), backoffMax, now.Jitter)
 	m.Tries++
 }
 
-// Later delays the next call after one that could not be made, or whose result did not reach the log. The payment is
-// looked up then.
+// Later schedules a delayed lookup after a call that could not be made, or whose result did not reach the log.
 func (m *Memory) Later(now Times) {
 	m.Doubt = true
 	m.backOff(now)
 }
 
-// poll delays the next look-up while the provider waits for the buyer.
 func (m *Memory) poll(now Times) {
 	m.At = now.Run + spread(pollMin<<min(m.Polls, 8), pollMax, now.Jitter)
 	m.Polls++
 }
 
-// pollSlowly delays the next look-up while a bank or staff complete a refund.
 func (m *Memory) pollSlowly(now Times) {
 	m.At = now.Run + spread(slowPollMin<<min(m.Polls, 8), slowPollMax, now.Jitter)
 	m.Polls++
 }
 
-// putOff retries a call that had no effect, no sooner than the provider allows.
 func (m *Memory) putOff(now Times, after time.Duration) {
 	m.backOff(now)
 	m.notBefore(now, after)
 }
 
-// notBefore delays the next call by at least after. Jitter adds up to a quarter of that, so that
-// not all drivers return at once.
+// notBefore adds jitter to the delay, so that not all drivers return at once.
 func (m *Memory) notBefore(now Times, after time.Duration) {
 	m.At = max(m.At, now.Run+after+time.Duration(now.Jitter*float64(after)/4))
 }
 
-// spread caps d at limit, and returns a duration between half of that and all of it, as jitter chooses.
 func spread(d, limit time.Duration, jitter float64) time.Duration {
 	d = min(d, limit)
 	return d/2 + time.Duration(jitter*float64(d/2))

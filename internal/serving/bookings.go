@@ -15,10 +15,10 @@ type Bookings[Request, Confirmation, Booking any] interface {
 	Propose(ctx context.Context)
 }
 
-// BindBookings returns empty Bookings of an *engine.Engine. Package engine sets it, and only NewBookings calls it.
+// BindBookings is set by package engine, and only NewBookings calls it.
 var BindBookings func(engine any) any
 
-// NewBookings returns empty Bookings of e, which must be an *engine.Engine.
+// NewBookings returns empty Bookings of an *engine.Engine.
 func NewBookings[Request, Confirmation, Booking any](e interface {
 	Book(ctx context.Context, r Request) (Booking, error)
 	Confirm(ctx context.Context, r Confirmation) (Booking, error)

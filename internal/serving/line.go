@@ -7,16 +7,14 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 )
 
-// Line reads many queue tickets of one line cheaply: by their numbers, and under one lock. Values for the same line are equal. It is
-// safe for concurrent use.
+// Line reads many queue tickets under one lock. Values for the same line are equal. It is safe for concurrent use.
 type Line[Place any] interface {
 	// View calls fn while the line is locked. fn must be quick, must not call the engine, and must not keep v.
 	View(fn func(v LineView)) error
-	// Place returns everything that the holder of ticket n may know, which includes the admission token.
+	// Place returns all that the holder of ticket n may know, including the admission token.
 	Place(ctx context.Context, n uint32) (Place, error)
 }
 
-// LineView is the tickets of a line at one moment.
 type LineView interface {
 	// Version changes whenever the waiting room or one of its tickets changes.
 	Version() uint64
@@ -30,52 +28,46 @@ type LineView interface {
 	Admitted(fn func(n uint32, deadline int64, started bool))
 }
 
-// LocalLine is a line of an engine in this process. The benchmarks and the demo drive their crowds through it.
+// LocalLine is a line of an engine in this process, for the benchmarks and the demo.
 type LocalLine[Place any] interface {
 	Line[Place]
-	// Number returns a queue ticket's number; ok is false for a forged ticket and for one of another line.
+	// Number returns false for a forged ticket, and for one of another line.
 	Number(ticket string) (n uint32, ok bool)
-	// Ticket returns the id of ticket n.
 	Ticket(n uint32) string
-	// Inspect is View with more details.
 	Inspect(fn func(v LineDetails)) error
-	// Replicas returns the number of the line's replicas in this process.
 	Replicas() int
-	// InspectReplica is Inspect for replica i, 0…Replicas()-1, even if that replica is behind.
+	// InspectReplica is Inspect for one of the Replicas in this process, even if it is behind.
 	InspectReplica(i int, fn func(v LineDetails)) error
 }
 
-// LineDetails is the whole state of a LocalLine at one moment.
 type LineDetails interface {
 	LineView
-	// Crowd returns how many holders wait for the draw, and how many wait in line.
+	// Crowd counts the holders who wait for the draw, and those in line.
 	Crowd() (lobby, line int)
-	// Inside returns the number of admitted holders, including those who have not begun their session.
+	// Inside includes the admitted holders who have not begun their session.
 	Inside() int
-	// Drawn reports whether the draw is done. It is also true if nobody took part.
+	// Drawn is also true if nobody took part in the draw.
 	Drawn() bool
-	// ETA returns the expected wait of ticket n. It is nil if the ticket does not wait in line, or if the wait is unknown.
+	// ETA is nil if ticket n does not wait in line, or the wait is unknown.
 	ETA(n uint32) *Wait
-	// Bytes estimates the memory of the line in this replica.
 	Bytes() int
 }
 
-// Wait is a time from now, between Low and High whole seconds.
+// Wait is in seconds from now.
 type Wait struct{ Low, High int }
 
-// LineUpdate lets a gateway keep its copies of places current. It works out new positions from Document, and reads again only
-// the tickets that have changed in another way.
+// LineUpdate lets a gateway compute new positions from Document, and read again only the tickets that have changed otherwise.
 type LineUpdate struct {
 	Line       string    `json:"line"` // the same for all tickets of a waiting room, on every node
 	Version    uint64    `json:"version"`
 	ServerTime time.Time `json:"server_time"`
-	// Document gives the positions. It is shared, and may be half a second older than Version.
+	// Document is shared, and may be half a second older than Version.
 	Document *progress.Document `json:"document"`
-	// Basis is a value to compare with that of the previous update. If it differs, any Place may have changed in a way that neither
-	// Document nor Changed shows, for example because an event was published.
+	// Basis differs from the previous update's if any Place may have changed in a way that neither Document nor Changed shows, as
+	// when an event is published.
 	Basis string `json:"basis"`
 	// Changed lists the numbers of the tickets whose state, events or admission token have changed, except by the draw.
 	Changed []uint32 `json:"changed,omitempty"`
-	// Gap means that the changes are no longer known: any ticket may have changed.
+	// Gap means that any ticket may have changed.
 	Gap bool `json:"gap,omitempty"`
 }

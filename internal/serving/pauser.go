@@ -2,8 +2,7 @@ package serving
 
 import "context"
 
-// Pauser lets a server that limits how many calls run at once stop counting a call while it waits for replication. Its methods
-// must be safe for concurrent use.
+// Pauser lets a server stop counting a call as running while it waits for replication. It must be safe for concurrent use.
 type Pauser interface {
 	// Pause is called before a call waits for the leader, for this node's replica or for the feed, and before a write to a chart or
 	// a new event waits for its commit. Other waits may call it too. It may be called again without Resume.
@@ -22,12 +21,11 @@ type Meter interface {
 
 type pauserKey struct{}
 
-// WithPauser returns a context whose calls of the engine tell p of their waits. p may be a [Meter].
+// WithPauser returns a context whose calls tell p, which may be a [Meter], of their waits.
 func WithPauser(ctx context.Context, p Pauser) context.Context {
 	return context.WithValue(ctx, pauserKey{}, p)
 }
 
-// PauserFrom returns what WithPauser has set, or nil.
 func PauserFrom(ctx context.Context) Pauser {
 	p, _ := ctx.Value(pauserKey{}).(Pauser)
 	return p

@@ -1,7 +1,6 @@
 // Package serving is what Usher's own server and tools need from an engine beyond its public API. Start at [Of].
 //
-// Package engine imports this package to implement it, so its types cannot be named here. The type parameter Place always
-// stands for engine.Place, and errors have the names that package engine gives them.
+// Package engine imports this package, so the type parameter Place stands for engine.Place. Errors are named as in package engine.
 //
 // A gateway has no engine. It implements [Line], [Watcher], [HeatViewer] and [HeatFrames] from its mirrors.
 package serving
@@ -15,18 +14,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Bind returns the Node of an *engine.Engine. Package engine sets it, and only Of calls it.
+// Bind is set by package engine, and only Of calls it.
 var Bind func(engine any) any
 
-// Of returns the Node of e, which must be an *engine.Engine. It allocates nothing.
+// Of returns the Node of an *engine.Engine, without allocating.
 func Of[Place any](e interface {
 	QueuePlace(ctx context.Context, ticket string) (Place, error)
 }) Node[Place] {
 	return Bind(e).(Node[Place])
 }
 
-// Node is an engine as its server sees it. It is safe for concurrent use. Like the engine's public methods, its methods never
-// panic, and fail with ErrClosed or do nothing once the engine is closed.
+// Node is an engine as its server sees it. It is safe for concurrent use. Its methods never panic, and fail with ErrClosed or do
+// nothing once the engine is closed.
 type Node[Place any] interface {
 	// Published reports whether everybody may see an event. It waits for no leader, unless the caller may not see the event.
 	// Error: ErrUnknownEvent.
@@ -36,47 +35,41 @@ type Node[Place any] interface {
 	Stale(ctx context.Context, eventID string) (time.Duration, error)
 	// Signals follows an event. Errors: ErrUnknownEvent, and ErrEpochChanged unless epoch is the event's or empty.
 	Signals(ctx context.Context, eventID, epoch string) (Watcher, error)
-	// EventRevision is a cheap way to find out whether an event's settings have changed. Errors: ErrUnknownEvent, read errors.
+	// EventRevision is a cheap check for changed settings. Errors: ErrUnknownEvent, read errors.
 	EventRevision(ctx context.Context, eventID string) (EventRevision, error)
-	// LimitedTypes is a cheap way to find out which ticket types are on sale. Errors: ErrUnknownEvent, read errors.
+	// LimitedTypes is a cheap check of which ticket types are on sale. Errors: ErrUnknownEvent, read errors.
 	LimitedTypes(ctx context.Context, eventID string) (LimitedTypes, error)
-	// ReservedTypes returns an event's setting of that name, which is shared and must not be changed. It reads only this replica,
-	// and returns nil for an event that is unknown there.
+	// ReservedTypes returns an event's setting, which is shared and must not be changed. It reads only this replica, and returns
+	// nil for an event that is unknown there.
 	ReservedTypes(ctx context.Context, eventID string) map[string]eventspec.ReservedType
-	// HoldEvent returns the event, or the first event, for which a hold's id was issued, also if the hold has been forgotten. It reads
-	// no state. The error for any other id is engine.ErrUnknownHold.
+	// HoldEvent returns the first event for which a hold's id was issued, without reading state, so the hold may be forgotten.
+	// Error: ErrUnknownHold.
 	HoldEvent(ctx context.Context, holdID string) (eventID string, err error)
-	// BookingOwner is a cheap way to find out a booking's HolderID, and the EventID of the booking and of each of its items. It has the
-	// errors of Engine.BookingByID.
+	// BookingOwner cheaply returns a booking's HolderID, and its own and its items' EventIDs. It has the errors of Engine.BookingByID.
 	BookingOwner(ctx context.Context, bookingID string) (holderID string, eventIDs []string, err error)
-	// FindChart returns the SHA256 and Private of the ChartInfo that Engine.Chart returns, and the same errors. It does not read
-	// the document.
+	// FindChart is Engine.Chart for only SHA256 and Private. It does not read the document.
 	FindChart(ctx context.Context, chartID, sha256 string) (sum string, private bool, err error)
 
-	// HeatViewer returns a viewer of an event, with no focus yet.
 	HeatViewer(ctx context.Context, eventID string) (HeatViewer, error)
-	// HeatFrames returns a source of frames whose Classes are the event's current heat.
+	// HeatFrames starts with the event's current heat as its Classes.
 	HeatFrames(ctx context.Context, eventID string) (HeatFrames, error)
 
-	// Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, read errors.
+	// Line returns a queue ticket's line and number. Errors: ErrUnknownTicket, read errors.
 	Line(ctx context.Context, ticket string) (Line[Place], uint32, error)
-	// LineOf returns the line of an event's waiting room: the general one, or that of engine.WithLine. Errors: ErrUnknownEvent,
-	// ErrNoWaitingRoom, read errors.
+	// LineOf returns an event's general line, or that of engine.WithLine. Errors: ErrUnknownEvent, ErrNoWaitingRoom, read errors.
 	LineOf(ctx context.Context, eventID string) (LocalLine[Place], error)
 	// LineUpdate returns what has happened in a queue ticket's line since it had a version. It has the errors of Line.
 	LineUpdate(ctx context.Context, ticket string, since uint64) (LineUpdate, error)
-	// DrawChunk returns one piece of a draw's result, in which progress.DrawnPlace looks up a buyer's position. drawID comes from
-	// the progress document. A chunk never changes. It is empty if the waiting room has another draw, or the draw has no such chunk.
-	// Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, read errors.
+	// DrawChunk returns a chunk for progress.DrawnPlace, which never changes. It is empty if the waiting room has another draw,
+	// or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, read errors.
 	DrawChunk(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)
 
-	// TrustsCaller reports whether a payment method is a payment.Believer, and so is only for operators.
+	// TrustsCaller reports whether a method is a payment.Believer, and so only for operators.
 	TrustsCaller(method string) bool
-	// SandboxIsLocal returns the engine's Config.LocalSandbox.
 	SandboxIsLocal() bool
 
-	// SetWarning adds a problem of the server to the node's warnings, also in the cluster's status. The text is a sentence that says
-	// what to do. It replaces the earlier one with the same subject, and "" removes that.
+	// SetWarning replaces the node's warning about a subject, also in the cluster's status. text is a sentence that says what to
+	// do, or "" for none.
 	SetWarning(about, text string)
 	// SetGateways replaces this node's gateways in the cluster's status. The list must not change afterwards.
 	SetGateways(gateways []Gateway)
@@ -87,23 +80,19 @@ type Node[Place any] interface {
 
 // Plain data of the log's layer, which transport may not import.
 type (
-	// Gateway is a gateway that is connected to a node.
 	Gateway = raftfsm.Gateway
 	// Lineage names a cluster and those that it replaces. It has no secrets, and its JSON is meant for other nodes and gateways.
 	Lineage = directory.Lineage
 )
 
-// Watcher signals that an event has changed, to a caller who then reads the event.
 type Watcher interface {
 	// Signal returns a channel that gets one value for one or more changes of seats or holds, and one when the engine is closed.
 	Signal() <-chan struct{}
-	// Close ends the signals.
 	Close()
 }
 
-// EventRevision tells the states of an event's settings apart.
 type EventRevision struct {
-	Epoch           string // as in engine.Event, like the next field
+	Epoch           string
 	SettingsVersion uint32
 	Cancelled       bool // a cancellation does not change SettingsVersion
 }

@@ -29,7 +29,6 @@ type Location struct {
 	S3  *s3store.Config // without credentials, which Open takes from the environment
 }
 
-// Open returns the store at a location. It does not contact the store.
 func (l Location) Open(ctx context.Context) (objectstore.Store, error) {
 	if l.S3 == nil {
 		return filestore.New(l.Dir), nil

@@ -1,5 +1,4 @@
-// Package timing measures where a call spends its time. Package transport uses it to
-// explain slow requests in its log.
+// Package timing measures where a call spends its time, to explain slow requests in the log.
 //
 // A server wraps a call's context with [Measure], and reads [Context.Spent] afterwards. The code that waits calls [Begin] and
 // [Wait.End]. Neither allocates, and without a [Context] neither reads the clock.
@@ -12,10 +11,8 @@ import (
 	"time"
 )
 
-// Stage is something that a call waits for.
 type Stage uint8
 
-// The stages, in their usual order.
 const (
 	Queue    Stage = iota // the caller's share of memory, CPUs or upload slots
 	Receive               // the client, to send the request's body
@@ -29,7 +26,6 @@ const (
 
 var names = [stages]string{"queue", "receive", "upstream", "catch_up", "log", "payment", "send"}
 
-// String returns the stage's name in logs and traces.
 func (s Stage) String() string { return names[s] }
 
 // Context is a context that adds up the waits of the calls that are made with it. It is safe for concurrent use.
@@ -38,12 +34,10 @@ type Context struct {
 	spent [stages]atomic.Int64 // nanoseconds
 }
 
-// Measure returns a context that has spent no time yet.
 func Measure(parent context.Context) *Context { return &Context{Context: parent} }
 
 type contextKey struct{}
 
-// Value implements [context.Context].
 func (c *Context) Value(key any) any {
 	if _, ok := key.(contextKey); ok {
 		return c
@@ -79,13 +73,12 @@ type Wait struct {
 // epoch lets a wait read only the monotonic clock, which costs half as much as time.Now.
 var epoch = time.Now()
 
-// Begin begins a wait of the call that ctx belongs to.
 func Begin(ctx context.Context, s Stage) Wait {
 	c, _ := ctx.Value(contextKey{}).(*Context)
 	return c.Begin(s)
 }
 
-// Begin begins a wait. c may be nil.
+// Begin accepts a nil c.
 func (c *Context) Begin(s Stage) Wait {
 	if c == nil {
 		return Wait{}
@@ -93,7 +86,7 @@ func (c *Context) Begin(s Stage) Wait {
 	return Wait{&c.spent[s], time.Since(epoch)}
 }
 
-// End ends the wait. Call it once.
+// End must be called once.
 func (w Wait) End() {
 	if w.sum != nil {
 		w.sum.Add(int64(time.Since(epoch) - w.began))

@@ -1,13 +1,8 @@
-// Package payments has tests of real nodes that take money. It exports nothing.
+// Package payments has tests of real nodes that take money.
 //
-// Checkouts are paid with a provider of the tests' own (payment/stripe/fakestripe). It runs in the test's process, so it
-// survives every node and knows the state of all money. It stops a call before or after the call takes effect, and then the
-// node is killed. It also loses responses, answers twice and sends webhooks late. At the end provider, bookings, seats and
-// feed agree to the cent.
-//
-//	TestCheckoutKilledAtEveryStep   SIGKILL at each step of a checkout: of a single node, and of the leader of three
-//	TestTenThousandCheckouts        a crowd, and a provider with many faults; 500 checkouts by default
-//	TestSumsDetectEveryFault, TestBankThatForgetsIsDetected   the checks of these two detect faults
+// The provider, package fakestripe, runs in the test's process, so it survives every node and knows the state of all money. It
+// stops a call before or after its effect while the node is killed, loses responses, answers twice and sends webhooks late. At
+// the end provider, bookings, seats and feed must agree to the cent.
 //
 // For longer:
 //

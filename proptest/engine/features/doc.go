@@ -1,33 +1,14 @@
-// Package features tests the features of a box office together, through the public API of a real engine. It exports nothing.
+// Package features tests the features of a box office together, through the public API of a real engine. Begin at steps_test.go.
 //
-// Each run opens a small theater for two nights, in a currency with 0, 2 or 3 decimals. Limits, a waiting room, invitations, ticket
-// rules, fees, taxes, and caps and dates of ticket types are switched on at random. Buyers and staff then take random steps. The
-// model keeps its own record of every ticket and every cent, and computes its own prices and taxes. It predicts whether a request
-// is rejected, and why. The model takes only two decisions from the engine:
-//   - when a party on the waiting list is offered a hold, and for which seats;
-//   - in which order tickets and fees are rounded when the tax on a fraction of an amount is computed.
+// Each run opens a small theater with random settings, where buyers and staff take random steps. The model keeps its own record
+// of every ticket and every cent, computes its own prices and taxes, and predicts each rejection. It takes only two decisions
+// from the engine: the offers to the waiting list, and the order in which tickets and fees are rounded for the tax on a fraction
+// of an amount.
 //
-// After each step the bookings, their ledgers, the feed, the seat maps, the door lists and the providers' books must agree with
-// the model, every id that was ever issued must resolve, and the engine's own invariants must hold. Some steps retry an earlier
-// request, or continue on an engine that was started from a snapshot, a backup or a recovered data directory.
+// After each step the bookings, ledgers, feed, seat maps, door lists and providers' books must agree with the model, every id
+// ever issued must resolve, and the engine's invariants must hold. Some steps retry a request, or continue from a snapshot, a
+// backup or a recovered data directory. Every few steps an auditor compares every report with its own sums.
 //
-// Every few steps an auditor adds up the bookings, with arithmetic of its own, and compares the result with every report.
-// TestReportsFromSeeds also audits what the model cannot predict, such as other currencies, failing refunds and erasures.
-//
-// A night is one event. If the nights form a series, they are also sold together as a package. One night of such a booking can then be
-// changed alone, and tickets can be exchanged. TestSeasonsFromSeeds has a series of four nights, and renewals of season tickets.
-// Each night's share of a booking and of its tax must be what the model's tickets for that night cost: see nights_test.go.
-//
-// TestSpansFromSeeds has six nights that are also sold in spans, which are consecutive nights such as a hotel stay (spans_test.go). A
-// span's first and last night can change (steps_stay_test.go). The model predicts the best seats, the nights that a refusal names, and
-// what is free on every night of a span. Two of the nights end during the run, and are evicted from memory.
-//
-// TestViewsAgree and TestViewsFromSeeds predict nothing. They compare each view of a booking with the others, from its ledger to its
-// mail, also after partial and late chargebacks: see views_test.go. TestMixedPaymentsFromSeeds does so for orders with several
-// payment methods and tax rates, and then refunds them in full.
-//
-// TestRequestsFromSeeds plays an on-sale with requests, a presale and a waiting list: see onsale_test.go. There the model also
-// predicts who is admitted when, and the seats of every offer.
-//
-// Begin at steps_test.go, which lists the steps. model_test.go has the records, and verify_test.go the comparison.
+// Other tests add series and renewals, spans, and an on-sale. Those of reports, views and mixed payments also cover what the
+// model cannot predict, such as failing refunds and chargebacks, by comparing the engine's results with each other.
 package features

@@ -1,5 +1,3 @@
-// Package restore tests continuous backups on real engines, with a store in memory.
-//
-// model_test.go restores to random moments, and compares with a model of the sale at each. faults_test.go tests stores that are down,
-// slow, corrupt or shared. cluster_test.go restores from nodes that sell concurrently and fail over.
+// Package restore tests continuous backups on real engines, with a store in memory. It restores to random moments and compares
+// with a model, also with stores that are down, slow, corrupt or shared, and with nodes that fail over.
 package restore

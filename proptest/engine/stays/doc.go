@@ -1,6 +1,3 @@
-// Package stays changes random stays through the engine, and compares them with a plain table of nights.
-//
-// The stays have several rooms and ticket types, and gaps. They are shifted, extended, shortened and given night by night, while
-// events are delayed, payments are in flight, and the engine restarts. The model predicts each result and its price. No room may be sold
-// twice, and each preview must equal its result. Package features tests stays together with vouchers, channels, resale and doors.
+// Package stays changes random stays through the engine, while payments are in flight and the engine restarts. A plain table of
+// nights predicts each result and its price. No room may be sold twice, and each preview must equal its result.
 package stays

@@ -1,7 +1,4 @@
-// Package units tests the rooms of a small hotel through the engine, under random sales, changes of stays, cancellations, resales,
-// adjustments, chart changes, restarts and passing nights.
-//
-// Which places a stay has is tested by package features, and is read from the engine here. The model predicts which units follow from
-// them. No unit may have two stays on a night, and a request for any room may never fail. Some runs also change the calendar under
-// their guests. From then on a stay may lose a unit early, but these two rules still hold.
+// Package units tests the rooms of a small hotel under random sales and changes. The model reads a stay's places from the engine,
+// since package features tests those, and predicts its units. No unit may have two stays on a night, and a request for any room
+// may never fail, even after a change of the calendar, which may cost a stay its unit early.
 package units

@@ -9,9 +9,8 @@ import (
 	"slices"
 )
 
-// BuildWith runs the go command, such as "build" or "test -c", on the package pkg in the directory root, and writes the binary bin.
-// changed maps paths to content that the compiler reads in place of the files on disk. That content and the overlay's description are
-// written beside bin.
+// BuildWith runs a go command, such as "build" or "test -c", with changed as an overlay of content by path. The overlay's files
+// are written beside bin.
 func BuildWith(root string, changed map[string][]byte, bin, pkg string, command ...string) error {
 	replace := map[string]string{}
 	for i, path := range slices.Sorted(maps.Keys(changed)) {

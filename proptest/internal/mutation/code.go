@@ -8,11 +8,7 @@ import (
 	"strings"
 )
 
-// This file parses the code of a mutant, a deliberate bug that is written as old code and new code. Such code is only a fragment: an
-// expression, or a list of statements, of switch cases, or of a literal's elements. Go's parser needs a whole file, so each kind of
-// fragment is wrapped in one.
-
-// kind is a kind of fragment. before and after complete the fragment to a file, and list extracts its nodes from the parsed file.
+// kind is a kind of code fragment. Go's parser needs a whole file, to which before and after complete the fragment.
 type kind struct {
 	name, before, after string
 	list                func(*ast.File) []ast.Node
@@ -42,21 +38,18 @@ func nodes[N ast.Node](list []N) []ast.Node {
 	return all
 }
 
-// code is a piece of source text with its syntax.
 type code struct {
 	text  string
 	nodes []ast.Node
-	base  int // the token.Pos of the text's first byte, within the wrapping file
+	base  int // the token.Pos of the text's first byte
 }
 
-// offset converts a position of the syntax to an offset in the text.
 func (c *code) offset(p token.Pos) int { return int(p) - c.base }
 
-// parse parses a text as code of this kind.
 func (k kind) parse(text string) (*code, error) {
 	text = strings.TrimSpace(text)
 	after := k.after
-	if k.name == "elements" && text != "" { // a literal over several lines needs exactly one comma after its last element
+	if k.name == "elements" && text != "" {
 		text = strings.TrimSuffix(text, ",")
 		after = ",\n" + after
 	}
@@ -75,7 +68,7 @@ func (k kind) parse(text string) (*code, error) {
 	return c, nil
 }
 
-// parse returns a mutant's old and new code, once for each kind of fragment that both can be parsed as.
+// parse returns a pair for each kind that both the old and the new code can be parsed as.
 func (b Mutant) parse() (all []pair, err error) {
 	for _, k := range kinds {
 		is, e := k.parse(b.Code)

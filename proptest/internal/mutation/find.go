@@ -8,18 +8,11 @@ import (
 	"strings"
 )
 
-// This file finds where a mutant, a deliberate bug, applies. It searches by syntax, so that the mutant survives changes of layout, moves
-// and renames: code matches if it has the same form, even with some other names.
-//
-// A pair holds the mutant's old code (is) and new code (becomes), parsed as one kind of fragment: an expression, statements, cases or
-// elements of a literal. The type names compares syntax, and counts all names that it meets and those that are the same.
-
-// location is a stretch of the source that matches a mutant's code.
 type location struct {
 	file  *file
-	in    decl  // the declaration that contains the match
-	edit  edit  // replaces the match with the new code
-	names names // how the mutant's names correspond to the source's
+	in    decl
+	edit  edit
+	names names
 	err   error // set if the new code does not fit here
 }
 
@@ -50,7 +43,6 @@ func (m *Module) find(mutant Mutant) (location, error) {
 	return location{}, fmt.Errorf("the code of this mutant was not found in %s, nor elsewhere in %s:\n%s", mutant.In, mutant.Dir, mutant.Code)
 }
 
-// list formats locations for an error message.
 func list(all []location) string {
 	var where []string
 	for _, match := range all {
@@ -60,16 +52,13 @@ func list(all []location) string {
 	return strings.Join(where, " and ")
 }
 
-// A match is scored by how many of its names equal the mutant's. The name of the surrounding function is one of them. These constants are
-// its score: 1 in the function that the mutant names, and 0 in any other function.
+// The name of the surrounding function counts as one of a match's equal names. These are its scores.
 const (
 	inAnyFunction   = 0
 	inNamedFunction = 1
 )
 
-// bestMatches returns the best matches of a mutant's code, by the rules that find describes.
 func (m *Module) bestMatches(files []*file, function string, p pair) []location {
-	// Search the function that the mutant names.
 	var here, elsewhere, moved []location
 	functionExists := false
 	for _, f := range files {
@@ -84,17 +73,16 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 		return mostNames(here)
 	}
 
-	// Search everywhere.
 	for _, f := range files {
 		for _, d := range f.decls {
 			elsewhere = append(elsewhere, m.matches(f, d, p, inAnyFunction)...)
 		}
 	}
-	if !functionExists { // it was renamed
+	if !functionExists {
 		return mostNames(elsewhere)
 	}
 
-	// The function exists without the code. The code has moved if all its names are equal, apart from the function's.
+	// The code has moved if all its names are equal, apart from the function's.
 	for _, match := range elsewhere {
 		if match.names.same == match.names.all-1 {
 			moved = append(moved, match)
@@ -103,7 +91,6 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 	return moved
 }
 
-// mostNames returns the matches with the highest number of equal names.
 func mostNames(all []location) (found []location) {
 	most := 0
 	for _, match := range all {
@@ -117,10 +104,7 @@ func mostNames(all []location) (found []location) {
 	return found
 }
 
-// matches returns the matches of a mutant's code in a declaration. same is the initial count of equal names: inNamedFunction or
-// inAnyFunction.
 func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
-	// try adds the nodes to the result if they have the form of the old code, and at least half of the names are equal.
 	try := func(nodes []ast.Node) {
 		names := names{imports: f.imports, all: 1, same: same}
 		for i, n := range p.is.nodes {
@@ -133,7 +117,6 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 		}
 	}
 
-	// Try every expression, or every run of consecutive list items that is as long as the old code.
 	ast.Inspect(d.node, func(n ast.Node) bool {
 		if p.kind == "expression" {
 			if e, ok := n.(ast.Expr); ok {
@@ -150,7 +133,6 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 	return all
 }
 
-// locationOf returns the location of some matching nodes, with the edit that puts the new code in their place.
 func (m *Module) locationOf(f *file, d decl, p pair, nodes []ast.Node, names names) location {
 	text, err := names.rename(p.becomes)
 	from := nodes[0].Pos()
@@ -159,7 +141,7 @@ func (m *Module) locationOf(f *file, d decl, p pair, nodes []ast.Node, names nam
 	switch {
 	case p.kind == "expression" && precedence(p.becomes.nodes[0]) < precedence(nodes[0]):
 		e.text = "(" + e.text + ")"
-	case p.kind == "elements" && text == "": // also remove the comma after them
+	case p.kind == "elements" && text == "":
 		rest := string(f.text[e.to:])
 		afterComma := strings.TrimPrefix(strings.TrimLeft(rest, " \t\n"), ",")
 		e.to += len(rest) - len(afterComma)
@@ -167,7 +149,6 @@ func (m *Module) locationOf(f *file, d decl, p pair, nodes []ast.Node, names nam
 	return location{f, d, e, names, err}
 }
 
-// listOf returns the statements, cases or elements directly in a node.
 func listOf(n ast.Node, kind string) []ast.Node {
 	switch n := n.(type) {
 	case *ast.CompositeLit:
@@ -190,7 +171,6 @@ func listOf(n ast.Node, kind string) []ast.Node {
 	return nil
 }
 
-// precedence returns the precedence of an expression. A weaker one needs parentheses in place of a stronger one.
 func precedence(n ast.Node) int {
 	if b, ok := n.(*ast.BinaryExpr); ok {
 		return b.Op.Precedence()

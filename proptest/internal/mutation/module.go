@@ -14,33 +14,27 @@ import (
 	"strings"
 )
 
-// This file reads a module's source, and applies mutants to it. A mutant is a deliberate bug, given as old code and new code. The files
-// on disk stay as they are: Apply returns their changed content.
-
-// Module is the source code of a Go module, without its tests. It must not be used concurrently.
+// Module is a Go module's source, without its tests. It must not be used concurrently.
 type Module struct {
-	root string // absolute
+	root string
 	set  *token.FileSet
-	dirs map[string][]*file // the files below each directory that was searched
+	dirs map[string][]*file
 }
 
-// file is a parsed source file.
 type file struct {
-	path    string // absolute
+	path    string
 	text    []byte
 	pkg     string
 	decls   []decl
-	imports map[string]bool // names of imported packages
+	imports map[string]bool
 }
 
-// decl is a function, or a single constant, variable or type.
 type decl struct {
 	name string
 	node ast.Node
-	kind token.Token // FUNC, CONST, VAR or TYPE
+	kind token.Token
 }
 
-// Open returns the module in the directory root.
 func Open(root string) (*Module, error) {
 	root, err := filepath.Abs(root)
 	if err == nil {
@@ -51,7 +45,6 @@ func Open(root string) (*Module, error) {
 
 // Apply returns the changed files by absolute path, with all mutants in them.
 func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
-	// Find where each change applies. A mutant has one change, and further changes in Also.
 	edits := map[*file][]edit{}
 	for _, mutant := range mutants {
 		for _, change := range append([]Mutant{mutant}, mutant.Also...) {
@@ -63,7 +56,6 @@ func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
 		}
 	}
 
-	// Make the edits, file by file.
 	changed := map[string][]byte{}
 	for f, list := range edits {
 		text, err := apply(f.text, list)
@@ -75,7 +67,6 @@ func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
 	return changed, nil
 }
 
-// files returns the source files below a directory.
 func (m *Module) files(dir string) ([]*file, error) {
 	if all, ok := m.dirs[dir]; ok {
 		return all, nil
@@ -101,7 +92,6 @@ func (m *Module) files(dir string) ([]*file, error) {
 	return all, nil
 }
 
-// read parses a file, and lists its imports and declarations.
 func (m *Module) read(path string) (*file, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -126,7 +116,6 @@ func (m *Module) read(path string) (*file, error) {
 	return f, nil
 }
 
-// split returns the names that a declaration declares, with their nodes.
 func split(d ast.Decl) (all []decl) {
 	if f, ok := d.(*ast.FuncDecl); ok {
 		return []decl{{receiver(f) + f.Name.Name, f, token.FUNC}}
@@ -142,7 +131,6 @@ func split(d ast.Decl) (all []decl) {
 	return all
 }
 
-// receiver returns "Event." for a method of Event or *Event, with or without type parameters.
 func receiver(f *ast.FuncDecl) string {
 	if f.Recv == nil {
 		return ""
@@ -164,13 +152,12 @@ func receiver(f *ast.FuncDecl) string {
 	}
 }
 
-// edit replaces the bytes from offset from up to, but not including, offset to with text.
+// edit replaces the bytes [from, to) with text.
 type edit struct {
 	from, to int
 	text     string
 }
 
-// apply makes the edits in text. It fails if two of them overlap.
 func apply(text []byte, edits []edit) ([]byte, error) {
 	slices.SortFunc(edits, func(a, b edit) int { return cmp.Compare(a.from, b.from) })
 	var out bytes.Buffer

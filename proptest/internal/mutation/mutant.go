@@ -6,26 +6,23 @@ import (
 	"strings"
 )
 
-// Mutant is a change that makes code wrong.
 type Mutant struct {
-	Dir     string   // directory in the module, e.g. "internal/saga"
-	In      string   // the function, e.g. "New" or "Event.refuseRules", or the constant, variable or type
-	Name    string   // what the mutant breaks
-	Code    string   // the code to replace: an expression, or a list of statements, cases or elements
-	Becomes string   // the wrong code, of the same kind; a list may be empty
-	Also    []Mutant // further changes that belong to this mutant
+	Dir     string
+	In      string // the function, e.g. "New" or "Event.refuseRules", or the constant, variable or type
+	Name    string
+	Code    string // an expression, or a list of statements, cases or elements
+	Becomes string // the wrong code, of the same kind; a list may be empty
+	Also    []Mutant
 }
 
-// Read reads a file of mutants, which resembles a diff. "--- dir" names the directory to search. "@@ function: what goes wrong" begins
-// a mutant, and "@@ function" adds a further change to it. The lines of code that follow begin with - (old), + (new) or a space
-// (both). Empty lines, and comments that begin with #, are skipped.
+// Read reads a file of mutants, in the format that the package comment describes. It skips empty lines, and those that begin with #.
 func Read(path string) ([]Mutant, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
 	var mutants []Mutant
-	var current *Mutant // the change to which the next lines of code belong
+	var current *Mutant
 	dir := ""
 	for i, line := range strings.Split(string(text), "\n") {
 		if line == "" || line[0] == '#' {
@@ -37,7 +34,7 @@ func Read(path string) ([]Mutant, error) {
 		}
 		if head, ok := strings.CutPrefix(line, "@@ "); ok {
 			in, name, named := strings.Cut(head, ": ")
-			isOrphan := !named && len(mutants) == 0 // a further change, with no mutant to add it to
+			isOrphan := !named && len(mutants) == 0
 			if dir == "" || isOrphan {
 				return nil, fmt.Errorf("%s:%d: want a directory before, and \"@@ function: what goes wrong\"", path, i+1)
 			}
@@ -55,7 +52,6 @@ func Read(path string) ([]Mutant, error) {
 	return mutants, nil
 }
 
-// addChange appends a named change as a new mutant, and any other change to the last mutant. It also returns the stored change.
 func addChange(mutants []Mutant, change Mutant, named bool) (_ []Mutant, stored *Mutant) {
 	if named {
 		mutants = append(mutants, change)
@@ -66,7 +62,6 @@ func addChange(mutants []Mutant, change Mutant, named bool) (_ []Mutant, stored 
 	return mutants, &last.Also[len(last.Also)-1]
 }
 
-// addCode adds a line to the old code, the new code or both, as its marker says.
 func (m *Mutant) addCode(marker byte, text string) {
 	if marker != '+' {
 		m.Code += text + "\n"

@@ -9,12 +9,9 @@ import (
 	"strings"
 )
 
-// This file compares the syntax of a mutant (a deliberate bug) with the source, and tolerates renames. While it compares, it records
-// which name in the source each name of the mutant stands for. rename then writes the mutant's new code with the source's names.
-
 // names maps the names in a mutant's code to the names at one location of the source.
 type names struct {
-	imports   map[string]bool   // the names of the packages that the source file imports
+	imports   map[string]bool
 	all, same int               // how many names were compared, and how many were unchanged (ignoring case)
 	now       map[string]string // the source's name for each of the mutant's; keys of fields and methods begin with "."
 }
@@ -22,11 +19,9 @@ type names struct {
 // ambiguous marks a name of the mutant that matches different names of the source.
 const ambiguous = " "
 
-// note records that a name of the mutant stands for a name of the source. role is "." for a field or method, and otherwise empty, so that
-// a field and a variable of the same name are mapped separately.
-//
-// The name counts as unchanged if mutantName equals comparedName. That is usually sourceName. The two differ if code has moved between
-// packages: when the mutant's Hold has become shard.Hold, sourceName is "shard.Hold" and comparedName is "Hold".
+// note records that a name of the mutant stands for sourceName. role is "." for a field or method, which is mapped apart from a
+// variable of the same name. comparedName decides whether the name is unchanged: for Hold that has become shard.Hold, it is
+// "Hold".
 func (m *names) note(role, mutantName, sourceName, comparedName string) {
 	m.all++
 	if strings.EqualFold(mutantName, comparedName) {
@@ -41,7 +36,6 @@ func (m *names) note(role, mutantName, sourceName, comparedName string) {
 	m.now[role+mutantName] = sourceName
 }
 
-// matches reports whether a mutant's code has the same form as the source, with any names.
 func (m *names) matches(code, src ast.Node) bool {
 	code, src = withoutParens(code), withoutParens(src)
 	switch c := code.(type) {
@@ -70,7 +64,6 @@ func (m *names) matches(code, src ast.Node) bool {
 	return reflect.TypeOf(code) == reflect.TypeOf(src) && m.fields(reflect.ValueOf(code).Elem(), reflect.ValueOf(src).Elem())
 }
 
-// withoutParens removes parentheses.
 func withoutParens(n ast.Node) ast.Node {
 	for {
 		p, ok := n.(*ast.ParenExpr)
@@ -81,8 +74,7 @@ func withoutParens(n ast.Node) ast.Node {
 	}
 }
 
-// ident matches a name of the mutant with a name of the source, which may be qualified by a package. Predeclared identifiers match only
-// themselves.
+// ident matches a name with one of the source, which may be qualified by a package. Predeclared identifiers match only themselves.
 func (m *names) ident(role string, code *ast.Ident, src ast.Node) bool {
 	switch s := src.(type) {
 	case *ast.Ident:
@@ -110,7 +102,6 @@ var (
 	nodeType = reflect.TypeFor[ast.Node]()
 )
 
-// fields compares two nodes of the same type, without positions and comments.
 func (m *names) fields(a, b reflect.Value) bool {
 	for i := range a.NumField() {
 		if !m.fieldMatches(a.Type().Field(i), a.Field(i), b.Field(i)) {
@@ -120,17 +111,16 @@ func (m *names) fields(a, b reflect.Value) bool {
 	return true
 }
 
-// fieldMatches compares x and y, the values of the field f in two nodes.
 func (m *names) fieldMatches(f reflect.StructField, x, y reflect.Value) bool {
 	switch {
 	case f.Type == posType:
-		// Positions are ignored, except for two whose presence means something: the dots in f(x...), and the = of an alias.
+		// Only two positions mean something: the dots in f(x...), and the = of an alias.
 		if f.Name == "Ellipsis" || f.Name == "Assign" {
 			return (x.Int() > 0) == (y.Int() > 0)
 		}
 		return true
 	case f.Type == reflect.TypeFor[*ast.CommentGroup]():
-		return true // comments are ignored
+		return true
 	case f.Type.Kind() == reflect.Slice:
 		return m.listMatches(x, y)
 	case f.Type.Implements(nodeType):
@@ -142,7 +132,6 @@ func (m *names) fieldMatches(f reflect.StructField, x, y reflect.Value) bool {
 	return x.Equal(y)
 }
 
-// listMatches compares two slices of nodes, element by element.
 func (m *names) listMatches(x, y reflect.Value) bool {
 	if x.Len() != y.Len() {
 		return false
@@ -155,13 +144,12 @@ func (m *names) listMatches(x, y reflect.Value) bool {
 	return true
 }
 
-// rename returns the text of c, the mutant's parsed new code, with the source's present names.
+// rename returns the mutant's new code with the source's present names.
 func (m *names) rename(c *code) (string, error) {
 	var edits []edit
 	var wrong error
 
-	// put replaces the name between two positions by the source's name. It looks the keys up in m.now in turn, uses the first that is
-	// known, and reports whether there was one.
+	// put replaces a name by that of the first known key, and reports whether there was one.
 	put := func(from, to token.Pos, name string, keys ...string) bool {
 		for _, key := range keys {
 			now, ok := m.now[key]
@@ -177,7 +165,7 @@ func (m *names) rename(c *code) (string, error) {
 		return false
 	}
 
-	// Visit every name. A selector is first tried as a whole, as a qualified name. The key in a literal may be a field or a variable.
+	// A selector is first tried as a qualified name. The key in a literal may be a field or a variable.
 	var visit func(n ast.Node) bool
 	visit = func(n ast.Node) bool {
 		switch n := n.(type) {

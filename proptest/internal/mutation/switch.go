@@ -8,20 +8,14 @@ import (
 	"path/filepath"
 )
 
-// This file compiles many mutants, which are deliberate bugs, into one binary. An environment variable then switches one of them on,
-// which saves a build for each.
-
-// Switch is the environment variable that names the active mutant, in a program that was built with ApplySwitched.
+// Switch is the environment variable that names the active mutant of ApplySwitched.
 const Switch = "USHER_MUTANT"
 
 // ErrNotSwitchable means that a mutant needs a build of its own.
 var ErrNotSwitchable = errors.New("only functions and variables can be switched, with one change each")
 
-// ApplySwitched returns the changed files by absolute path. They contain all the mutants, but a mutant is active only if the environment
-// variable Switch is set to its name.
-//
-// A mutated function gets a copy of its body with the bug in it, and runs that copy if the mutant is active. A mutated variable gets its
-// wrong value in an init function.
+// ApplySwitched is like Apply, but a mutant is active only if Switch names it, which saves a build for each. A function gets a
+// mutated copy of its body, and a variable gets its wrong value in an init function.
 func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	// Both maps are keyed by path, since a file is read again for each directory that mutants name.
 	files := map[string]*file{}
@@ -43,7 +37,6 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 		}
 	}
 
-	// Insert the copies, and give each changed package the variable activeMutant.
 	changed := map[string][]byte{}
 	for path, f := range files {
 		changed[path], _ = apply(f.text, edits[path]) // insertions cannot overlap
@@ -53,24 +46,19 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	return changed, nil
 }
 
-// switched returns the edit that inserts a changed copy of a function's body or a variable's value. match holds the declaration (in)
-// and the mutant's edit of it, and name is the mutant's name.
 func (m *Module) switched(match location, name string) edit {
 	span := func(n ast.Node) (from, to int) { return m.set.Position(n.Pos()).Offset, m.set.Position(n.End()).Offset }
 	text := match.file.text
 
-	// changed returns the source text of a node, with the mutant's edit applied.
 	changed := func(n ast.Node) string {
 		from, to := span(n)
 		return string(text[from:match.edit.from]) + match.edit.text + string(text[match.edit.to:to])
 	}
 
-	// A variable is assigned again in an init function.
 	if v, ok := match.in.node.(*ast.ValueSpec); ok {
 		return edit{len(text), len(text), fmt.Sprintf("func init() { if activeMutant == %q { %s = %s } }\n", name, match.in.name, changed(v.Values[0]))}
 	}
 
-	// A function gets a first statement that runs the changed body as a closure, and returns its results.
 	f := match.in.node.(*ast.FuncDecl)
 	from, _ := span(f.Body)
 	_, paramsEnd := span(f.Type.Params)
