@@ -131,7 +131,7 @@ func (r *panicRun) wantBookings(n *process.Node) {
 
 // follow runs the command under a heading of the manual, for this panic. It returns the output, and the output in the manual.
 func (r *panicRun) follow(heading string, p *engine.GroupPanic) (got, want string, err error) {
-	page, err := os.ReadFile("../../docs/operations/panics.md")
+	page, err := os.ReadFile("../../docs/operations/troubleshooting.md")
 	if err != nil {
 		r.t.Fatal(err)
 	}
