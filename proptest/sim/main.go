@@ -1,11 +1,59 @@
-// Sim runs whole clusters in a deterministic simulator: real engines, clients and faults, on virtual time, replayed from a seed.
+// Sim runs whole clusters in a deterministic simulator: real engines, clients, a payment provider, a gateway and faults, on virtual
+// time. A seed decides the configuration, the faults and the order of goroutines, so a failure replays exactly. It needs Linux.
 //
-//	go run ./proptest/sim 17                 one seed
-//	go run ./proptest/sim 1-500              a range of seeds
-//	go run ./proptest/sim outage.sim         a script
+//	go run ./proptest/sim 1-500                            # a range of seeds
+//	go run ./proptest/sim -trace 17                        # one seed, with every call
+//	go run ./proptest/sim proptest/sim/testdata/scripts    # the regressions
 //
-// It builds the program internal/world with an overlay of Go's runtime, and starts that once for each run. It needs Linux.
-// docs/internals/simulator.md explains the simulator.
+// Usher's code runs unchanged, in internal/world. An overlay of Go's standard library gives the runtime one seeded run queue, and
+// sends connections and file writes to a simulated kernel. The first run compiles that library, which takes a few minutes.
+//
+// # What it checks
+//
+// A seed draws 3 to 5 nodes, half of the kinds of faults, and some of the features in [plan.Plan]. Clients retry with the same
+// idempotency key until they have a final response. At most one node at a time has corrupt or lost data, since Raft promises nothing
+// beyond a minority. Each feature has checks in its file of internal/world. The main ones are:
+//
+//   - Each seat's history is linearizable, and no rejection or linearizable read is stale.
+//   - Every node ends with exactly the acknowledged writes, and replicas have equal digests.
+//   - The provider has kept exactly the price of the booked tickets, and no view shows a part of a booking.
+//   - Every moment of the backup outside its reported gaps restores to a consistent cut.
+//   - Every node sells again 15 s after the last fault, or 25 s with erasures.
+//   - No node stops without a reason, no call hangs, and no client gets an unexpected error.
+//
+// A search of 200 runs or more also fails if it never reaches one of [plan.RarePaths].
+//
+// # When a run fails
+//
+// The report has the command that replays the run, and a script with fewer faults that still fails. A seed replays only with the
+// same commit and Go release, so keep a bug as a script in testdata/scripts. [plan.Parse] has the syntax. A line "# Kills: NAME" names
+// a mutant in testdata/mutants.diff that brings the bug back. With -mutants, the script must fail with that mutant in one of its
+// -variants.
+//
+// # What it cannot see
+//
+//   - Data races and overload. One goroutine runs at a time, and computation takes no virtual time.
+//   - cmd/usher, signals, raw sockets, peer TLS, Stripe and browsers. Most clients call the engine, and so bypass the routes' permissions.
+//   - Upgrades, backup files, and days that pass while a cluster runs.
+//   - Real kernels and disks. TCP has no backoff here, a sector is written whole or not at all, and a disk never lies about an fsync.
+//   - Some features: imports, reissues, disputes, counter sales, exports, changes of holds, prices and charts, exchanges of package
+//     tickets, the vouchers and fees of spans, staff and sessions, venue webhooks, the automatic pace, bookings under a guarantee,
+//     and isolated copies.
+//
+// The models, the engine's tests and proptest/cluster cover most of these.
+//
+// # When a new Go release breaks it
+//
+// Only the simulator uses the overlay. Until it is fixed, run it with an older Go in a directory of its own. A toolchain that
+// GOTOOLCHAIN has downloaded does not work, because Go overlays no file in its module cache.
+//
+//   - If a patch does not apply, or the runtime does not compile, find where the function's work has moved. The comments in overlay.go
+//     say what each patch must achieve.
+//   - A "crash" after three minutes means that virtual time has stopped, or that a goroutine spins.
+//   - A failure of "determinism" means that something depends on addresses, the collector or real time, such as a select with two timers
+//     that expire together. Run the seed with -trace -twice, and find the first line that differs.
+//
+// Afterwards, "-twice 1-50" and ".ci/run sim_seeds sim_mutants" must pass.
 package main
 
 import (
@@ -33,11 +81,10 @@ var (
 	mutants  = flag.String("mutants", "", "check that each mutant whose name matches this regular expression fails one of the runs")
 )
 
-// job is one run of the simulator. Its plan holds the cluster's settings, the workloads and the faults.
 type job struct {
-	name  string // the seed or the file name that the plan comes from
+	name  string // the seed or the file name
 	plan  plan.Plan
-	kills []string // the mutants (deliberate bugs) that this script must detect
+	kills []string // the mutants that this script must detect
 }
 
 func main() {
@@ -56,7 +103,6 @@ func main() {
 	}
 }
 
-// simulate builds the simulation's binary, and runs the jobs that the arguments name.
 func simulate(args []string) error {
 	var jobs []job
 	for _, arg := range args {
@@ -88,7 +134,7 @@ func simulate(args []string) error {
 // maxSeeds limits a range of seeds. That many runs take weeks of CPU time.
 const maxSeeds = 1_000_000
 
-// parseArgument returns the jobs of a seed, a range of seeds, a script, or a directory of scripts.
+// parseArgument accepts a seed, a range of seeds, a script, or a directory of scripts.
 func parseArgument(arg string) (jobs []job, err error) {
 	from, to, isRange := strings.Cut(arg, "-")
 	if !isRange {
@@ -108,10 +154,8 @@ func parseArgument(arg string) (jobs []job, err error) {
 	return jobs, nil
 }
 
-// readScripts returns the jobs of a script, or of all scripts in a directory. Each script gets one job for each of its variants,
-// with consecutive seeds.
 func readScripts(path string) (jobs []job, err error) {
-	files, _ := filepath.Glob(filepath.Join(path, "*.sim")) // if it is no valid pattern, it is read as a file
+	files, _ := filepath.Glob(filepath.Join(path, "*.sim")) // an invalid pattern is read as a file
 	if len(files) == 0 {
 		files = []string{path}
 	}
