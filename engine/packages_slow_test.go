@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-// directoryHeader begins the Raft connections of group 0: see "Peer protocol" in docs/internals/formats.md.
+// directoryHeader begins the Raft connections of group 0: see raftfsm/internal/peer/header.go.
 const directoryHeader = "USHR\x02\x01\x00\x00"
 
 // openBehindProxies is openCluster with one group, and with a proxy through which the other nodes reach each node.

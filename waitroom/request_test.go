@@ -44,7 +44,7 @@ func addRequests(t testing.TB, rs *Rooms) {
 	}
 }
 
-// The bytes are the example in docs/internals/formats.md.
+// Logs and snapshots store these bytes.
 func TestPackedRequestKeepsItsLayout(t *testing.T) {
 	if p := fullRequest.Pack(); hex.EncodeToString(p[:]) != "1f4d8130fc21436fa861" || p.Unpack() != fullRequest {
 		t.Errorf("it is packed as %x, and unpacked as %+v", p, p.Unpack())
