@@ -14,7 +14,7 @@ type FieldError struct {
 	Subcode Subcode // empty for most
 }
 
-// Subcode says which rule a well-formed request has broken, so that an application need not read the text of the error.
+// Subcode names the rule that a well-formed request has broken.
 type Subcode string
 
 // The subcodes.

@@ -2,7 +2,7 @@ package ledger
 
 import "github.com/usherhq/usher/engine/payment"
 
-// TenderCorrection is a request to correct the method of a payment at the counter, if staff have recorded the wrong one.
+// TenderCorrection corrects the recorded method of a payment at the counter.
 type TenderCorrection struct {
 	BookingID      string
 	Method         string // "cash" or "card"
@@ -10,7 +10,7 @@ type TenderCorrection struct {
 	IdempotencyKey string
 }
 
-// KeptRefund is a request to refund money that was kept when tickets were cancelled.
+// KeptRefund asks to refund money that a cancellation kept.
 type KeptRefund struct {
 	BookingID      string
 	Amount         *payment.Money // nil: all of Ledger.Kept

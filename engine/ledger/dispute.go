@@ -7,9 +7,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Dispute is a chargeback: the buyer's bank takes a payment back. While the dispute is open, the payment's refunds wait. If the
-// organizer wins, the refunds are sent. If the organizer loses, the buyer already has the disputed amount, which counts in place of
-// the refunds.
+// Dispute is a chargeback. While it is open, the payment's refunds wait. If the organizer wins, they are sent. If the organizer
+// loses, the disputed amount counts in their place.
 type Dispute struct {
 	DisputeID     string                `json:"dispute_id"` // the provider's id; unique for the payment
 	EventID       string                `json:"event_id"`
@@ -29,8 +28,8 @@ type Dispute struct {
 type DisputeRequest struct {
 	BookingID, DisputeID string // DisputeID is 1–128 printable ASCII characters; use the provider's id
 	Status               payment.DisputeStatus
-	// PaymentID says which of the booking's payments is disputed, since a move to other seats can add an extra payment. Empty means the
-	// payment that the dispute was recorded for before, or else the sale's payment.
+	// PaymentID names the disputed payment, since a move can add one. Empty means the payment that the dispute was recorded for
+	// before, or else the sale's.
 	PaymentID      string
 	Amount         *payment.Money // nil: as recorded before, or else the whole payment
 	Reason         string         // up to 255 bytes; empty: as recorded before
@@ -50,7 +49,6 @@ type DisputeQuery struct {
 type DisputePage struct {
 	Items []Dispute `json:"items"`
 	Next  string    `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group (a set of events with one Raft log) has stopped on this node: see
-	// engine.ErrHalted.
+	// Incomplete means that items may be missing, because a group has stopped on this node: see engine.ErrHalted.
 	Incomplete bool `json:"incomplete,omitempty"`
 }

@@ -1,5 +1,6 @@
-// Package ledger has the types of a booking's ledger: what was paid, refunded and kept, when, by which method and through
-// which seller, and which payments are disputed. See engine.Booking.
+// Package ledger has the types of a booking's ledger: what was paid, refunded, kept and disputed. See engine.Booking.
+//
+// A move changes a booking's seats or ticket types, and an exchange is a move to another night of the series.
 package ledger
 
 import (
@@ -10,10 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// A booking may cover several events, and each entry belongs to one of them. An event's entries are its share of the ledger. A move
-// changes a booking's seats or ticket types, and an exchange is a move to another event, or night, of the same series.
-
-// Ledger lists the money of one booking. Its totals follow from its entries, and are in minor units of Currency.
+// Ledger lists a booking's money. Its totals follow from its entries, in minor units of Currency.
 type Ledger struct {
 	Currency    string  `json:"currency"`
 	Paid        int64   `json:"paid"`
@@ -25,21 +23,21 @@ type Ledger struct {
 	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
 	Entries     []Entry `json:"entries"`              // the oldest first
 
-	// Refunds breaks down the refunds that are not Owed by how far they have come.
+	// Refunds divides the refunds that are not Owed by state.
 	Refunds Refunds `json:"refunds,omitzero"`
 
 	// Balance says what Net was paid for. It is nil in the share of one event of several.
 	Balance *Balance `json:"balance,omitempty"`
 
-	// Transferred matters only in one event's share of a ledger. When a ticket is exchanged for another night, its money moves with it.
-	// Transferred is the money that has moved to this event, less the money that has moved away. It is 0 for a whole booking.
+	// Transferred is the money that has moved to this event with exchanged tickets, less the money that has moved away. It is 0
+	// for a whole booking.
 	Transferred int64 `json:"transferred,omitempty"`
 
-	// ForResaleByEvent breaks ForResale down by event id, for OfEvent. It is nil for a booking of one event.
+	// ForResaleByEvent divides ForResale by event id. It is nil for a booking of one event.
 	ForResaleByEvent map[string]int64 `json:"-"`
 	// Tax is the tax in Net; nil if no entry has any.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
-	// Terms has an element for each event with a voucher or fees per booking. Only the ledger of a whole booking has it.
+	// Terms has an element for each event with a voucher or fees per booking. An event's share lacks it.
 	Terms []Terms `json:"-"`
 }
 
@@ -54,7 +52,7 @@ type Balance struct {
 	Other int64 `json:"other"`
 }
 
-// Terms holds the facts about one event's share of a booking that its entries do not show.
+// Terms holds what the entries of one event's share do not show.
 type Terms struct {
 	EventID     string
 	Voucher     string // the code that the tickets were sold with, even if they were exchanged from another night
@@ -73,7 +71,7 @@ func (l *Ledger) TermsOf(eventID string) Terms {
 	return sum
 }
 
-// Entry is one movement of money in a ledger. A booking over several events has entries for each event's share.
+// Entry is one movement of money. It belongs to one of the booking's events, whose entries are its share of the ledger.
 type Entry struct {
 	Type      Type      `json:"type"`
 	Reason    Reason    `json:"reason,omitempty"` // empty if it was not recorded
@@ -87,12 +85,11 @@ type Entry struct {
 	Voucher   string    `json:"voucher,omitempty"`    // of the sale: the code that was used
 	PaidOutAt time.Time `json:"paid_out_at,omitzero"` // of a refund that was made without a provider
 	PaidOutBy string    `json:"paid_out_by,omitempty"`
-	// PaidOutWith is "cash" or "card" if whoever paid the refund out has said so. Otherwise it was paid out by Method.
+	// PaidOutWith is "cash" or "card" if that was stated. Otherwise the refund was paid out by Method.
 	PaidOutWith string `json:"paid_out_with,omitempty"`
 	// Tax is the tax in Amount; nil if its payment has none. A move to another rate has negative values for the old one.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
-	// Refused marks a pending refund that the provider keeps refusing, or that has failed. The money is not on its way, and staff
-	// must pay it another way.
+	// Refused marks a pending refund that has failed or that the provider keeps refusing. Staff must pay it another way.
 	Refused bool `json:"refused,omitempty"`
 }
 
@@ -108,7 +105,7 @@ const (
 	ChargebackReversal Type = "chargeback_reversal"
 	TaxAdjustment      Type = "tax_adjustment" // the tax of a payment has changed, but not its money. Its Amount is 0
 
-	// An exchange for another night moves money between the shares of two events. The buyer neither pays it nor gets it.
+	// An exchange moves money between two events' shares. The buyer neither pays nor gets it.
 	TransferOut Type = "transfer_out"
 	TransferIn  Type = "transfer_in"
 )
@@ -124,8 +121,8 @@ const (
 	Resale       Reason = "resale"
 	Waived       Reason = "waived" // staff have refunded money that was kept
 
-	// Repayment marks a pair of tax adjustments that cancel out. A surcharge was refunded with other tax than it had collected, and the
-	// pair moves the difference to the sale. So no payment method and no seller keeps tax of money that has gone back.
+	// Repayment marks a pair of tax adjustments that cancel out. If a surcharge is refunded with other tax than it collected,
+	// they move the difference to the sale, so that no method or seller keeps tax of refunded money.
 	Repayment Reason = "repayment"
 )
 
@@ -147,7 +144,7 @@ func New(currency string, entries []Entry) *Ledger {
 		l.add(&entries[i])
 	}
 	if l.Tax != nil {
-		l.Tax.AddUntaxed(l.Net - l.Tax.Gross) // the money of the entries without tax, so that the breakdown adds up to Net
+		l.Tax.AddUntaxed(l.Net - l.Tax.Gross) // so that the breakdown adds up to Net
 	}
 	return l
 }
@@ -163,7 +160,6 @@ func (e *Entry) Sign() int64 {
 	return 1
 }
 
-// add includes an entry in the ledger's totals.
 func (l *Ledger) add(e *Entry) {
 	if e.Tax != nil {
 		if l.Tax == nil {

@@ -16,7 +16,7 @@ type MismatchQuery struct {
 type MismatchPage struct {
 	Items    []Mismatch `json:"items"`
 	Compared int        `json:"compared"` // how many payments were compared
-	// Unsupported lists the payment methods that were skipped because their providers do not implement [payment.Lister].
+	// Unsupported lists the methods that were skipped for lack of a [payment.Lister].
 	Unsupported []string `json:"unsupported,omitempty"`
 	Next        string   `json:"next,omitempty"` // empty on the last page
 }

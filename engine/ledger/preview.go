@@ -10,7 +10,7 @@ type Preview struct {
 	Due      int64  `json:"due"`                // what the buyer would have to pay
 	Refund   int64  `json:"refund"`
 	Kept     int64  `json:"kept"`
-	// Covered is money that the buyer already has back through a chargeback. It is not included in Refund or Kept.
+	// Covered is what a chargeback has already returned. Refund and Kept exclude it.
 	Covered int64 `json:"covered,omitempty"`
 	// Fees is the part of Refund, Covered and Kept that was paid as fees. Only a cancellation has it.
 	Fees int64 `json:"fees"`
@@ -31,9 +31,9 @@ type PaymentRefund struct {
 	Method    string `json:"method"`
 	PaymentID string `json:"payment_id,omitempty"`
 	Amount    int64  `json:"amount"`
-	// ByHand means that no provider has the money, so staff, the shop or the system that sold the booking must pay it out.
+	// ByHand means that no provider has the money: staff, the shop or the selling system must pay it out.
 	ByHand bool `json:"by_hand"`
-	// OnHold means that the payment has an open dispute. Nothing is refunded or owed until that is decided.
+	// OnHold means that nothing is refunded or owed until the payment's dispute is decided.
 	OnHold bool `json:"on_hold,omitempty"`
 }
 

@@ -1,13 +1,12 @@
 package ledger
 
-// Refunds divides a ledger's refunds by how far they have come. Together with the ledger's Owed, they add up to its Refunded.
+// Refunds divides a ledger's refunds by state. With Owed, they add up to Refunded.
 type Refunds struct {
 	Succeeded int64 `json:"succeeded,omitempty"` // a provider has refunded it, or staff have paid it out
 	Pending   int64 `json:"pending,omitempty"`   // it waits for the provider, or for the outcome of a dispute
 	Refused   int64 `json:"refused,omitempty"`   // the provider keeps refusing it
 }
 
-// add counts the entry of a refund.
 func (r *Refunds) add(e *Entry) {
 	switch {
 	case e.State == Succeeded:

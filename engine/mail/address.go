@@ -22,7 +22,7 @@ func ParseAddress(text string) (address string, ok bool) {
 	typed = strings.ToLower(strings.TrimSuffix(typed, "."))
 	domain, err := idna.Lookup.ToASCII(typed)
 	readable, _ := idna.Lookup.ToUnicode(domain)
-	isRespelled := typed != domain && typed != readable // IDNA has mapped some of its characters to others
+	isRespelled := typed != domain && typed != readable // IDNA has mapped some characters
 	if err != nil || isRespelled {
 		return "", false
 	}

@@ -42,7 +42,7 @@ type OrderSearch struct {
 	Language string // optional
 }
 
-// Failed is a dead-lettered message: one whose delivery has failed, and that is listed for staff.
+// Failed is a dead-lettered message, which is listed for staff.
 type Failed struct {
 	EventID   string    `json:"event_id"`
 	BookingID string    `json:"booking_id,omitempty"` // empty for an offer from the waiting list
@@ -61,6 +61,6 @@ type FailedQuery struct {
 type FailedPage struct {
 	Items []Failed `json:"items"`
 	Next  string   `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group (a set of events with one Raft log) has stopped on this node.
+	// Incomplete means that items may be missing, because a group has stopped on this node.
 	Incomplete bool `json:"incomplete,omitempty"`
 }

@@ -1,5 +1,5 @@
-// Package mail defines the messages that an engine sends to buyers and staff. The engine decides what to say and when. A [Sender]
-// writes the text and delivers it: package transport/mailer has one for SMTP, or implement your own.
+// Package mail defines the messages that an engine sends to buyers and staff. A [Sender] writes the text and delivers it. Package
+// transport/mailer has one for SMTP.
 package mail
 
 import (
@@ -17,7 +17,7 @@ import (
 // ErrOff means that the engine has no Sender.
 var ErrOff = errors.New("usher: this server sends no mail")
 
-// Sender delivers messages. Send is called from several goroutines at once, and must return when ctx ends.
+// Sender delivers messages. Send is called concurrently, and must return when ctx ends.
 type Sender interface {
 	// Send returns nil once a mail server has accepted the message, and a *RejectedError if the message or its recipient is at
 	// fault. Any other error means that the server is down or misconfigured, and makes all messages wait. Errors are logged, so
@@ -27,7 +27,7 @@ type Sender interface {
 
 // RejectedError means that the mail server works, but does not accept one message.
 type RejectedError struct {
-	// Code is the SMTP reply code. After one from 400 to 499, the message is retried.
+	// Code is the SMTP reply code. After a 4xx, the message is retried.
 	Code int
 	// Reason is for the log.
 	Reason string
@@ -59,13 +59,13 @@ const (
 	StaffSignIn    Kind = "staff_sign_in"   // has Name, Link and ExpiresAt, and no Venue
 )
 
-// Message is one message to one person. Its texts come from buyers and organizers, so a Sender must escape them. Which fields are
-// set depends on its Kind.
+// Message is one message to one person. Its Kind decides which fields are set. A Sender must escape its texts, which come from
+// buyers and organizers.
 type Message struct {
-	// ID is made of letters and digits. A message that is sent again after a failure has the same one.
+	// ID has only letters and digits, and stays the same on a retry.
 	ID   string
 	Kind Kind
-	// To is the recipient's address as they have typed it. It may be malformed, and must never be read as a list.
+	// To is the recipient's address as typed. It may be malformed, and must never be read as a list.
 	To       string
 	Name     string // of the recipient; may be empty
 	Language string // a BCP 47 tag; empty: that of Venue, or else English
@@ -74,23 +74,22 @@ type Message struct {
 
 	// Orders is set in the messages about bookings.
 	Orders []Order
-	// ZoneCorrected is for a message of the kind Tickets. It means that the tickets are sent again because staff have corrected an
-	// event's time zone. The event's local date and time have not changed.
+	// ZoneCorrected, for the kind Tickets, means that they are sent again because staff have corrected an event's time zone. Its
+	// local date and time have not changed.
 	ZoneCorrected bool
 
-	// The remaining fields are for the other messages: an offer of seats from the waiting list, an admission by a waiting room, a
-	// renewal (seats held for last season's subscriber), and a code or link to sign in.
+	// The remaining fields are for offers from the waiting list, admissions, renewals, and codes or links to sign in.
 	Event    *Event // of the offer, the admission or the code
 	Quantity int    // tickets in the offer
 	Code     string // what a guest types to confirm their address
 	// Link is the token that opens the offer or the admission, or that signs in. A shop's buyer gets none.
 	Link      string
 	ExpiresAt time.Time
-	// TypesDropped means that some ticket types were not available for the offer, so those tickets have the standard price.
+	// TypesDropped means that some offered tickets have the standard price, because their types were unavailable.
 	TypesDropped bool
 	// Amount is the price of what an admission holds; nil: it holds nothing, or the event has no prices.
 	Amount *payment.Money
-	// NoHoldReason says why an admission holds no seats although the buyer has requested some. It is an engine.NoHoldReason.
+	// NoHoldReason is the engine.NoHoldReason for which an admission holds no requested seats.
 	NoHoldReason string
 	Guaranteed   int     // how many places the waiting room keeps for an admitted buyer, without a hold
 	Package      Package // of a renewal
@@ -113,11 +112,10 @@ type Order struct {
 	// Sequence counts the earlier messages about the order, so that calendars can replace their entries.
 	Sequence int
 	Package  Package
-	// Passes lists the passes of a package or a span, with their ids in TicketID. A pass is one code for the same seat on every
-	// event, or night, of the order.
+	// Passes lists the passes of a package or a span, with their ids in TicketID.
 	Passes []Ticket
-	// IsSpan means that the order was sold as consecutive events, such as a stay or a journey. After a change, Events also has the
-	// nights that have ended, and is not sorted by date.
+	// IsSpan means that the order was sold as a span, such as a stay. After a change, Events also has the nights that have ended,
+	// and is not sorted by date.
 	IsSpan bool
 	// CalendarIDs is for a span. It has the id of a calendar entry for each of Runs, and then those of earlier messages' entries that are
 	// to be cancelled. An id is SpanEntry or that of an event.
@@ -171,7 +169,7 @@ func (o *Order) Runs() (runs [][]Event) {
 	return runs
 }
 
-// Refunds divides Order.Refunded by how far the money has come. An amount of 0 is nil.
+// Refunds divides Order.Refunded by state. An amount of 0 is nil.
 type Refunds struct {
 	Made      *payment.Money // by a provider, or paid out by staff
 	Requested *payment.Money // the provider has yet to make it, and may still refuse
@@ -200,10 +198,9 @@ type Event struct {
 
 	ForResale         int  // its share of Order.ForResale
 	Resold, Exchanged bool // why it has no tickets, if they were not cancelled
-	// Unchanged is for an order with several events. It means that the message is about a change to the other events, and not
-	// to this one. The order's passes have not changed either.
+	// Unchanged means that the message is about a change to the order's other events. Its passes have not changed either.
 	Unchanged bool
-	// AfterGap is for a span. It means that the order has an earlier event, but has never had the one just before this in the series.
+	// AfterGap means that a span has an earlier event, but never had the one just before this in the series.
 	AfterGap bool
 }
 

@@ -1,7 +1,7 @@
 // Package onsale defines the live numbers of one event's sale, which boxoffice.Office.OnSale returns, and its [Summary].
 //
-// All but [Latency] and [Line] come from the replicated state, so they are the same on every node, also after a restart. To get a
-// rate, take two readings, and divide the difference of a count by the difference of ServerTime.
+// All but [Latency] and [Line] come from the replicated state, so they are the same on every node, also after a restart. For a
+// rate, divide the difference between two readings by that of ServerTime.
 package onsale
 
 import "time"
@@ -14,7 +14,7 @@ type Figures struct {
 	Places     Places     `json:"places"`
 	Categories []Category `json:"categories"` // those that have places, in chart order
 
-	// Bookings counts all that were ever made, including imported ones and those that were cancelled since.
+	// Bookings counts all ever made, including imported and cancelled ones.
 	Bookings           int `json:"bookings"`
 	BookingsLastMinute int `json:"bookings_last_minute"` // in the last 60 s
 
@@ -50,8 +50,8 @@ type Checkouts struct {
 	Failed   int       `json:"failed"`   // payments that it has rejected as invalid, cancelled, or could not capture
 }
 
-// Latency is the time from a claim's arrival at the leader to its result. The leader measures it on a sample of the claims for all
-// events in the event's Raft group, since those wait for each other. It does not include the network or the HTTP server.
+// Latency is the time from a claim's arrival at the leader to its result, without the network or the HTTP server. It is sampled
+// over all events of the group, since their claims wait for each other.
 type Latency struct {
 	P99MS         float64 `json:"p99_ms"` // the 99th percentile, in milliseconds
 	WindowSeconds int     `json:"window_seconds"`

@@ -1,7 +1,6 @@
 package onsale
 
-// Requests sums up the seats that the people in a waiting room have asked for in advance. It covers both the lobby, where people
-// wait before the opening, and the line.
+// Requests sums up the requests of the people in a waiting room, both in the lobby before the opening and in the line.
 type Requests struct {
 	People   int            `json:"people"`   // including those without a request
 	Requests int            `json:"requests"` // the sum over Items

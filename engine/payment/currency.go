@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// decimals maps each current currency to its number of decimal places, as in ISO 4217's list published on 17 September 2026.
-// CLDR's numbers in golang.org/x/text cannot replace it: they follow how people write amounts, with no decimals for rupiah or
-// Iraqi dinar. transport/web/static/event/money.js has the same table.
+// decimals follows ISO 4217's list of 17 September 2026. CLDR's numbers in golang.org/x/text cannot replace it: they follow how
+// people write amounts, with no decimals for rupiah or Iraqi dinar. transport/web/static/event/money.js has the same table.
 var decimals = func() map[string]int {
 	all := make(map[string]int, 165)
 	for n, codes := range map[int]string{
@@ -30,8 +29,7 @@ var decimals = func() map[string]int {
 	return all
 }()
 
-// Decimals returns the number of digits after the decimal point in an amount of the currency, or 2
-// if the code is unknown.
+// Decimals returns a currency's number of decimal places, or 2 if the code is unknown.
 func Decimals(currency string) int {
 	if n, ok := decimals[currency]; ok {
 		return n
@@ -57,8 +55,7 @@ func IsCurrency(code string) bool {
 	return ok
 }
 
-// String returns the amount as people write it, e.g. "45.00 EUR", "4500 JPY" or "4.500 KWD", and
-// the bare number if there is no currency.
+// String returns e.g. "45.00 EUR", "4500 JPY" or "4.500 KWD", and the bare number if there is no currency.
 func (m Money) String() string {
 	if m.Currency == "" {
 		return strconv.FormatInt(m.Amount, 10)
@@ -74,7 +71,6 @@ func (m Money) String() string {
 		return sign + string(digits) + " " + m.Currency
 	}
 
-	// Pad with zeros so that a digit precedes the decimal point, and insert the point.
 	for len(digits) <= decimals {
 		digits = slices.Insert(digits, 0, '0')
 	}

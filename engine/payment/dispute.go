@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// ErrDisputed means that a refund was rejected because the buyer has disputed the payment. It wraps ErrRejected. The buyer's bank has
-// returned the money already, so nobody must refund it in another way.
+// ErrDisputed is an ErrRejected for the refund of a disputed payment. The buyer's bank has returned the money, so nobody must
+// refund it another way.
 var ErrDisputed error = rejection("payment: the payment is disputed")
 
 // DisputeStatus is the state of a dispute.

@@ -1,13 +1,13 @@
-// Package payment defines what checkout needs from a payment provider. It includes two providers: [Sandbox], which
-// moves no money, and [External], for shops that collect payments themselves. The Stripe provider is in payment/stripe,
-// so that only applications that use it import it.
+// Package payment defines what checkout needs from a payment provider. It includes two providers: [Sandbox], which moves no
+// money, and [External], for shops that collect payments themselves. The Stripe provider is in payment/stripe, so that other
+// applications need not import it.
 //
 // # What checkout does with a provider
 //
-// Checkout authorizes the payment for a hold, books the seats in the Raft log, and only then captures the payment. A payment that is no
-// longer needed is voided, or refunded if it was captured. The node that leads the event's Raft log makes these calls. After a leader
-// change, another process may retry a call, while the first one is still in flight or long after it. A provider must then behave as
-// follows:
+// Checkout authorizes the payment for a hold, books the seats in the Raft log, and only then captures the payment. A payment that
+// is no longer needed is voided, or refunded if it was captured. The node that leads the event's Raft log makes these calls.
+// After a leader change, another process may retry a call, while the first one is still in flight or long after it. A provider
+// must then behave as follows:
 //
 //	call       finds the payment by            when the call is retried
 //	Authorize  Charge.Key                      the same payment in its current state, whatever that is
@@ -38,24 +38,21 @@
 //	*BusyError                                 the outcome is unknown        looks the payment up later
 //	anything else, also ctx's error            the outcome is unknown        looks the payment up
 //
-// A timeout, a broken connection or an internal error of the provider must therefore never be ErrRejected: checkout
-// would abandon an authorized payment. A decline is not an error.
+// A timeout, a broken connection or an internal error of the provider must therefore never be ErrRejected: checkout would abandon
+// an authorized payment. A decline is not an error.
 //
-// A provider must always report the true state of a payment, even after checkout has abandoned it. Checkout handles
-// late payments.
+// A provider must always report the true state of a payment, even after checkout has abandoned it. Checkout handles late payments.
 //
 // # Writing a provider
 //
-// Implement [Provider], test it with paymenttest.Run, and add it to engine.Config.Payments under
-// the name that buyers send as "method". Use Charge.Key and Call.Key as the idempotency keys of the
-// payment service. If the service has no such keys, derive a reference from Charge.Key and look for
-// a payment with that reference before you create one. Provider's example shows this.
+// Implement [Provider], test it with paymenttest.Run, and add it to engine.Config.Payments under the name that buyers send as
+// "method". Use Charge.Key and Call.Key as the idempotency keys of the payment service. If the service has no such keys, derive a
+// reference from Charge.Key and look for a payment with that reference before you create one. Provider's example shows this.
 //
-// Also implement [Notifier] if the service sends webhooks. A webhook makes checkout look the payment up immediately,
-// instead of at the next poll. Checkout works without webhooks, and ignores those without a valid signature. Package
-// signed verifies Standard Webhooks signatures.
+// Implement [Notifier] if the service sends webhooks. They are optional: a validly signed one only makes checkout look the
+// payment up before the next poll. Package signed verifies Standard Webhooks signatures.
 //
-// Implement [Limited] and [NoticeLister] if the service limits the rate of calls, [PriceChecker] if it cannot charge
-// every amount, [DisputeLister] if it has chargebacks, [RefundWatcher] if a refund may fail after it was made, and [Lister]
-// if it can list its payments.
+// Implement [Limited] and [NoticeLister] if the service limits the rate of calls, [PriceChecker] if it cannot charge every
+// amount, [DisputeLister] if it has chargebacks, [RefundWatcher] if a refund may fail after it was made, and [Lister] if it can
+// list its payments.
 package payment

@@ -26,19 +26,16 @@ var (
 	ErrKeyReused error = rejection("payment: the key was used for a different amount")
 )
 
-// NotDoneError reports that a call had no effect: it was never sent, or the provider did not process it, e.g. because
-// of a rate limit. The caller can retry it unchanged, without a Lookup first.
+// NotDoneError reports that a call had no effect, e.g. because of a rate limit. The caller can retry it unchanged, without a Lookup.
 type NotDoneError struct {
 	After time.Duration // how long the provider asks callers to back off; 0 if unspecified
 	Err   error         // why the call had no effect
 }
 
-// Error says why the call had no effect.
 func (e *NotDoneError) Error() string {
 	return fmt.Sprintf("payment: the call had no effect: %v", e.Err)
 }
 
-// Unwrap returns Err.
 func (e *NotDoneError) Unwrap() error { return e.Err }
 
 // BusyError reports that the outcome of a call is unknown, and that the provider asks callers to back off.
@@ -47,29 +44,24 @@ type BusyError struct {
 	Err   error
 }
 
-// Error says what happened, and how long to wait.
 func (e *BusyError) Error() string {
 	return fmt.Sprintf("%v; the provider asks for no further calls for %v", e.Err, e.After)
 }
 
-// Unwrap returns Err.
 func (e *BusyError) Unwrap() error { return e.Err }
 
-// RefundFailedError (a kind of ErrRejected) reports that a refund was issued and then failed, because the buyer's bank
-// bounced it or the provider could not send it. The shop still has the money, and its staff must refund the buyer some
-// other way. Checkout does not retry the refund.
+// RefundFailedError is an ErrRejected for a refund that was issued and then failed. The shop still has the money, and staff must
+// refund the buyer another way. Checkout does not retry.
 type RefundFailedError struct {
 	Refund string // the provider's id of the refund
 	Amount Money
 	Reason string // the provider's explanation, for operators
 }
 
-// Error names the refund, its amount and the reason.
 func (e *RefundFailedError) Error() string {
 	return fmt.Sprintf("payment: refund %s of %v failed: %s", e.Refund, e.Amount, e.Reason)
 }
 
-// Unwrap returns ErrRejected.
 func (e *RefundFailedError) Unwrap() error { return ErrRejected }
 
 // OptionError describes an invalid payment object. It wraps ErrBadOptions.
@@ -78,7 +70,6 @@ type OptionError struct {
 	Problem string // e.g. "must be an integer"
 }
 
-// Error names the field and the problem.
 func (e *OptionError) Error() string {
 	if e.Field == "" {
 		return fmt.Sprintf("%v: payment: %s", ErrBadOptions, e.Problem)
@@ -86,14 +77,10 @@ func (e *OptionError) Error() string {
 	return fmt.Sprintf("%v: payment.%s %s", ErrBadOptions, e.Field, e.Problem)
 }
 
-// Unwrap returns ErrBadOptions.
 func (e *OptionError) Unwrap() error { return ErrBadOptions }
 
-// rejection is an error that wraps ErrRejected.
 type rejection string
 
-// Error returns the text.
 func (r rejection) Error() string { return string(r) }
 
-// Unwrap returns ErrRejected.
 func (rejection) Unwrap() error { return ErrRejected }

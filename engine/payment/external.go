@@ -25,7 +25,7 @@ import (
 // the same reference as two payments; avoiding duplicates is up to the shop.
 type External struct {
 	notices noticeSecrets
-	counter string // the payment method's name if NewCounter made it, otherwise empty
+	counter string // the method's name if NewCounter made it
 }
 
 var (
@@ -36,8 +36,7 @@ var (
 // BelievesCaller implements Believer.
 func (x *External) BelievesCaller() {}
 
-// NewExternal returns a provider that accepts webhooks signed with one of secrets (at most two). Without secrets, it
-// rejects all webhooks.
+// NewExternal returns a provider that accepts webhooks signed with one of secrets (at most two). Without secrets, it rejects all.
 func NewExternal(secrets ...signed.Secret) (*External, error) {
 	x := &External{}
 	if err := x.TakeNotices(secrets...); err != nil {
@@ -50,19 +49,16 @@ func NewExternal(secrets ...signed.Secret) (*External, error) {
 // apart. method is its name in engine.Config.Payments. The reference is optional: without one, the payment's id is the charge's key.
 func NewCounter(method string) *External { return &External{counter: method} }
 
-// TakeNotices sets the secrets (at most two) that webhooks must be signed with, replacing the previous ones. It may be
-// called while the provider is in use, to rotate a secret.
+// TakeNotices replaces the webhook secrets (at most two). It may be called while the provider is in use.
 func (x *External) TakeNotices(secrets ...signed.Secret) error { return x.notices.replace(secrets) }
 
 // confirmation is External's payment object:
 // {"method":"external","reference":"1–64 printable ASCII characters","amount"?:{"amount":4500,"currency":"GBP"}}.
 type confirmation struct {
 	reference string
-	amount    *Money // the amount that the shop collected; nil if not given
+	amount    *Money // what the shop collected; nil if not given
 }
 
-// parseConfirmation reads the payment object of a request. No object counts as an empty one. At a counter, the reference
-// is optional.
 func (x *External) parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
 	if len(raw) == 0 {
 		raw = json.RawMessage("{}")
@@ -105,14 +101,13 @@ func parseReference(value json.RawMessage) (string, error) {
 	return text, nil
 }
 
-// Check rejects unknown options. The error wraps ErrBadOptions and names the field.
+// Check implements Provider. Its error names the field.
 func (x *External) Check(options json.RawMessage) error {
 	_, err := x.parseConfirmation(options)
 	return err
 }
 
-// Authorize reports the payment as captured, as the shop confirms it. It returns an *AmountError if the amount
-// collected differs from the amount due.
+// Authorize reports the payment as captured, or returns an *AmountError if the amount collected is not the amount due.
 func (x *External) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
@@ -144,8 +139,8 @@ func (x *External) Void(ctx context.Context, c Call) (Payment, error) {
 	return Payment{Status: Voided, Amount: c.Amount}, nil
 }
 
-// Refund reports the amount as refunded; the shop makes the actual refund. The Payment covers only this call's amount,
-// because External does not track earlier ones.
+// Refund reports the amount as refunded, which is left to the shop. The Payment covers only this call's amount, because External
+// stores nothing.
 func (x *External) Refund(ctx context.Context, c Call) (Payment, error) {
 	if c.Amount.Amount < 0 {
 		return Payment{}, fmt.Errorf("%w: a refund cannot be negative: %v", ErrRejected, c.Amount)
@@ -166,7 +161,6 @@ func (x *External) Lookup(ctx context.Context, c Charge) (Payment, error) {
 	return ifKnown(ctx, Payment{ID: c.PaymentID, Status: Captured, Amount: c.Amount})
 }
 
-// ifKnown returns p, or ErrUnknownPayment if its id is not a valid reference.
 func ifKnown(ctx context.Context, p Payment) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
@@ -196,7 +190,6 @@ func (x *External) ReadNotice(h http.Header, body []byte, now time.Time) (Notice
 	return n, nil
 }
 
-// externalField reads one field of a shop's webhook into the notice.
 func (n *Notice) externalField(name string, value json.RawMessage) (err error) {
 	switch name {
 	case "type":

@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// FailedRefund is a refund that the provider issued and that failed later, possibly long after it was reported as
-// successful.
+// FailedRefund is a refund that has failed, possibly long after it was reported as successful.
 type FailedRefund struct {
 	RefundFailedError
 	PaymentID string

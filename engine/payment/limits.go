@@ -17,16 +17,16 @@ type Limits struct {
 	AtOnce int // calls in flight, if there is a PerSecond; 0 means no limit
 }
 
-// Limited is a Provider with a rate limit. Checkout queues its calls to stay below the limit. Buyers who have paid go
-// first, then buyers who want to pay. While any are waiting, other calls get a small share of the rate.
+// Limited is a Provider with a rate limit, below which checkout queues its calls. Buyers who have paid go first, then those who
+// want to pay. While any wait, other calls get a small share.
 type Limited interface {
 	Provider
 	// Limits returns the same value on every call.
 	Limits() Limits
 }
 
-// NoticeLister is a Limited provider that can list its recent webhooks. Its limit may be too low to poll each pending
-// payment often, so checkout polls this list too, and does not depend on webhooks being delivered.
+// NoticeLister is a Limited provider that can list its recent webhooks. Checkout polls the list, since the limit may be too low
+// to poll each pending payment often, and webhooks may be lost.
 type NoticeLister interface {
 	Limited
 	// RecentNotices returns the webhooks since a time that report a payment as authorized, captured or declined.

@@ -11,8 +11,7 @@ type Listed struct {
 	CreatedAt time.Time
 }
 
-// Lister is a Provider that can list its payments. After a restore from a backup, the list shows which payments and refunds
-// Usher has forgotten.
+// Lister is a Provider that can list its payments, which shows what Usher has forgotten after a restore from a backup.
 type Lister interface {
 	Provider
 	// Payments returns one page of the payments for Usher's charges that were created or refunded since a time, in their

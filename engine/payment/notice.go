@@ -14,8 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
-// This file verifies and parses provider webhooks for the providers Sandbox and External. The code calls such a webhook a "notice".
-
 const (
 	maxSecrets   = 2    // allows rotating a secret without downtime
 	maxReference = 64   // characters of a payment's reference or id
@@ -23,7 +21,7 @@ const (
 	maxNotice    = 4096 // bytes of a webhook's body
 )
 
-// noticeSecrets are a provider's webhook secrets. They can be replaced at any time.
+// noticeSecrets can be replaced at any time.
 type noticeSecrets struct {
 	current atomic.Pointer[[]signed.Secret]
 }
@@ -37,7 +35,6 @@ func (s *noticeSecrets) replace(secrets []signed.Secret) error {
 	return nil
 }
 
-// present returns the secrets that are valid now. It returns nil if none were ever set.
 func (s *noticeSecrets) present() []signed.Secret {
 	if all := s.current.Load(); all != nil {
 		return *all
@@ -45,7 +42,6 @@ func (s *noticeSecrets) present() []signed.Secret {
 	return nil
 }
 
-// checkSecrets rejects empty secrets, and more than maxSecrets.
 func checkSecrets(secrets []signed.Secret) error {
 	if len(secrets) > maxSecrets {
 		return fmt.Errorf("payment: there are %d webhook secrets; at most %d are allowed, the old one and the new one", len(secrets), maxSecrets)
@@ -58,8 +54,7 @@ func checkSecrets(secrets []signed.Secret) error {
 	return nil
 }
 
-// readNotice verifies a signed webhook, and calls readField for each field of its body. It also returns those fields. The error wraps
-// ErrBadNotice.
+// readNotice verifies a webhook, and calls readField for each field of its body. The error wraps ErrBadNotice.
 func readNotice(secrets []signed.Secret, h http.Header, body []byte, now time.Time,
 	readField func(n *Notice, name string, value json.RawMessage) error,
 ) (n Notice, members map[string]json.RawMessage, err error) {
@@ -82,7 +77,6 @@ func readNotice(secrets []signed.Secret, h http.Header, body []byte, now time.Ti
 	return n, members, nil
 }
 
-// noticeText reads a string field of a webhook: 1 to max printable ASCII characters.
 func noticeText(name string, value json.RawMessage, max int) (string, error) {
 	text, ok := fields.Text(value)
 	if !ok || !fields.Printable(text, max) {
@@ -97,7 +91,6 @@ func badNotice(field, problem string) error {
 
 var errMoney = errors.New(`must be {"amount": minor units from 0, "currency": three capital letters}`)
 
-// parseMoney reads {"amount":4500,"currency":"GBP"}.
 func parseMoney(raw json.RawMessage) (m Money, err error) {
 	members, err := fields.Members(raw)
 	if err != nil || len(members) != 2 {

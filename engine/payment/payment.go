@@ -15,8 +15,8 @@ type Money struct {
 
 // Charge is a request for money.
 type Charge struct {
-	// Key is the charge's idempotency key: the provider returns the same payment for every call with the same key. It is
-	// the hold's id, followed by ".1", ".2" … for the second, third … payment attempt.
+	// Key is the idempotency key: every call with it returns the same payment. It is the hold's id, followed by ".1", ".2" … for
+	// later attempts.
 	Key       string
 	Reference string          // the id of the hold being paid for
 	Amount    Money           // zero when no seat has a price
@@ -63,8 +63,7 @@ type Payment struct {
 	Charge string
 	// Returning is the part of Amount whose refund is in progress and may still fail. Refunded does not include it.
 	Returning int64
-	// Stuck tells operators why the refund in Returning needs their action, e.g. because the shop's balance is too low. It
-	// is empty if no action is needed.
+	// Stuck, unless empty, tells operators why the refund in Returning needs their action, e.g. a low balance.
 	Stuck string
 	// Disputed means that the payment has, or has had, a dispute. A Notice about a dispute needs to set only this and ID.
 	Disputed bool
@@ -74,9 +73,8 @@ type Payment struct {
 	Redirect bool
 }
 
-// Provider is a payment provider. Its methods must be safe for concurrent use. They block until the provider responds,
-// and return ctx's error if ctx ends first. After that error, or any error that does not wrap ErrRejected or
-// ErrUnknownPayment, the outcome is unknown until a Lookup. (A NotDoneError means that the call had no effect.) A
+// Provider is a payment provider. Its methods must be safe for concurrent use. They block until the provider responds, or return
+// ctx's error. After any error but ErrRejected, ErrUnknownPayment or a NotDoneError, the outcome is unknown until a Lookup. A
 // decline is a Payment with Status Declined, not an error.
 type Provider interface {
 	// Check rejects malformed options before anything is charged. The error wraps ErrBadOptions.
@@ -100,7 +98,7 @@ type Provider interface {
 	Lookup(ctx context.Context, c Charge) (Payment, error)
 }
 
-// Notice is a provider webhook: a message that a provider sends on its own initiative.
+// Notice is a provider webhook.
 type Notice struct {
 	ID      string  // the same for every delivery of the webhook
 	Charge  string  // the Key of the payment's Charge; empty: the payment is not Usher's
@@ -114,7 +112,7 @@ type Notice struct {
 // accepts it only from callers who may run sales. In your own routes, never let a buyer choose it.
 type Believer interface {
 	Provider
-	// BelievesCaller is a marker method and does nothing.
+	// BelievesCaller is only a marker.
 	BelievesCaller()
 }
 

@@ -2,8 +2,8 @@ package payment
 
 import "fmt"
 
-// PriceChecker is a Provider that cannot charge every amount. If no provider of an engine can charge a price, the
-// engine rejects it when the event is created, not when somebody wants to buy.
+// PriceChecker is a Provider that cannot charge every amount. A price that none of an engine's providers can charge is rejected
+// when the event is created.
 type PriceChecker interface {
 	Provider
 	// CheckPrice returns a *PriceError if price, which is more than 0, cannot be charged.
@@ -17,7 +17,6 @@ type PriceError struct {
 	Problem string // set if Minimum is 0
 }
 
-// Error names the price and either the minimum or the problem.
 func (e *PriceError) Error() string {
 	problem := e.Problem
 	if e.Minimum > 0 {
@@ -26,5 +25,4 @@ func (e *PriceError) Error() string {
 	return fmt.Sprintf("%v: %s", e.Price, problem)
 }
 
-// Unwrap returns ErrRejected.
 func (e *PriceError) Unwrap() error { return ErrRejected }

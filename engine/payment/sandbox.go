@@ -18,12 +18,11 @@ const DefaultSandboxPayments = 1 << 17
 // call did nothing.
 var ErrSandboxFull = errors.New("payment: the sandbox is full of open authorizations")
 
-// Sandbox is a payment provider that moves no money and fails on request: see [Options]. It is safe
-// for use by many goroutines.
+// Sandbox is a payment provider that moves no money and fails on request: see [Options]. It is safe for concurrent use.
 //
-// A Sandbox keeps its payments in memory. A restart loses them, each node of a cluster has its own, and a full sandbox
-// evicts those that were settled longest ago. Bookings outlive them. A payment's id is derived from its charge's key,
-// so a sandbox recognizes ids of the right form. It behaves as if such a payment had existed:
+// A Sandbox keeps its payments in memory. A restart loses them, each node of a cluster has its own, and a full sandbox evicts
+// those that were settled longest ago. Bookings outlive them. A payment's id is derived from its charge's key, so a sandbox
+// recognizes ids of the right form. It behaves as if such a payment had existed:
 //
 //	Authorize           authorized, as for any new key
 //	Capture, Void       captured; voided
@@ -32,11 +31,11 @@ var ErrSandboxFull = errors.New("payment: the sandbox is full of open authorizat
 //
 // All methods return ErrUnknownPayment for ids of any other form.
 type Sandbox struct {
-	max     int // how many payments it stores
+	max     int
 	notices noticeSecrets
 
 	mu sync.Mutex
-	// byID holds all records: len(byID) == open.Len() + settled.Len() <= max.
+	// len(byID) == open.Len() + settled.Len() <= max.
 	byID    map[string]*record
 	open    *list.List // of *record, pending or authorized, oldest first; kept for at least an hour
 	settled *list.List // of *record, all others, settled longest ago first
@@ -55,7 +54,7 @@ func NewSandbox(max int) *Sandbox {
 	return &Sandbox{max: max, byID: map[string]*record{}, open: list.New(), settled: list.New(), begun: map[string]time.Time{}}
 }
 
-// Check rejects unknown options. The error wraps ErrBadOptions and names the field.
+// Check implements Provider. Its error names the field.
 func (s *Sandbox) Check(options json.RawMessage) error {
 	_, err := ParseOptions(options)
 	return err
@@ -69,25 +68,22 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 		return Payment{}, err
 	}
 
-	// Simulate what happens before the payment is made.
 	id := sandboxID(c.Key)
 	switch options.Outcome {
 	case OutcomeTimeout:
 		if p, err := s.Lookup(ctx, Charge{Key: c.Key}); err == nil {
-			return p, nil // voided meanwhile: the result is known, so return it
+			return p, nil // voided meanwhile
 		}
 		<-ctx.Done()
 		return Payment{}, ctx.Err()
-	case OutcomeLate, OutcomePending: // these make the payment at once
+	case OutcomeLate, OutcomePending:
 	default:
-		// The delay comes before the payment: a caller that gives up earlier has made none. With OutcomeLate the payment is
-		// made first, and only the response is delayed.
+		// The delay comes before the payment, so a caller that gives up earlier has made none.
 		if err := sleep(ctx, s.remainingDelay(id, options.Delay)); err != nil {
 			return Payment{}, err
 		}
 	}
 
-	// Make the payment, and delay the response if the outcome asks for that.
 	p, respondAt, err := s.process(id, c.Amount, options)
 	if err == nil && options.Outcome == OutcomeTwice {
 		p, respondAt, err = s.process(id, c.Amount, options)
@@ -98,14 +94,13 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	return p, sleep(ctx, time.Until(respondAt))
 }
 
-// process makes the payment of a charge, or finds the one made under the same key. It also returns the time until which
-// Authorize must delay its response.
+// process makes or finds a charge's payment, and returns the time until which Authorize must delay its response.
 func (s *Sandbox) process(id string, amount Money, options Options) (Payment, time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
 	if r := s.find(id, now); r != nil {
-		if r.voidedFirst { // voided before it was authorized: the amount is known only now
+		if r.voidedFirst { // the amount is known only now
 			r.voidedFirst = false
 			r.payment.Amount = amount
 		}
@@ -115,7 +110,6 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 		return r.payment, r.respondAt, nil
 	}
 
-	// The key is new, so make a payment with the outcome that was asked for.
 	r := &record{made: now, payment: Payment{ID: id, Status: Authorized, Amount: amount}}
 	switch options.Outcome {
 	case OutcomeLate:
@@ -135,8 +129,7 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 	return r.payment, r.respondAt, s.add(r)
 }
 
-// Lookup finds a payment by its id, or by its charge's key if there is no id. It returns ErrUnknownPayment if there is
-// none.
+// Lookup implements Provider.
 func (s *Sandbox) Lookup(ctx context.Context, c Charge) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
@@ -154,8 +147,8 @@ func (s *Sandbox) Lookup(ctx context.Context, c Charge) (Payment, error) {
 	return r.payment, nil
 }
 
-// Disputes returns the dispute of a payment with OutcomeDispute. The dispute stays open: it is never won or lost. The sandbox does not
-// refuse refunds meanwhile, so checkout must withhold them itself. Disputes lists nothing for an empty id.
+// Disputes returns the dispute of a payment with OutcomeDispute, which stays open forever, and nothing for an empty id. The
+// sandbox does not refuse refunds meanwhile, so checkout must withhold them.
 func (s *Sandbox) Disputes(ctx context.Context, paymentID string) ([]Dispute, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -166,7 +159,6 @@ func (s *Sandbox) Disputes(ctx context.Context, paymentID string) ([]Dispute, er
 	return []Dispute{{ID: "sandbox_dispute", PaymentID: paymentID, Status: DisputeOpen, Amount: r.payment.Amount, Reason: "fraudulent"}}, nil
 }
 
-// sleep waits for d, or returns ctx's error if ctx ends first.
 func sleep(ctx context.Context, d time.Duration) error {
 	if d <= 0 {
 		return ctx.Err()

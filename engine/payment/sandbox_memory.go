@@ -8,13 +8,10 @@ import (
 	"time"
 )
 
-// This file stores the payments of the Sandbox, the provider that moves no money. Its memory is bounded. A payment is "open" while it
-// is pending or authorized, and "settled" afterwards. Settled payments are evicted first.
-
 const (
 	sandboxPrefix = "sandbox_"
-	// openFor is the minimum time that an open authorization is kept. It cannot be kept until it is settled, because another node's
-	// sandbox may have captured the payment, and this one would never learn of that.
+	// openFor is the minimum time that an open authorization is kept. It cannot be kept until it is settled, because another
+	// node's sandbox may have captured it.
 	openFor = time.Hour
 	// maxRefunds bounds the refunds of one payment, because the sandbox stores the key of each.
 	maxRefunds = 1024
@@ -24,18 +21,18 @@ const (
 type record struct {
 	payment      Payment
 	made         time.Time
-	respondAt    time.Time        // Authorize returns no earlier than this
-	readyAt      time.Time        // when a pending payment becomes authorized
-	captureFails bool             // the capture is rejected, and voids the payment
-	disputes     bool             // the capture opens a dispute
+	respondAt    time.Time // Authorize returns no earlier than this
+	readyAt      time.Time // when a pending payment becomes authorized
+	captureFails bool
+	disputes     bool
 	voidedFirst  bool             // voided before it was authorized: its amount is unknown
 	refunds      map[string]int64 // refunded amounts by Call.Key
-	element      *list.Element    // in Sandbox.open or Sandbox.settled
+	element      *list.Element
 }
 
 func (p *Payment) isOpen() bool { return p.Status == Pending || p.Status == Authorized }
 
-// find returns the record of a payment, updated to now, or nil. Callers hold mu.
+// find returns the record, updated to now, or nil. Callers hold mu.
 func (s *Sandbox) find(id string, now time.Time) *record {
 	r := s.byID[id]
 	if r != nil && r.payment.Status == Pending && !now.Before(r.readyAt) {
@@ -54,7 +51,7 @@ func (s *Sandbox) remainingDelay(id string, delay time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byID[id] != nil {
-		return 0 // the result is known, so it is not delayed
+		return 0
 	}
 	began, ok := s.begun[id]
 	if !ok {
@@ -64,8 +61,7 @@ func (s *Sandbox) remainingDelay(id string, delay time.Duration) time.Duration {
 	return time.Until(began.Add(delay))
 }
 
-// remember stores when a charge's delay began. If there is no room it drops another charge, whose
-// delay then starts over.
+// remember drops another charge if there is no room. That charge's delay then starts over.
 func (s *Sandbox) remember(id string, began time.Time) {
 	if len(s.begun) >= s.max {
 		for other := range s.begun {
@@ -76,7 +72,6 @@ func (s *Sandbox) remember(id string, began time.Time) {
 	s.begun[id] = began
 }
 
-// add stores a new record, or returns ErrSandboxFull.
 func (s *Sandbox) add(r *record) error {
 	if err := s.makeRoom(r.made); err != nil {
 		return err
@@ -91,8 +86,6 @@ func (s *Sandbox) add(r *record) error {
 	return nil
 }
 
-// makeRoom evicts the payment that was settled longest ago if the sandbox is full. If none is settled it evicts the
-// oldest open one, but none younger than openFor.
 func (s *Sandbox) makeRoom(now time.Time) error {
 	if len(s.byID) < s.max {
 		return nil
@@ -111,7 +104,6 @@ func (s *Sandbox) makeRoom(now time.Time) error {
 	return nil
 }
 
-// settle sets a record's final status and moves the record to the end of settled.
 func (s *Sandbox) settle(r *record, to Status) {
 	if r.payment.isOpen() {
 		s.open.Remove(r.element)
@@ -132,7 +124,6 @@ func sandboxID(key string) string {
 	return string(hex.AppendEncode(id, sum[:16]))
 }
 
-// isSandboxID reports whether an id has the form that sandboxID returns.
 func isSandboxID(id string) bool {
 	sum, ok := strings.CutPrefix(id, sandboxPrefix)
 	return ok && len(sum) == 32 && strings.Trim(sum, "0123456789abcdefABCDEF") == ""

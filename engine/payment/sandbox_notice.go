@@ -12,15 +12,12 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
-// This file writes and reads the provider webhooks ("notices") of the Sandbox, the payment provider that moves no money.
-
 const noticeType = "payment." // followed by a Status
 
-// TakeNotices sets the secrets (at most two) that webhooks must be signed with, replacing the previous ones. Until it
-// is called, the sandbox rejects all webhooks. It may be called while the sandbox is in use, to rotate a secret.
+// TakeNotices replaces the webhook secrets (at most two). Without any, all webhooks are rejected. It may be called while the
+// sandbox is in use.
 func (s *Sandbox) TakeNotices(secrets ...signed.Secret) error { return s.notices.replace(secrets) }
 
-// sandboxNotice is the body of a sandbox webhook.
 type sandboxNotice struct {
 	Type      string `json:"type"`
 	Charge    string `json:"charge"`
@@ -60,7 +57,6 @@ func (s *Sandbox) ReadNotice(h http.Header, body []byte, now time.Time) (Notice,
 	return n, nil
 }
 
-// sandboxField reads one field of a sandbox webhook into the notice.
 func (n *Notice) sandboxField(name string, value json.RawMessage) (err error) {
 	switch name {
 	case "type":
@@ -88,7 +84,6 @@ func (n *Notice) sandboxField(name string, value json.RawMessage) (err error) {
 	return err
 }
 
-// parseNoticeType reads a webhook's type, such as "payment.captured", and returns the status in it.
 func parseNoticeType(value json.RawMessage) (Status, error) {
 	text, err := noticeText("type", value, maxReference)
 	if err != nil {

@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// This file captures, voids and refunds the payments of the Sandbox, the provider that moves no money. The sandbox forgets payments at
-// a restart, while bookings do not. So a nil record, which is a payment that it does not know, is treated as if the payment existed.
+// The sandbox forgets payments at a restart, while bookings do not. So each step treats a nil record as if the payment existed.
 
 // Capture captures the full authorized amount. A retry returns the payment in its current state. Capture returns
 // ErrWrongState for a pending, declined or voided payment, and ErrRejected for a different amount. With
@@ -15,7 +14,7 @@ import (
 func (s *Sandbox) Capture(ctx context.Context, c Call) (Payment, error) {
 	return s.step(ctx, c, func(r *record, id string) (Payment, error) {
 		switch {
-		case r == nil && c.Amount == Money{}: // an unknown payment without an amount: there is nothing to store for refunds
+		case r == nil && c.Amount == Money{}: // without an amount, there is nothing to store for refunds
 			return Payment{ID: id, Status: Captured}, nil
 		case r == nil:
 			r = &record{made: time.Now(), payment: Payment{ID: id, Status: Captured, Amount: c.Amount}}
@@ -79,7 +78,6 @@ func (s *Sandbox) Refund(ctx context.Context, c Call) (Payment, error) {
 	})
 }
 
-// refundable returns why the amount m cannot be refunded, or nil if it can.
 func (r *record) refundable(m Money) error {
 	left := r.payment.Amount.Amount - r.payment.Refunded
 	switch {
@@ -93,7 +91,7 @@ func (r *record) refundable(m Money) error {
 	return nil
 }
 
-// refund records a refund that refundable has accepted. Callers hold mu.
+// refund needs mu held, and an amount that refundable has accepted.
 func (s *Sandbox) refund(r *record, c Call) {
 	if c.Amount.Amount > 0 {
 		if r.refunds == nil {

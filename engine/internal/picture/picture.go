@@ -1,7 +1,5 @@
-// Package picture reads the size of an embedded picture from its header, so that callers can reject huge pictures: a file of a few
-// kilobytes can take gigabytes in the browser that decodes it.
-//
-// The standard package image is not enough, because it lacks WebP, and rejects files that browsers show.
+// Package picture reads a picture's size from its header, so that callers can reject a small file that would take gigabytes in a
+// browser. The standard package image lacks WebP, and rejects files that browsers show.
 package picture
 
 import (
@@ -10,10 +8,9 @@ import (
 	"strings"
 )
 
-// File is the content of a picture's file.
 type File []byte
 
-// FromURL returns the file in a base64 data: URL, or nil if it is none.
+// FromURL returns the file in a base64 data: URL, or nil.
 func FromURL(url string) File {
 	head, encoded, _ := strings.Cut(url, ";base64,")
 	file, err := base64.StdEncoding.DecodeString(encoded)
@@ -23,7 +20,6 @@ func FromURL(url string) File {
 	return file
 }
 
-// has reports whether the file contains text at offset at.
 func (f File) has(at int, text string) bool {
 	return len(f) >= at+len(text) && string(f[at:at+len(text)]) == text
 }
@@ -53,7 +49,7 @@ func (f File) Type() string {
 
 // Pixels returns the width times the height of a PNG, JPEG or WebP file, at most 2^60. It is 0 if the file states no size.
 func (f File) Pixels() int64 {
-	// Each parser gets the file without the signature that Type has matched.
+	// Each parser gets the file without its signature.
 	var width, height uint32
 	switch f.Type() {
 	case "image/png":
@@ -73,7 +69,7 @@ func pngSize(f File) (width, height uint32) {
 			return binary.BigEndian.Uint32(f[8:]), binary.BigEndian.Uint32(f[12:])
 		}
 
-		// Skip the chunk: its length, type and checksum take 12 bytes besides its data.
+		// A chunk's length, type and checksum take 12 bytes.
 		f = f[min(12+int64(binary.BigEndian.Uint32(f)), int64(len(f))):]
 	}
 	return 0, 0
@@ -89,14 +85,14 @@ func jpegSize(f File) (width, height uint32) {
 			f = f[1:]
 		case startsFrame(marker): // the height is at offset 5, and the width at 7
 			return uint32(binary.BigEndian.Uint16(f[7:])), uint32(binary.BigEndian.Uint16(f[5:]))
-		default: // skip the segment, whose length follows the marker
+		default:
 			f = f[min(2+int(binary.BigEndian.Uint16(f[2:])), len(f)):]
 		}
 	}
 	return 0, 0
 }
 
-// hasNoLength reports whether no length follows this byte when it comes after 0xff in a JPEG file.
+// hasNoLength is for the byte after 0xff in a JPEG file.
 func hasNoLength(marker byte) bool {
 	switch marker {
 	case 0xff, 0x00, 0x01: // padding, an escaped 0xff, and the marker TEM
@@ -105,7 +101,7 @@ func hasNoLength(marker byte) bool {
 	return marker >= 0xd0 && marker <= 0xd9 // restarts, and the start and the end of the picture
 }
 
-// startsFrame reports whether a JPEG marker starts a frame. The markers 0xc0 to 0xcf do, except for three that have other uses.
+// startsFrame accepts the JPEG markers 0xc0 to 0xcf, except for three that have other uses.
 func startsFrame(marker byte) bool {
 	switch marker {
 	case 0xc4, 0xc8, 0xcc:

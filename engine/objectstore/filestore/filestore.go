@@ -1,7 +1,7 @@
 // Package filestore keeps a continuous backup in a directory, such as on another disk or a network file system.
 //
-// An object is a file that only its owner can read; on Windows it inherits its permissions from the directory. It is written
-// under a temporary name, synced, and renamed, so that a crash leaves either the old content or the new one.
+// An object is a file that only its owner can read; on Windows it inherits its permissions from the directory. A crash leaves
+// either its old content or its new one.
 package filestore
 
 import (
@@ -30,9 +30,9 @@ const maxCalls = 32
 // Store is a directory. It is safe for concurrent use, also by several processes.
 type Store struct {
 	root  string
-	calls chan struct{} // a semaphore, with an element for each call in flight
-	mkdir sync.Mutex    // held until a new directory is durable, so that no other Put relies on it earlier
-	swept atomic.Int64  // when abandoned temporary files were last removed, in unix seconds
+	calls chan struct{}
+	mkdir sync.Mutex   // held until a new directory is durable, so that no other Put relies on it earlier
+	swept atomic.Int64 // the last sweep, in unix seconds
 }
 
 var _ objectstore.Store = (*Store)(nil)
@@ -67,7 +67,6 @@ func (s *Store) Delete(ctx context.Context, name string) error {
 			return none, err
 		}
 
-		// Remove the parent directories, from the innermost. os.Remove fails at the first one that is not empty.
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 			if os.Remove(s.file(dir)) != nil {
 				break
@@ -91,8 +90,7 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 	return nil
 }
 
-// walk visits the objects below dir whose names sort after the cursor after, in order. It returns fs.SkipAll if visit has ended the
-// scan.
+// walk returns fs.SkipAll if visit has ended the scan.
 func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, time.Time) bool) error {
 	entries, err := call(ctx, s, strings.TrimSuffix(dir, "/"), os.ReadDir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -114,13 +112,12 @@ func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, 
 	}
 	slices.Sort(names)
 
-	// Visit the files and descend into the directories that come after the cursor.
 	for _, name := range names {
 		var info fs.FileInfo
 		isDir := strings.HasSuffix(name, "/")
 		containsCursor := isDir && strings.HasPrefix(after, name)
 		switch {
-		case name <= after && !containsCursor: // skipped
+		case name <= after && !containsCursor:
 		case isDir:
 			err = s.walk(ctx, name, after, visit)
 		default:
@@ -147,7 +144,7 @@ func call[T any](ctx context.Context, s *Store, name string, do func(file string
 		return none, err
 	}
 
-	// Wait for a free slot. The goroutine keeps the slot until do returns, even if the caller has given up.
+	// The goroutine keeps its slot until do returns, even if the caller has given up.
 	select {
 	case s.calls <- struct{}{}:
 	case <-ctx.Done():

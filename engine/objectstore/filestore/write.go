@@ -19,7 +19,6 @@ const (
 	abandonedAfter = time.Hour
 )
 
-// write replaces a file atomically and durably.
 func (s *Store) write(ctx context.Context, file string, data []byte) error {
 	s.sweep()
 	temp, err := s.writeTemp(data)
@@ -27,7 +26,7 @@ func (s *Store) write(ctx context.Context, file string, data []byte) error {
 		return err
 	}
 
-	// Rename the file into its directory. A concurrent Delete removes that directory if it is empty, so it may have to be made again.
+	// A concurrent Delete removes an empty directory, so it may have to be made again.
 	const maxAttempts = 100
 	for range maxAttempts {
 		// The caller may have given up and written newer content, which this must not replace.
@@ -47,7 +46,6 @@ func (s *Store) write(ctx context.Context, file string, data []byte) error {
 	return disk.SyncDir(filepath.Dir(file))
 }
 
-// writeTemp returns the path of a new file whose content is on disk.
 func (s *Store) writeTemp(data []byte) (string, error) {
 	dir := filepath.Join(s.root, tempDir)
 	if err := s.makeDir(dir); err != nil {
@@ -66,14 +64,13 @@ func (s *Store) writeTemp(data []byte) (string, error) {
 	return f.Name(), nil
 }
 
-// makeDir creates a directory durably. The lock keeps another Put from relying on the directory before it is synced.
 func (s *Store) makeDir(dir string) error {
 	s.mkdir.Lock()
 	defer s.mkdir.Unlock()
 	return disk.MakeDir(dir)
 }
 
-// sweep removes abandoned temporary files, at most once per abandonedAfter. What it cannot remove waits for the next time.
+// sweep removes abandoned temporary files, at most once per abandonedAfter.
 func (s *Store) sweep() {
 	now := time.Now()
 	last := s.swept.Load()

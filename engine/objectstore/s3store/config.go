@@ -26,9 +26,6 @@ import (
 	"github.com/aws/smithy-go/logging"
 )
 
-// This file configures the AWS SDK for a backup store, either at Amazon S3 or at a compatible service. Compatible services reject some
-// of the SDK's defaults, so those are turned off.
-
 // Config says where a store is.
 type Config struct {
 	Bucket string // it must exist
@@ -90,7 +87,6 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// isValidPrefix reports whether a prefix, without the slashes around it, is empty or the path of a directory in the bucket.
 func isValidPrefix(prefix string) bool {
 	prefix = strings.Trim(prefix, "/")
 	if prefix == "" {
@@ -99,7 +95,6 @@ func isValidPrefix(prefix string) bool {
 	return prefix != "." && fs.ValidPath(prefix)
 }
 
-// isPlainURL reports whether text is an http or https URL with a host and without credentials.
 func isPlainURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil {
@@ -109,7 +104,7 @@ func isPlainURL(text string) bool {
 	return isHTTP && u.Host != "" && u.User == nil
 }
 
-// atAmazon reports whether the store is at Amazon itself, including its regions in China.
+// atAmazon includes Amazon's regions in China.
 func (c *Config) atAmazon() bool {
 	if c.Endpoint == "" {
 		return true
@@ -122,8 +117,7 @@ func (c *Config) atAmazon() bool {
 	return strings.HasSuffix(host, ".amazonaws.com")
 }
 
-// loadOptions returns the SDK's options for the HTTP client, the region and the credentials. Connecting and waiting for a response
-// each get a fraction of Timeout, so that several attempts fit into one call.
+// loadOptions gives connecting and waiting for a response each a fraction of Timeout, so that several attempts fit into one call.
 func (c *Config) loadOptions() []func(*config.LoadOptions) error {
 	client := awshttp.NewBuildableClient().
 		WithDialerOptions(func(d *net.Dialer) { d.Timeout = c.Timeout / 12 }).
@@ -140,7 +134,6 @@ func (c *Config) loadOptions() []func(*config.LoadOptions) error {
 	return options
 }
 
-// clientOptions sets the endpoint, and adapts the SDK's requests and retries.
 func (c *Config) clientOptions(o *s3.Options) {
 	if c.Endpoint != "" {
 		o.BaseEndpoint = &c.Endpoint

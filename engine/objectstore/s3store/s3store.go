@@ -1,7 +1,7 @@
 // Package s3store keeps a continuous backup in Amazon S3, or in any service that is compatible with it.
 //
-// It uses only PutObject, GetObject, ListObjectsV2 and DeleteObject. The engine splits large snapshots into small objects,
-// so there are no multipart uploads, which an outage would leave unfinished.
+// It uses only PutObject, GetObject, ListObjectsV2 and DeleteObject. The engine splits large snapshots, so an outage leaves no
+// unfinished multipart uploads.
 package s3store
 
 import (
@@ -128,7 +128,7 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 	}
 }
 
-// call runs one operation on an object's key, within the timeout. Errors name only the location, since the engine adds the object.
+// call names only the location in errors, since the engine adds the object.
 func (s *Store) call(ctx context.Context, name string, do func(ctx context.Context, key *string) error) error {
 	if !objectstore.ValidName(name) {
 		return fmt.Errorf("s3store: %q is not the name of an object", name)
@@ -148,7 +148,6 @@ func isMissing(err error) bool {
 	return ok && api.ErrorCode() == "NoSuchKey"
 }
 
-// hints say what to do about the errors that a wrong configuration causes.
 var hints = map[string]string{
 	"NoSuchBucket":                 "create the bucket",
 	"NotFound":                     "check the endpoint and the bucket",

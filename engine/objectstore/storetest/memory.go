@@ -1,5 +1,4 @@
-// Package storetest provides an object store in memory, with faults on request, for tests of continuous backups. [Run] tests
-// other stores.
+// Package storetest provides an object store in memory that can inject faults. [Run] tests other stores.
 package storetest
 
 import (
@@ -26,8 +25,7 @@ const (
 	Delete Op = "delete"
 )
 
-// Fault runs before each call of a store. It may block, to make the call slow. If it returns an error, the call fails
-// without an effect.
+// Fault runs before each call, and may block. Its error fails the call without an effect.
 type Fault func(ctx context.Context, op Op, name string) error
 
 // Memory is a store in memory. The zero value is empty and has no fault. It is safe for concurrent use.
@@ -75,7 +73,6 @@ func (m *Memory) Corrupt(name string) {
 	m.objects[name] = data
 }
 
-// before runs the fault, if there is one, and returns the error with which a call must fail.
 func (m *Memory) before(ctx context.Context, op Op, name string) error {
 	m.mu.Lock()
 	fault := m.fault

@@ -61,10 +61,9 @@ func wantContent(t *testing.T, s objectstore.Store, name string, want []byte) {
 	}
 }
 
-// objects checks that objects of any size can be put, replaced, read and deleted, and that Put neither changes nor keeps its data.
 func objects(t *testing.T, s objectstore.Store) {
 	large := make([]byte, 9<<20)
-	_, _ = rand.NewChaCha8([32]byte{}).Read(large) // it never fails
+	_, _ = rand.NewChaCha8([32]byte{}).Read(large)
 	for _, name := range []string{"top", "a/B/c-1.log"} {
 		for _, want := range [][]byte{[]byte("first"), large, nil, []byte("last")} {
 			data := bytes.Clone(want)
@@ -84,7 +83,6 @@ func objects(t *testing.T, s objectstore.Store) {
 	}
 }
 
-// lists checks the order and the bounds of List, and of Scan if the store has it.
 func lists(t *testing.T, s objectstore.Store) {
 	names := []string{"log/00/Z", "log/00/a", "log/01/0/x", "log/01/1/x", "log/10/a"}
 	for _, name := range slices.Backward(append([]string{"logs/a", "lo/a"}, names...)) {
@@ -144,7 +142,6 @@ func longList(t *testing.T, s objectstore.Store) {
 	}
 }
 
-// atomicPuts checks that a reader sees only whole versions of an object while two writers replace it.
 func atomicPuts(t *testing.T, s objectstore.Store) {
 	version := func(b byte) []byte { return bytes.Repeat([]byte{b}, 200_000+int(b)) }
 	put(t, s, "x/object", version(0))
@@ -179,7 +176,6 @@ func siblings(t *testing.T, s objectstore.Store) {
 	all.Wait()
 }
 
-// cancelled checks that every method returns the error of a context that has ended.
 func cancelled(t *testing.T, s objectstore.Store) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

@@ -9,12 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file holds the conformance tests of a payment provider's Check and Authorize. Run calls each with a new provider, s.p.
-//
-// The helper step builds a Call from a charge, the payment's id, a name for its idempotency key, and an amount. The last argument
-// of checkPayment and checkLookup is the amount that must have been refunded.
-
-// options checks that good options are accepted, and that broken options are rejected before anything is charged.
 func (s *suite) options() {
 	if err := s.p.Check(s.charges.Good); err != nil {
 		s.Errorf("good options: %v", err)
@@ -31,7 +25,6 @@ func (s *suite) options() {
 	}
 }
 
-// authorizeRepeated checks that a retry gets the same payment, and that its key cannot be used for another amount.
 func (s *suite) authorizeRepeated() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -46,7 +39,6 @@ func (s *suite) authorizeRepeated() {
 	s.checkLookup(c, id, payment.Authorized, 0)
 }
 
-// authorizeAtOnce checks that concurrent calls with one key make one payment, and that later calls find it.
 func (s *suite) authorizeAtOnce() {
 	c := s.charge("hold_1")
 	var all sync.WaitGroup
@@ -71,7 +63,6 @@ func (s *suite) authorizeAtOnce() {
 	}
 }
 
-// decline checks that a declined payment has a reason, stays declined, and can be neither captured nor refunded.
 func (s *suite) decline() {
 	c := s.charge("hold_1")
 	c.Options = s.charges.Bad
@@ -94,7 +85,6 @@ func (s *suite) decline() {
 	}
 }
 
-// callerLeaves checks that a call with a cancelled context reports no outcome. Lookup then finds no payment, or an authorized one.
 func (s *suite) callerLeaves() {
 	ctx, cancel := context.WithCancel(s.ctx)
 	cancel()
@@ -111,7 +101,6 @@ func (s *suite) callerLeaves() {
 	s.authorize(c)
 }
 
-// paymentsAreSeparate checks that two attempts to pay for one hold get payments that do not affect each other.
 func (s *suite) paymentsAreSeparate() {
 	a, b := s.charge("hold_1"), s.charge("hold_1.1")
 	first, second := s.authorize(a), s.authorize(b)

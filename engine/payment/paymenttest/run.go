@@ -1,5 +1,4 @@
-// Package paymenttest tests whether a payment provider does what checkout relies on. An embedder
-// tests a provider like this:
+// Package paymenttest tests whether a payment provider does what checkout relies on:
 //
 //	func TestProvider(t *testing.T) {
 //		paymenttest.Run(t, func(t *testing.T) payment.Provider { return newProvider(t) }, paymenttest.Charges{
@@ -28,18 +27,16 @@ type Charges struct {
 	Broken json.RawMessage
 }
 
-// testTimeout bounds the duration of one test.
 const testTimeout = 20 * time.Second
 
 var (
-	price = payment.Money{Amount: 4500, Currency: "EUR"} // of every charge
-	share = payment.Money{Amount: 1500, Currency: "EUR"} // a partial refund
-	rest  = payment.Money{Amount: 3000, Currency: "EUR"} // price less share
+	price = payment.Money{Amount: 4500, Currency: "EUR"}
+	share = payment.Money{Amount: 1500, Currency: "EUR"}
+	rest  = payment.Money{Amount: 3000, Currency: "EUR"}
 )
 
-// Run tests a provider. For each test it calls open, which must return a new provider without
-// payments. The provider must authorize before it captures. Run makes all calls as checkout does:
-// with the charge's key and amount.
+// Run tests a provider, which must authorize before it captures. open must return a new provider without payments. Like checkout,
+// Run passes the charge's key and amount in every call.
 func Run(t *testing.T, open func(t *testing.T) payment.Provider, c Charges) {
 	if c.Broken == nil {
 		c.Broken = json.RawMessage(`[]`)
@@ -67,7 +64,6 @@ func Run(t *testing.T, open func(t *testing.T) payment.Provider, c Charges) {
 	}
 }
 
-// suite is one test of a provider.
 type suite struct {
 	testing.TB
 	p       payment.Provider
@@ -81,23 +77,19 @@ func begin(t testing.TB, p payment.Provider, c Charges) *suite {
 	return &suite{t, p, c, ctx}
 }
 
-// charge returns a charge that the provider must authorize.
 func (s *suite) charge(key string) payment.Charge {
 	return payment.Charge{Key: key, Reference: "hold_1", Amount: price, Options: s.charges.Good}
 }
 
-// step returns a Call about the payment of the charge c. id is the payment's id, or empty if the caller does not know it. name
-// makes the call's idempotency key, so the same name means a retry.
+// step returns a Call about a charge's payment, whose id may be empty. The same name means a retry.
 func step(c payment.Charge, id, name string, m payment.Money) payment.Call {
 	return payment.Call{Key: c.Key + ":" + name, Charge: c.Key, PaymentID: id, Amount: m}
 }
 
-// hasStatus reports whether a call that returned p and err has succeeded with one of these statuses.
 func hasStatus(p payment.Payment, err error, statuses ...payment.Status) bool {
 	return err == nil && slices.Contains(statuses, p.Status)
 }
 
-// checkPayment checks the status and the refunded amount of a result.
 func (s *suite) checkPayment(what string, p payment.Payment, err error, want payment.Status, refunded int64) {
 	s.Helper()
 	if err != nil || p.Status != want || p.Refunded != refunded {
@@ -105,7 +97,6 @@ func (s *suite) checkPayment(what string, p payment.Payment, err error, want pay
 	}
 }
 
-// checkError checks that a call failed with the error want.
 func (s *suite) checkError(what string, p payment.Payment, err, want error) {
 	s.Helper()
 	if !errors.Is(err, want) {
@@ -113,7 +104,6 @@ func (s *suite) checkError(what string, p payment.Payment, err, want error) {
 	}
 }
 
-// checkLookup checks the result of Lookup, by key and by id.
 func (s *suite) checkLookup(c payment.Charge, id string, want payment.Status, refunded int64) {
 	s.Helper()
 	p, err := s.p.Lookup(s.ctx, c)
@@ -130,7 +120,6 @@ func (s *suite) checkLookup(c payment.Charge, id string, want payment.Status, re
 	s.checkPayment("lookup by id", p, err, want, refunded)
 }
 
-// authorize authorizes a charge and returns the payment's id.
 func (s *suite) authorize(c payment.Charge) (id string) {
 	s.Helper()
 	p, err := s.p.Authorize(s.ctx, c)
@@ -141,7 +130,6 @@ func (s *suite) authorize(c payment.Charge) (id string) {
 	return p.ID
 }
 
-// authorizeAndCapture authorizes and captures a charge, and returns the payment's id.
 func (s *suite) authorizeAndCapture(c payment.Charge) (id string) {
 	s.Helper()
 	id = s.authorize(c)

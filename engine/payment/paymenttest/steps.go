@@ -6,13 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file holds the conformance tests of a payment provider's Capture, Void and Refund. Run calls each with a new provider, s.p. The
-// helper step builds a call whose idempotency key is derived from a name, so the same name means a retry.
-//
-// An empty payment id in a step means that the caller knows only the charge. The last argument of checkPayment and checkLookup is
-// the amount that must have been refunded. The amounts share and rest add up to price, the amount of every charge.
-
-// capture checks that capturing is idempotent, and that a captured payment cannot be voided.
 func (s *suite) capture() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)
@@ -30,7 +23,6 @@ func (s *suite) capture() {
 	s.checkPayment("authorize again", p, err, payment.Captured, 0)
 }
 
-// void checks that voiding is idempotent, under the same key and under another.
 func (s *suite) void() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -41,7 +33,6 @@ func (s *suite) void() {
 	s.staysVoided(c, id)
 }
 
-// voidWithoutID checks that a payment can be voided by its charge alone.
 func (s *suite) voidWithoutID() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -52,12 +43,12 @@ func (s *suite) voidWithoutID() {
 	s.staysVoided(c, id)
 }
 
-// voidBefore checks that a charge that is voided before it is authorized can no longer be authorized. A provider that cannot promise that
-// returns ErrUnknownPayment. Checkout then retries the same call, which must void a payment that has appeared since.
+// voidBefore voids a charge before it is authorized. A provider that cannot prevent the authorization returns ErrUnknownPayment.
+// Checkout then retries the same call, which must void a payment that has appeared since.
 func (s *suite) voidBefore() {
 	c := s.charge("hold_1")
 	void := step(c, "", "void", c.Amount)
-	promised := false // whether a Void has succeeded, and so has promised that no payment will be made
+	promised := false
 	for range 2 {
 		p, err := s.p.Void(s.ctx, void)
 		if errors.Is(err, payment.ErrUnknownPayment) && !promised {
@@ -85,7 +76,6 @@ func (s *suite) voidBefore() {
 	s.staysVoided(c, p.ID)
 }
 
-// staysVoided checks that a voided payment stays voided.
 func (s *suite) staysVoided(c payment.Charge, id string) {
 	s.Helper()
 	s.checkLookup(c, id, payment.Voided, 0)
@@ -98,7 +88,6 @@ func (s *suite) staysVoided(c payment.Charge, id string) {
 	s.checkLookup(c, id, payment.Voided, 0)
 }
 
-// refundInSteps checks partial refunds: each key refunds once, and the sum cannot exceed the payment.
 func (s *suite) refundInSteps() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)
@@ -124,7 +113,6 @@ func (s *suite) refundInSteps() {
 	s.checkLookup(c, id, payment.Refunded, price.Amount)
 }
 
-// refundAll checks that a full refund is idempotent, and that a refunded payment cannot be voided.
 func (s *suite) refundAll() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)
@@ -139,7 +127,6 @@ func (s *suite) refundAll() {
 	s.checkLookup(c, id, payment.Refunded, price.Amount)
 }
 
-// refundsRefused checks that a refund is rejected before the capture, for a negative amount, and in another currency.
 func (s *suite) refundsRefused() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -157,7 +144,6 @@ func (s *suite) refundsRefused() {
 	s.checkPayment("refund after the capture", p, err, payment.Refunded, price.Amount)
 }
 
-// unknown checks that calls about a payment that does not exist return ErrUnknownPayment.
 func (s *suite) unknown() {
 	c := s.charge("hold_1")
 	p, err := s.p.Lookup(s.ctx, c)
@@ -172,5 +158,5 @@ func (s *suite) unknown() {
 	s.checkError("void", p, err, payment.ErrUnknownPayment)
 	p, err = s.p.Refund(s.ctx, call)
 	s.checkError("refund", p, err, payment.ErrUnknownPayment)
-	s.authorize(c) // the lookups have not used up its key
+	s.authorize(c)
 }

@@ -33,7 +33,6 @@ func ParseSecret(s string) (Secret, error) {
 	}
 	key, err := base64.RawStdEncoding.Strict().DecodeString(strings.TrimRight(text, "="))
 	if err != nil {
-		// base64's own error adds only a position, which does not help
 		return Secret{}, errors.New(`signed: a webhook secret must be "whsec_" followed by base64`)
 	}
 	if len(key) < minSecret || len(key) > maxSecret {
@@ -45,7 +44,6 @@ func ParseSecret(s string) (Secret, error) {
 // IsZero reports whether s is the zero Secret.
 func (s Secret) IsZero() bool { return s.key == nil }
 
-// String returns "whsec_[redacted]".
 func (s Secret) String() string { return redacted }
 
 // Format writes "whsec_[redacted]" for every verb.
@@ -54,5 +52,4 @@ func (s Secret) Format(w fmt.State, _ rune) { _, _ = io.WriteString(w, redacted)
 // LogValue returns "whsec_[redacted]".
 func (s Secret) LogValue() slog.Value { return slog.StringValue(redacted) }
 
-// MarshalText returns "whsec_[redacted]", also for JSON.
 func (s Secret) MarshalText() ([]byte, error) { return []byte(redacted), nil }

@@ -52,8 +52,7 @@ func Verify(secrets []Secret, h http.Header, body []byte, now time.Time) (id str
 	return id, nil
 }
 
-// singleHeader returns the value of a header that must occur exactly once, because with two values, another reader
-// might pick the other one.
+// singleHeader rejects a repeated header, because another reader might pick the other value.
 func singleHeader(h http.Header, name string) (string, error) {
 	values := h.Values(name)
 	if len(values) != 1 || values[0] == "" {
@@ -85,8 +84,7 @@ func checkTimestamp(timestamp string, now time.Time) error {
 	return nil
 }
 
-// checkSignatures checks that a signature matches a secret. It compares all pairs, so that timing does not reveal which
-// one matched.
+// checkSignatures compares all pairs, so that timing does not reveal which one matched.
 func checkSignatures(secrets []Secret, headers []string, id, timestamp string, body []byte) error {
 	var sums [][]byte
 	for _, s := range secrets {

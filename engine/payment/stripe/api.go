@@ -10,10 +10,8 @@ import (
 	"github.com/stripe/stripe-go/v84/form"
 )
 
-// This file sends requests to Stripe's API. An "intent" is Stripe's PaymentIntent, its record of one payment.
-
-// api sends requests through stripe-go's Backend, as the SDK's own services do. It avoids stripego.Client, which refers to
-// every service of Stripe: in a program that calls methods by reflection, as text/template does, the linker keeps them all.
+// api uses stripe-go's Backend directly. It avoids stripego.Client, which refers to every service of Stripe: in a program that
+// calls methods by reflection, as text/template does, the linker keeps them all.
 type api struct {
 	backend stripego.Backend
 	key     string
@@ -39,25 +37,21 @@ func (a *api) call(ctx context.Context, method, path string, params stripego.Par
 	return a.backend.Call(method, path, a.key, params, out)
 }
 
-// intent sends a request whose response is a payment intent.
 func (a *api) intent(ctx context.Context, method, path string, params stripego.ParamsContainer) (*stripego.PaymentIntent, error) {
 	pi := &stripego.PaymentIntent{}
 	return pi, a.call(ctx, method, path, params, pi)
 }
 
-// intentPath returns the path of an intent, followed by an action such as "/capture".
 func intentPath(id, action string) string {
 	return stripego.FormatURLPath("/v1/payment_intents/%s", id) + action
 }
 
-// refund posts a request whose response is a refund.
 func (a *api) refund(ctx context.Context, path string, params stripego.ParamsContainer) (*stripego.Refund, error) {
 	r := &stripego.Refund{}
 	return r, a.call(ctx, http.MethodPost, path, params, r)
 }
 
-// list yields the objects at path, newest first, and requests pages as they are needed. filter alternates the names and values of
-// query parameters. An error ends the sequence.
+// list yields the objects at path, newest first, page by page. filter alternates the names and values of query parameters.
 func list[T any](ctx context.Context, a *api, path string, id func(*T) string, filter ...string) iter.Seq2[*T, error] {
 	return func(yield func(*T, error) bool) {
 		for after := ""; ; {
@@ -79,8 +73,7 @@ func list[T any](ctx context.Context, a *api, path string, id func(*T) string, f
 	}
 }
 
-// listPage requests the page that follows the object with the id after, or the first page if after is empty. If more is true, objects
-// is not empty.
+// listPage requests the page after the object with the id after, which may be empty. If more is true, objects is not empty.
 func listPage[T any](ctx context.Context, a *api, path, after string, filter ...string) (objects []*T, more bool, err error) {
 	query := &form.Values{}
 	query.Add("limit", "100")

@@ -39,7 +39,6 @@ func (c Config) Format(w fmt.State, _ rune) { _, _ = io.WriteString(w, redacted)
 // LogValue returns "stripe.Config{[redacted]}".
 func (c Config) LogValue() slog.Value { return slog.StringValue(redacted) }
 
-// MarshalText returns "stripe.Config{[redacted]}", also for JSON.
 func (c Config) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
 func (c *Config) validate() error {
@@ -61,7 +60,6 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// isHTTPURL reports whether text is an http or https URL with a host.
 func isHTTPURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" {
@@ -70,8 +68,7 @@ func isHTTPURL(text string) bool {
 	return u.Scheme == "https" || u.Scheme == "http"
 }
 
-// newHTTPClient returns a client that keeps 64 idle connections. With Go's default of two a host,
-// most requests under load would need a new TLS handshake.
+// newHTTPClient keeps more idle connections than Go's default, with which most requests under load would need a new TLS handshake.
 func newHTTPClient() *http.Client {
 	return &http.Client{Transport: &http.Transport{
 		Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 64,

@@ -10,12 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file turns Stripe's codes for a declined card into the reason that the buyer is shown.
-
 // maxReason bounds the reason of a decline, in bytes, because it is stored in the Raft log.
 const maxReason = 200
 
-// commonReasons maps Stripe's decline_code or code to a reason that buyers can act on.
 var commonReasons = map[string]string{
 	"insufficient_funds":                    payment.ReasonInsufficientFunds,
 	"expired_card":                          payment.ReasonExpiredCard,
@@ -36,12 +33,11 @@ var temporaryCodes = []string{
 	"processing_error", "reenter_transaction", "try_again_later",
 }
 
-// codeOf returns an error's most exact code, which is the bank's own if there is one.
+// codeOf prefers the bank's own code.
 func codeOf(e *stripego.Error) string { return cmp.Or(string(e.DeclineCode), string(e.Code)) }
 
 func isTemporary(e *stripego.Error) bool { return slices.Contains(temporaryCodes, codeOf(e)) }
 
-// reason returns why a card was declined: a common reason, or else Stripe's message.
 func reason(e *stripego.Error) string {
 	if isTemporary(e) {
 		return payment.ReasonTryAgain

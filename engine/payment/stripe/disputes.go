@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file reads disputes from Stripe. A dispute is a chargeback: the buyer's bank takes a payment back. An "intent" is Stripe's
-// PaymentIntent, its record of one payment.
-
 // disputesFor is how long after its creation a dispute is polled. Banks decide within about three months.
 const disputesFor = 180 * 24 * time.Hour
 
@@ -25,7 +22,7 @@ func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []paymen
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
 
-	// Filter by intent or by age. Stripe includes each dispute's intent, whose metadata holds the key of Usher's charge.
+	// The intent's metadata holds the key of Usher's charge.
 	field := "payment_intent"
 	value := paymentID
 	if paymentID == "" {
@@ -53,8 +50,7 @@ func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []paymen
 	return all, nil
 }
 
-// disputeStatus converts Stripe's status. It returns "" for a dispute that has moved no money: an inquiry, or a dispute that was
-// prevented without a payment.
+// disputeStatus returns "" for a dispute that has moved no money: an inquiry, or one that was prevented without a payment.
 func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	switch d.Status {
 	case stripego.DisputeStatusNeedsResponse, stripego.DisputeStatusUnderReview:
@@ -66,16 +62,15 @@ func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	case stripego.DisputeStatusPrevented:
 		// The status does not say who has the money, but the number of its movements does.
 		switch len(d.BalanceTransactions) {
-		case 1: // the money was withdrawn
+		case 1: // withdrawn
 			return payment.DisputeLost
-		case 2: // the money was withdrawn, and then reinstated
+		case 2: // withdrawn and reinstated
 			return payment.DisputeWon
 		}
 	}
 	return ""
 }
 
-// readDispute converts the dispute in a webhook from Stripe into a notice that its payment is disputed.
 func readDispute(raw json.RawMessage) (payment.Notice, error) {
 	var d stripego.Dispute
 	if err := json.Unmarshal(raw, &d); err != nil || d.ID == "" {

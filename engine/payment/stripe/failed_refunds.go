@@ -13,16 +13,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// A refund can fail days after Stripe has accepted it, for example if the buyer's bank returns it. This file lists such refunds for
-// staff, and lets staff mark them as resolved. An "intent" is Stripe's record of one payment.
-//
-// Usher keeps its notes in a refund's metadata at Stripe. The field metaCall holds the key of the call that made the refund, so a
-// refund without it was made by hand or by another application. The field metaSeenTo holds the note of the staff who have resolved
-// a failure.
-
 const (
-	// maxFailed bounds the payments in the response of FailedRefunds, newest first, because each one
-	// needs a request.
+	// maxFailed bounds FailedRefunds to the newest payments, because each needs a request.
 	maxFailed = 100
 	// maxSeenTo is the longest metadata value that Stripe accepts, in characters.
 	maxSeenTo = 500
@@ -63,7 +55,7 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 		}
 		var r stripego.Refund
 		if e.Data == nil || json.Unmarshal(e.Data.Raw, &r) != nil {
-			continue // the event has no readable refund
+			continue
 		}
 		if r.PaymentIntent == nil || r.Metadata[metaCall] == "" {
 			continue // made in the Dashboard, or by another application
@@ -80,8 +72,7 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 	return failedAt, nil
 }
 
-// unresolvedRefunds returns an intent's failed refunds that staff still have to deal with. failed maps the ids of
-// refunds to the times of their failures.
+// unresolvedRefunds takes the times of the failures by refund id.
 func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
 	firstFailure := time.Now()
 	for _, r := range refunds {
@@ -93,8 +84,7 @@ func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, fai
 		}
 	}
 
-	// A failed refund counts as resolved if refunds that staff made by hand cover its amount.
-	byHand := int64(0) // refunds that staff have made in the Dashboard since the first failure
+	byHand := int64(0) // refunds made in the Dashboard since the first failure, which resolve the failures that they cover
 	for _, r := range refunds {
 		if r.Metadata[metaCall] == "" && !hasFailed(r) && r.Created >= firstFailure.Unix() {
 			byHand += fromStripe(r.Amount, r.Currency).Amount
@@ -109,10 +99,9 @@ func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, fai
 	})
 }
 
-// needsStaff reports whether a refund has failed, and nobody has marked it as resolved.
 func needsStaff(r *stripego.Refund) bool {
 	if wasOvertaken(r) {
-		return false // Stripe withdrew the refund because of a dispute, which needs no action
+		return false
 	}
 	return hasFailed(r) && r.Metadata[metaSeenTo] == ""
 }

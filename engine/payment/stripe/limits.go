@@ -15,7 +15,7 @@ const (
 	atOnce = 45
 )
 
-// Limits returns the rates for all requests and for one kind of request, and the limit on concurrent requests.
+// Limits implements payment.Limited.
 func (p *Provider) Limits() payment.Limits {
 	rate := p.cfg.Rate
 	switch {

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file lists Usher's payments as Stripe has them, so that they can be compared with the bookings. An "intent" is Stripe's
-// record of one payment. The intents that Usher makes have the key of their charge in the metadata field metaCharge.
-
 var _ payment.Lister = (*Provider)(nil)
 
 // Payments lists the intents that were created since a time, and then the older ones that have been refunded since. Each page
@@ -24,7 +21,6 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
 
-	// Fetch one page of intents, which are Stripe's records of payments.
 	var intents []*stripego.PaymentIntent
 	kind, last, _ := strings.Cut(after, ":")
 	switch {
@@ -41,7 +37,6 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 		return nil, "", err
 	}
 
-	// Keep those that Usher made and that were confirmed.
 	for _, pi := range intents {
 		if pi.Metadata[metaCharge] == "" {
 			continue // made in the Dashboard, or by another application
@@ -58,7 +53,6 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 	return page, next, nil
 }
 
-// createdSince returns a page of the intents created since a time. After the last page, the cursor moves on to the refunds.
 func (p *Provider) createdSince(ctx context.Context, since time.Time, last string) (intents []*stripego.PaymentIntent, next string, err error) {
 	intents, more, err := listPage[stripego.PaymentIntent](ctx, p.api(), "/v1/payment_intents", last,
 		"created[gte]", strconv.FormatInt(since.Unix(), 10), "expand[0]", "data.latest_charge")
@@ -71,8 +65,7 @@ func (p *Provider) createdSince(ctx context.Context, since time.Time, last strin
 	return intents, "refunds:", nil
 }
 
-// refundedSince reads a page of the refunds made since a time, and returns the intents that they belong to. It leaves out the intents
-// that were created since that time, because createdSince has listed them.
+// refundedSince returns the intents of a page of refunds, except those that createdSince has listed.
 func (p *Provider) refundedSince(ctx context.Context, since time.Time, last string) (intents []*stripego.PaymentIntent, next string, err error) {
 	refunds, more, err := listPage[stripego.Refund](ctx, p.api(), "/v1/refunds", last,
 		"created[gte]", strconv.FormatInt(since.Unix(), 10), "expand[0]", "data.payment_intent.latest_charge")

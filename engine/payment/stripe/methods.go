@@ -12,18 +12,15 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file lists the payment methods that buyers can use besides cards. Seats are held for only minutes, so methods that take days
-// to confirm a payment are refused.
-
 const card = "card"
 
 // redirectMethod is a payment method with which the buyer pays on another site, and whose result is known within minutes.
 type redirectMethod struct {
-	capture    string // Stripe's capture_method: manual wherever the method supports it
+	capture    string // manual wherever the method supports it
 	currencies string // separated by spaces. An account may have fewer, depending on its country
 }
 
-// redirectMethods lists the supported methods by Stripe's type. transport/web/static/pay/methods.js has the same table.
+// redirectMethods is keyed by Stripe's type. transport/web/static/pay/methods.js has the same table.
 var redirectMethods = map[string]redirectMethod{
 	"bancontact": {"automatic", "EUR"},
 	"eps":        {"automatic", "EUR"},
@@ -47,7 +44,7 @@ func ParseMethods(names []string) (types []string, err error) {
 	for name := range strings.FieldsFuncSeq(strings.ToLower(strings.Join(names, ",")), isSeparator) {
 		name = strings.ReplaceAll(name, "-", "_")
 		switch _, known := redirectMethods[name]; {
-		case name == card, slices.Contains(types, name): // ignored
+		case name == card, slices.Contains(types, name):
 		case known:
 			types = append(types, name)
 		case slices.Contains(slowMethods, name):
@@ -61,7 +58,6 @@ func ParseMethods(names []string) (types []string, err error) {
 	return types, nil
 }
 
-// checkCurrency refuses a currency that the buyer's method does not support.
 func (o *options) checkCurrency(currency string) error {
 	if o.redirect == "" || slices.Contains(strings.Fields(redirectMethods[o.redirect].currencies), currency) {
 		return nil
@@ -70,7 +66,6 @@ func (o *options) checkCurrency(currency string) error {
 	return &refusal{fmt.Errorf("stripe: %w: %s", payment.ErrRejected, why), why}
 }
 
-// isRedirect reports whether an intent was confirmed with one of redirectMethods.
 func isRedirect(pi *stripego.PaymentIntent) bool {
 	return len(pi.PaymentMethodTypes) == 1 && redirectMethods[pi.PaymentMethodTypes[0]] != redirectMethod{}
 }

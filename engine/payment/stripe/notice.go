@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file verifies Stripe's webhooks, and converts their events into a payment.Notice, which makes checkout look a payment up at
-// once. An "intent" is Stripe's record of one payment. Usher recognizes its own intents by their metadata, in which the field
-// metaCharge holds the key of Usher's payment.Charge. Stripe's own Charge is something else: one attempt to pay an intent.
-
 const (
 	signatureHeader = "Stripe-Signature"
 	// tolerance is the largest accepted difference between a webhook's timestamp and now, in
@@ -85,7 +81,6 @@ func (p *Provider) RecentNotices(ctx context.Context, since time.Time) (all []pa
 
 func eventID(e *stripego.Event) string { return e.ID }
 
-// verify checks a webhook's size, timestamp and signature.
 func (p *Provider) verify(h http.Header, body []byte, now time.Time) error {
 	header := h.Get(signatureHeader)
 	secrets := *p.secrets.ofNotices.Load()
@@ -111,7 +106,6 @@ func (p *Provider) verify(h http.Header, body []byte, now time.Time) error {
 	return err
 }
 
-// checkTimestamp checks the timestamp: the header must have exactly one "t=<seconds>".
 func checkTimestamp(header string, now time.Time) error {
 	var stamps []string
 	for field := range strings.SplitSeq(header, ",") {
@@ -132,7 +126,7 @@ func checkTimestamp(header string, now time.Time) error {
 	return nil
 }
 
-// read converts an event by its type. It returns the zero Notice for an event that does not concern Usher.
+// read returns the zero Notice for an event that does not concern Usher.
 func read(e *stripego.Event) (payment.Notice, error) {
 	switch e.Type {
 	case stripego.EventTypePaymentIntentAmountCapturableUpdated, stripego.EventTypePaymentIntentSucceeded,
@@ -150,7 +144,6 @@ func read(e *stripego.Event) (payment.Notice, error) {
 	return payment.Notice{}, nil
 }
 
-// readIntent reads an event about an intent. It returns the zero Notice for an intent that is not Usher's.
 func readIntent(raw json.RawMessage) (payment.Notice, error) {
 	var pi stripego.PaymentIntent
 	if err := json.Unmarshal(raw, &pi); err != nil || pi.ID == "" {
@@ -167,7 +160,7 @@ func readIntent(raw json.RawMessage) (payment.Notice, error) {
 	return payment.Notice{Charge: key, Payment: current}, err
 }
 
-// readCharge reads the event that one of Stripe's charges was refunded, in whole or in part.
+// readCharge reads Stripe's own Charge, which is one attempt to pay an intent.
 func readCharge(raw json.RawMessage) (payment.Notice, error) {
 	var c stripego.Charge
 	if err := json.Unmarshal(raw, &c); err != nil || c.ID == "" {
@@ -187,8 +180,7 @@ func readCharge(raw json.RawMessage) (payment.Notice, error) {
 	return payment.Notice{Charge: key, Payment: current}, nil
 }
 
-// readRefund reads an event about a refund. Stripe sends several events for one failure; they all
-// become notices with the same ID.
+// readRefund gives the same ID to the several events that Stripe sends for one failure.
 func readRefund(raw json.RawMessage) (payment.Notice, error) {
 	var r stripego.Refund
 	if err := json.Unmarshal(raw, &r); err != nil || r.ID == "" {
@@ -201,7 +193,7 @@ func readRefund(raw json.RawMessage) (payment.Notice, error) {
 	if n.Charge == "" {
 		n.Charge, _, _ = strings.Cut(r.Metadata[metaCall], ":") // an older refund has only its call's key, which begins with the charge's
 	}
-	if hasFailed(&r) && !wasOvertaken(&r) { // a refund that was withdrawn because of a dispute is no failure
+	if hasFailed(&r) && !wasOvertaken(&r) {
 		n.RefundFailed = failure(&r)
 		n.ID = r.ID + " failed"
 	}

@@ -25,7 +25,6 @@ type options struct {
 	returnURL         string // where the bank sends the buyer afterwards; empty: the page handles that with Stripe.js
 }
 
-// parseOptions reads the payment object that a buyer's page sends. It rejects unknown fields with a *payment.OptionError.
 func parseOptions(raw json.RawMessage) (o options, err error) {
 	members, err := fields.Members(raw)
 	if err != nil {
@@ -37,7 +36,6 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 		}
 	}
 
-	// Check the fields that depend on each other.
 	if o.paymentMethod == "" && o.confirmationToken == "" {
 		return o, badOption("payment_method", "is needed, or confirmation_token")
 	}
@@ -50,7 +48,6 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 	return o, nil
 }
 
-// setField checks one field of the payment object, and stores its value.
 func (o *options) setField(name string, value json.RawMessage) error {
 	text, ok := fields.Text(value)
 	switch name {
@@ -90,7 +87,7 @@ func (o *options) setField(name string, value json.RawMessage) error {
 func isID(text string) bool {
 	for _, c := range text {
 		switch {
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '_': // allowed
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '_':
 		default:
 			return false
 		}
@@ -98,7 +95,6 @@ func isID(text string) bool {
 	return len(text) <= maxPaymentMethod
 }
 
-// isAddress reports whether text can be a return_url.
 func isAddress(text string) bool { return isHTTPURL(text) && len(text) <= maxReturnURL }
 
 func badOption(field, problem string) error {

@@ -2,10 +2,9 @@ package stripe
 
 import "github.com/usherhq/usher/engine/payment"
 
-// minimums maps each currency to Stripe's smallest charge, in the minor units of ISO 4217, from
-// https://docs.stripe.com/currencies#minimum-and-maximum-charge-amounts. If an account is paid out
-// in another currency, Stripe applies the minimum of that currency, so a price above these may
-// still be too low.
+// minimums are Stripe's smallest charges, in the minor units of ISO 4217, from
+// https://docs.stripe.com/currencies#minimum-and-maximum-charge-amounts. If an account is paid out in another currency, Stripe
+// applies the minimum of that currency, so a price above these may still be too low.
 var minimums = map[string]int64{
 	"AED": 200, "ARS": 50, "AUD": 50, "BRL": 50, "CAD": 50, "CHF": 50, "COP": 50, "CZK": 1500, "DKK": 250, "EUR": 50,
 	"GBP": 30, "HKD": 400, "HUF": 17500, "IDR": 50, "ILS": 50, "INR": 50, "JPY": 50, "KRW": 50, "MXN": 1000, "MYR": 200,

@@ -18,11 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file is the entry to the Stripe provider. Stripe records a payment as an "intent" (PaymentIntent), which is first created and
-// then confirmed with the buyer's card. Stripe replays its response to a known idempotency key, so creating an intent again under the
-// same key finds the first intent.
-
-// Provider is the payment provider for Stripe. It is safe for use by many goroutines.
+// Provider is the payment provider for Stripe. It is safe for concurrent use.
 type Provider struct {
 	cfg     Config // as passed to New; the current secrets are in secrets
 	secrets *secrets
@@ -50,8 +46,7 @@ func New(cfg Config) (*Provider, error) {
 	return p, nil
 }
 
-// Format writes "stripe.Provider{[redacted]}" for every verb. Its receiver is a value, so that it
-// covers values and pointers.
+// Format writes "stripe.Provider{[redacted]}" for every verb, for values and pointers alike.
 func (Provider) Format(w fmt.State, _ rune) {
 	_, _ = io.WriteString(w, "stripe.Provider{[redacted]}")
 }
@@ -72,14 +67,13 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	if err != nil {
 		return payment.Payment{}, err
 	}
-	if c.Amount.Amount == 0 { // Stripe refuses a charge of 0, so such a free payment never reaches it
+	if c.Amount.Amount == 0 { // Stripe refuses a charge of 0
 		return freePayment(freeID(c.Key), payment.Captured), ctx.Err()
 	}
 	if err := o.checkCurrency(c.Amount.Currency); err != nil {
 		return refused(err)
 	}
 
-	// Create the intent, which moves no money yet.
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
 	made, err := p.createIntent(ctx, c.Key, c.Amount)
@@ -87,7 +81,7 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 		return refused(err)
 	}
 
-	// Confirm the intent. If Stripe replays a stored response, that response may be outdated, so retrieve the intent's current state.
+	// A replayed response may be outdated.
 	confirmed, err := p.confirm(ctx, made.ID, c.Key, o)
 	if err == nil {
 		if replayed(confirmed.LastResponse) {
@@ -106,12 +100,12 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 		return asPayment(declined.PaymentIntent)
 	}
 
-	// The intent's state does not allow a confirmation, for example because an earlier attempt has confirmed it.
+	// An earlier attempt may have confirmed the intent.
 	if errors.Is(classifyAny(err), errState) {
 		return p.retrieve(ctx, made.ID)
 	}
 
-	// The confirmation has failed. The advice to use another card does not fit a method with which the buyer pays on another site.
+	// The advice to use another card does not fit a redirect.
 	out, err := refused(asError("confirm", err))
 	if o.redirect != "" && out.Reason == unusableCard {
 		out.Reason = o.redirect + " cannot be used for this payment"
@@ -119,8 +113,7 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	return out, err
 }
 
-// Lookup finds an intent by its id or, without an id, by retrying its creation. If Stripe may have forgotten the charge's key, Lookup
-// first searches for the intent.
+// Lookup finds an intent by its id or, without one, as the package comment describes.
 func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 	switch {
 	case ctx.Err() != nil:
@@ -137,9 +130,8 @@ func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Paymen
 	return p.retrieve(ctx, id)
 }
 
-// find returns the id of a payment's intent. If the caller has an id, find only checks its form. Otherwise it finds the intent from
-// the charge's key and amount m, by repeating the creation. began is when the charge was first sent: if Stripe may have forgotten
-// the key since then, find first searches the intents' metadata.
+// find returns the id of a payment's intent. Without an id, it retries the creation, after a search if Stripe may have forgotten
+// the key since began.
 func (p *Provider) find(ctx context.Context, id, key string, m payment.Money, began time.Time) (string, error) {
 	if id != "" {
 		if !strings.HasPrefix(id, "pi_") || !isID(id) {
@@ -165,7 +157,7 @@ func (p *Provider) find(ctx context.Context, id, key string, m payment.Money, be
 	return made.ID, nil
 }
 
-// asPayment converts an intent to a payment. It returns ErrUnknownPayment if the intent was never confirmed.
+// asPayment returns ErrUnknownPayment if the intent was never confirmed.
 func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 	out := payment.Payment{ID: pi.ID, Amount: fromStripe(pi.Amount, pi.Currency), Charge: pi.Metadata[metaCharge], Redirect: isRedirect(pi)}
 	switch pi.Status {
@@ -199,7 +191,6 @@ func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 	return out, nil
 }
 
-// buyerAction returns what the buyer's page needs for the bank's authentication.
 func buyerAction(pi *stripego.PaymentIntent) json.RawMessage {
 	n := struct {
 		Type         string `json:"type"`
@@ -221,7 +212,6 @@ func buyerAction(pi *stripego.PaymentIntent) json.RawMessage {
 
 const freePrefix = "free_"
 
-// freeID returns the id for a charge of 0, always the same for the same key.
 func freeID(key string) string {
 	sum := sha256.Sum256([]byte("usher free payment\x00" + key))
 	return freePrefix + hex.EncodeToString(sum[:16])

@@ -12,17 +12,13 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file makes refunds at Stripe, exactly once for each call. An "intent" is Stripe's record of one payment. Stripe forgets
-// idempotency keys after a day, so each refund also names its call in its metadata. A refund is "overtaken" if Stripe withdrew it
-// because the buyer disputed the payment.
-
 // Refund returns captured money. A refund may take days, and may fail even after it had succeeded:
 // https://docs.stripe.com/refunds. A failed or canceled refund is not retried.
 func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
 	if c.Amount.Amount < 0 {
 		return payment.Payment{}, fmt.Errorf("stripe: refund: %w: the amount cannot be negative: %v", payment.ErrRejected, c.Amount)
 	}
-	if isFree(c.PaymentID) { // a charge of 0, which Stripe has never seen
+	if isFree(c.PaymentID) {
 		if c.Amount.Amount != 0 {
 			return payment.Payment{}, fmt.Errorf("stripe: refund: %w: nothing was paid", payment.ErrRejected)
 		}
@@ -30,7 +26,7 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	const noChargeKey = "" // a refund needs the payment's id, so find only checks that id
+	const noChargeKey = "" // a refund needs the payment's id
 	id, err := p.find(ctx, c.PaymentID, noChargeKey, payment.Money{}, c.Began)
 	if err != nil {
 		return payment.Payment{}, err
@@ -40,7 +36,6 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 		return current, err
 	}
 
-	// Make the refund, unless an earlier attempt of this call has made it.
 	made := refundOfCall(refunds, c.Key)
 	if made == nil {
 		made, err = p.makeRefund(ctx, id, c, refunds)
@@ -60,8 +55,8 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	return current, refundError(made, c)
 }
 
-// refundable returns an intent and its refunds, after checking that it was captured, and in the currency of m. The check is needed
-// because Stripe does not refuse to refund an intent that is only authorized: it cancels the intent instead.
+// refundable checks that the intent was captured, because Stripe does not refuse to refund one that is only authorized: it
+// cancels the intent instead.
 func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (payment.Payment, []*stripego.Refund, error) {
 	current, refunds, err := p.retrieveWhole(ctx, id)
 	switch {
@@ -77,10 +72,7 @@ func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (
 	return current, refunds, nil
 }
 
-// makeRefund makes the refund of a call. before lists the refunds that the intent already had.
-//
-// Stripe replays the response to an idempotency key for a day, even a failure. To get past such a response, makeRefund tries up to
-// maxKeys keys that are derived from the call's key.
+// makeRefund tries up to maxKeys keys. before lists the refunds that the intent already had.
 func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, before []*stripego.Refund) (*stripego.Refund, error) {
 	amount, err := toStripe(c.Amount)
 	if err != nil {
@@ -103,14 +95,14 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 			if n == maxKeys {
 				return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
 			}
-			continue // with the next key
+			continue
 		}
 
-		// Another key can help in two cases. Stripe may have replayed an old refusal. Or an earlier attempt has used this key with a
-		// higher amount: Stripe refused that attempt, and a chargeback has since lowered what is left to refund.
+		// Another key helps if Stripe has replayed an old refusal, or if an earlier attempt was refused for a higher amount, and
+		// a chargeback has since lowered what is left to refund.
 		nextKeyMayHelp := isStoredRefusal(err) || errors.Is(classifyAny(err), payment.ErrKeyReused)
 		if n == maxKeys || !nextKeyMayHelp {
-			retryLater := laterIfTemporary("refund", n, err) // nil unless the refusal is temporary
+			retryLater := laterIfTemporary("refund", n, err)
 			return nil, cmp.Or(retryLater, asError("refund", err))
 		}
 
@@ -125,7 +117,6 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 	}
 }
 
-// refundError returns an error if a refund has failed or was made for another amount.
 func refundError(made *stripego.Refund, c payment.Call) error {
 	amount := fromStripe(made.Amount, made.Currency)
 	switch {
@@ -145,8 +136,7 @@ func failure(r *stripego.Refund) *payment.RefundFailedError {
 	return &payment.RefundFailedError{Refund: r.ID, Amount: fromStripe(r.Amount, r.Currency), Reason: fmt.Sprintf("%s (%s)", r.Status, cmp.Or(string(r.FailureReason), "unknown"))}
 }
 
-// setRefunded sets how much is refunded and how much is still pending. The charge's amount_refunded
-// does not tell them apart.
+// setRefunded adds up the refunds, because the charge's amount_refunded does not tell pending ones from the others.
 func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
 	current.Status = payment.Captured
 	current.Refunded = 0
@@ -156,7 +146,7 @@ func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
 		switch amount := fromStripe(r.Amount, r.Currency).Amount; {
 		case r.Status == stripego.RefundStatusSucceeded:
 			current.Refunded += amount
-		case hasFailed(r): // counts as neither
+		case hasFailed(r):
 		default:
 			current.Returning += amount
 			if r.PendingReason == stripego.RefundPendingReasonInsufficientFunds {
@@ -180,8 +170,6 @@ func refundOfCall(refunds []*stripego.Refund, call string) *stripego.Refund {
 	return nil
 }
 
-// refundsOf returns all refunds of an intent. It sends a request only if the intent does not
-// include all of them.
 func (p *Provider) refundsOf(ctx context.Context, pi *stripego.PaymentIntent) ([]*stripego.Refund, error) {
 	if pi.LatestCharge == nil || pi.LatestCharge.Refunds == nil {
 		return nil, nil

@@ -9,12 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file explains to buyers why Stripe has refused a request to charge them, for example because the amount is too small. A card
-// that the bank declines is not an error, and is handled in decline.go.
-
 const unusableCard = "this card cannot be used: enter it again, or use another card"
 
-// refusal is an error with an explanation for buyers.
 type refusal struct {
 	error
 	forBuyer string
@@ -22,8 +18,7 @@ type refusal struct {
 
 func (r *refusal) Unwrap() error { return r.error }
 
-// refused returns the result of Authorize for a charge that failed with err. The payment's Reason tells the buyer what to do, if that
-// is known.
+// refused returns the result of Authorize for err, with a Reason for the buyer if one is known.
 func refused(err error) (payment.Payment, error) {
 	var known *refusal
 	var price *payment.PriceError
@@ -36,8 +31,7 @@ func refused(err error) (payment.Payment, error) {
 	return payment.Payment{}, err
 }
 
-// buyerText explains to buyers why Stripe refuses a charge, or returns "" if that would not help
-// them. The codes are those of https://docs.stripe.com/error-codes.
+// buyerText returns "" if an explanation would not help the buyer. The codes are those of https://docs.stripe.com/error-codes.
 func buyerText(e *stripego.Error) string {
 	switch {
 	case isTemporary(e):

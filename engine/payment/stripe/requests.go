@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file sends the basic requests about an "intent", Stripe's record of one payment: create, confirm and retrieve. Stripe replays
-// the response to an idempotency key for a day, even a failure. To get past such a stored failure, a request moves on to the keys
-// key~2, key~3 and key~4.
-
 // Metadata of intents and refunds. Stripe copies an intent's metadata to its charge.
 const (
 	metaCharge = "usher_charge" // Charge.Key
@@ -24,18 +20,16 @@ const (
 	metaSeenTo = "usher_seen_to" // of a failed refund: how the buyer was refunded, if at all
 )
 
-// maxKeys bounds the idempotency keys of one request.
+// maxKeys bounds the idempotency keys of one request. Stripe replays even a failure for a day, so getting past one takes a new key.
 const maxKeys = 4
 
-// withFreshKeys makes a request under key, or under further keys while Stripe replays a stored failure. The
-// request must be safe to retry.
+// withFreshKeys moves to the next key while Stripe replays a stored failure. The request must be safe to retry.
 func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, error) {
 	out, _, err := withKeysWhile(isStoredFailure, key, request)
 	return out, err
 }
 
-// withKeysWhile makes a request under key, and again under the next key for as long as isStored is true of its error, up to maxKeys.
-// It also returns the number of the last key, counted from 1.
+// withKeysWhile also returns the number of the last key, counted from 1.
 func withKeysWhile[T any](isStored func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
 	for n = 1; ; n++ {
 		out, err = request(nthKey(key, n))
@@ -45,7 +39,6 @@ func withKeysWhile[T any](isStored func(error) bool, key string, request func(ke
 	}
 }
 
-// nthKey returns the n-th idempotency key of a request, counted from 1.
 func nthKey(key string, n int) string {
 	if n == 1 {
 		return key
@@ -55,14 +48,13 @@ func nthKey(key string, n int) string {
 
 func params(key string) stripego.Params { return stripego.Params{IdempotencyKey: &key} }
 
-// These name the objects that Stripe includes with an intent on request. withCharge suffices if the intent cannot have refunds.
+// withCharge suffices if the intent cannot have refunds.
 var (
 	withCharge  = []*string{stripego.String("latest_charge")}
 	withRefunds = []*string{stripego.String("latest_charge.refunds")}
 )
 
-// createIntent creates the intent of a charge, or returns the one created before. The intent's state may be
-// an old one.
+// createIntent may return an intent that was created before, in an old state.
 func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money) (*stripego.PaymentIntent, error) {
 	amount, err := toStripe(m)
 	if err != nil {
@@ -85,8 +77,7 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 	return pi, nil
 }
 
-// confirm confirms an intent with the buyer's payment method, which asks the bank for the money. key is the charge's key. The error
-// is Stripe's own, because the caller needs the intent that a decline contains.
+// confirm takes the charge's key. It returns Stripe's own error, because the caller needs the intent that a decline contains.
 func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*stripego.PaymentIntent, error) {
 	return withFreshKeys(key+":confirm", func(key string) (*stripego.PaymentIntent, error) {
 		c := &stripego.PaymentIntentConfirmParams{Params: params(key), Expand: withCharge}
@@ -95,7 +86,7 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 		} else {
 			c.PaymentMethod = &o.paymentMethod
 		}
-		if o.redirect != "" { // the buyer pays on another site, but every intent is created for a card
+		if o.redirect != "" { // every intent is created for a card
 			c.PaymentMethodTypes = []*string{&o.redirect}
 			c.CaptureMethod = stripego.String(redirectMethods[o.redirect].capture)
 		}
@@ -108,13 +99,11 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 	})
 }
 
-// retrieve returns the present state of an intent.
 func (p *Provider) retrieve(ctx context.Context, id string) (payment.Payment, error) {
 	current, _, err := p.retrieveWhole(ctx, id)
 	return current, err
 }
 
-// retrieveWhole returns the present state of an intent, and its refunds.
 func (p *Provider) retrieveWhole(ctx context.Context, id string) (current payment.Payment, refunds []*stripego.Refund, err error) {
 	pi, err := p.api().intent(ctx, http.MethodGet, intentPath(id, ""), &stripego.PaymentIntentRetrieveParams{Expand: withRefunds})
 	if err != nil {
@@ -135,7 +124,6 @@ func (p *Provider) retrieveWhole(ctx context.Context, id string) (current paymen
 	return current, refunds, nil
 }
 
-// classifyAny returns the error of package payment for a final refusal by Stripe, and nil for any other error.
 func classifyAny(err error) error {
 	var e *stripego.Error
 	if errors.As(err, &e) {

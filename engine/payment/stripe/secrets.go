@@ -9,13 +9,9 @@ import (
 	"sync/atomic"
 )
 
-// This file holds the provider's API key and webhook secrets, which can be rotated while it runs, and keeps secrets out of error
-// messages.
-
-// secrets are what a Provider needs to talk to the account. They can be replaced at any time.
 type secrets struct {
-	client    atomic.Pointer[api]      // has the API key
-	ofNotices atomic.Pointer[[]string] // the webhook secrets
+	client    atomic.Pointer[api]
+	ofNotices atomic.Pointer[[]string]
 }
 
 func (p *Provider) api() *api { return p.secrets.client.Load() }
@@ -39,8 +35,7 @@ func (p *Provider) UseAPIKey(key string) error {
 // TestMode reports whether the API key is one for tests, with which no money moves.
 func (p *Provider) TestMode() bool { return isTestKey(p.cfg.APIKey) }
 
-// TakeNotices makes the provider accept provider webhooks signed with one of these secrets (at most two), instead of
-// those that it accepted before.
+// TakeNotices replaces the webhook secrets (at most two).
 func (p *Provider) TakeNotices(webhookSecrets ...string) error {
 	if err := checkWebhookSecrets(webhookSecrets); err != nil {
 		return err
@@ -75,12 +70,10 @@ func checkWebhookSecrets(all []string) error {
 // in a URL. A misbehaving server, such as a proxy, may echo what it was sent.
 var secretText = regexp.MustCompile(`(_secret_|\b[sr]k_(?:live_|test_)?|\bwhsec_)[\w+/=]+|(://)[^/\s"]*@`)
 
-// withoutSecrets replaces each secret in a text by its prefix and "[redacted]".
 func withoutSecrets(text string) string {
 	return secretText.ReplaceAllString(text, "${1}${2}[redacted]")
 }
 
-// censored is an error whose text has no secrets.
 type censored struct{ err error }
 
 func (c censored) Error() string { return withoutSecrets(c.err.Error()) }

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file captures and voids payments at Stripe, which calls a payment an "intent". A charge of 0 is "free", and never reaches
-// Stripe. Stripe replays the response to a known idempotency key, so a step moves on to another key after a stored failure.
-
 // Capture takes the authorized money.
 func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
 	if isFree(c.PaymentID) {
@@ -27,7 +24,6 @@ func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 		return payment.Payment{}, err
 	}
 
-	// Capture the intent. After a temporary decline, checkout is told to retry later, with a backoff that grows with the keys used.
 	pi, keysUsed, err := withKeysWhile(isStoredRefusal, c.Key, func(key string) (*stripego.PaymentIntent, error) {
 		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/capture"), &stripego.PaymentIntentCaptureParams{Params: params(key), Expand: withCharge})
 	})
@@ -42,7 +38,6 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 	switch {
 	case isFree(c.PaymentID):
 		return freePayment(c.PaymentID, payment.Voided), ctx.Err()
-	// The payment has no id yet, but its charge is one of 0.
 	case c.PaymentID == "" && c.Charge != "" && c.Amount.Amount == 0:
 		return freePayment(freeID(c.Charge), payment.Voided), ctx.Err()
 	}
@@ -58,9 +53,8 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 	return p.outcome(ctx, "cancel", id, pi, err, payment.Voided)
 }
 
-// outcome returns the result of a step that must end in one of the states want. what names the step for errors, id is the intent's
-// id, and pi and err are Stripe's response. If Stripe refused the step because of the intent's state, or replayed a stored
-// response, outcome retrieves the intent: an earlier attempt may already have brought it to a wanted state.
+// outcome returns the result of a step that must end in one of the states want. After a replay, or a refusal because of the
+// intent's state, it retrieves the intent: an earlier attempt may already have reached a wanted state.
 func (p *Provider) outcome(ctx context.Context, what, id string, pi *stripego.PaymentIntent, err error, want ...payment.Status) (payment.Payment, error) {
 	switch {
 	case err == nil && !replayed(pi.LastResponse):

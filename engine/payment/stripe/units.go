@@ -14,8 +14,7 @@ import (
 // Stripe still counts them in hundredths. The ariary has a minor unit, but Stripe charges only
 // whole ariary. Currencies with three decimals must have a 0 as the last one.
 
-// toStripe converts an amount to Stripe's units, or returns a *payment.PriceError if Stripe cannot
-// charge it.
+// toStripe returns a *payment.PriceError if Stripe cannot charge the amount.
 func toStripe(m payment.Money) (int64, error) {
 	switch m.Currency {
 	case "ISK", "UGX":
@@ -32,7 +31,6 @@ func toStripe(m payment.Money) (int64, error) {
 	return m.Amount, nil
 }
 
-// fromStripe converts one of Stripe's amounts.
 func fromStripe(amount int64, c stripego.Currency) payment.Money {
 	m := payment.Money{Amount: amount, Currency: strings.ToUpper(string(c))}
 	switch m.Currency {

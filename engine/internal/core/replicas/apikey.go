@@ -32,8 +32,7 @@ func WithAPIKey(ctx context.Context, key apikey.ID) context.Context {
 	return context.WithValue(ctx, CallerKey{}, onlyKey(key))
 }
 
-// WithoutCaller returns a context for steps that complete or undo what a log has already accepted. They must succeed even if the
-// caller's key is revoked meanwhile.
+// WithoutCaller is for steps that complete or undo what a log has accepted, which must succeed even if the caller's key is revoked.
 func WithoutCaller(ctx context.Context) context.Context { return WithAPIKey(ctx, 0) }
 
 type onlyKey apikey.ID
@@ -44,7 +43,6 @@ func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
 	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})
 }
 
-// CommitInGroups logs a revocation in every group of events that does not have it yet.
 func (s *Set) CommitInGroups(ctx context.Context, revocation command.Command) error {
 	ctx = WithoutCaller(ctx) // a key may revoke itself
 	errs := make([]error, s.Groups())

@@ -13,15 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// StaleWait is how long a read of level Stale waits for this process's own writes to arrive.
 const StaleWait = 500 * time.Millisecond
 
-// ErrNotHere means that the local replica of a group does not have an event or a waiting room yet, although the cluster's directory
-// already lists it.
+// ErrNotHere means that the local replica lacks an event or a waiting room that the directory already lists.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
-// AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may also wait for the call's next
-// turn, so the caller must hold no lock, except one that it took with Acquire.
+// AwaitFreshness waits until Reader has reached the Level in ctx. It may wait for the call's turn, so the caller must hold no
+// lock but one from Acquire.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	level, sharedRead := readOf(ctx)
 	if sharedRead != nil && sharedRead.fresh[group].Load() {
@@ -67,8 +65,7 @@ func (s *Set) awaitWritesBriefly(ctx context.Context, group int) (waited bool) {
 
 func (s *Set) GaveUp(group int) bool { return s.gaveUpAt[group].Load() > 0 }
 
-// newestWrite returns the index of a group's newest entry that other nodes have reported to this
-// process.
+// newestWrite is the highest index that other nodes have reported to this process.
 func (s *Set) newestWrite(group int) (index uint64) {
 	for _, n := range s.nodes {
 		index = max(index, n.Floor(group))

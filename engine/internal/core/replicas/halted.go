@@ -42,7 +42,6 @@ func (s *Set) EachRunningGroup(ctx context.Context, fn func(group int) error) (i
 	return incomplete, err
 }
 
-// Skip resumes a halted group by skipping the command that panicked: see raftfsm.Node.Skip.
 func (s *Set) Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error) {
 	for end := time.Now().Add(ElectionWait); ; {
 		done, err := s.leaderNode(r.Group).Skip(ctx, r)

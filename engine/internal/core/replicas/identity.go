@@ -137,7 +137,7 @@ func (id *Identity) addChecksum(dir string) error {
 		return nil
 	}
 
-	// A single node keeps its logs in dir itself, and several replicas keep theirs in subdirectories.
+	// Several replicas keep their logs in subdirectories.
 	for _, replica := range []string{dir, filepath.Join(dir, replicaID(0))} {
 		if surplus, _ := store.HasState(store.GroupDir(replica, id.Groups+1)); surplus {
 			return disk.Damaged(filepath.Join(dir, identityFile), fmt.Errorf("it has %d groups, but the directory has more", id.Groups))
@@ -146,9 +146,8 @@ func (id *Identity) addChecksum(dir string) error {
 	return id.Save(dir)
 }
 
-// rename gives a single node another name. The name is both in the identity and in each group's Raft configuration, and a
-// group never gets a leader if the two differ. So rename first saves the new name as RenameTo, and the next start after a crash
-// finishes the work.
+// rename renames a single node. The name is both in the identity and in each group's Raft configuration, and a group gets no
+// leader if they differ. So it is first saved as RenameTo, and the next start finishes the work after a crash.
 func (id *Identity) rename(dir, to string) error {
 	id.RenameTo = to
 	if err := id.Save(dir); err != nil {

@@ -20,7 +20,7 @@ type Membership struct {
 	Cluster     directory.ID128    `json:"cluster"`     // zero until the node has joined or bootstrapped a cluster
 	Incarnation directory.ID128    `json:"incarnation"` // random; tells this data directory from others with the node's name
 	Voters      int                `json:"voters"`
-	Founders    []directory.Member `json:"founders,omitempty"` // the nodes that bootstrapped the cluster
+	Founders    []directory.Member `json:"founders,omitempty"`
 	// Used means that the groups have been opened. A group that is missing later was lost.
 	Used bool `json:"used"`
 	// Barrier is the newest opcode.Oldest that the cluster is known to have reached.
@@ -59,13 +59,12 @@ func loadMember(want *DirSettings) (*Identity, error) {
 	wantsOtherName := want.NodeID != "" && want.NodeID != id.NodeIDs[0]
 	switch {
 	case id.Member == nil && hasData(want.Dir):
-		// The directory has the logs of a single node.
 		return id, id.bootstrapCluster(want, voters)
 	case id.Member == nil:
 		return id, id.becomeNewMember(want, voters)
 	}
 
-	// A node that has never been admitted to a cluster may still change its settings, since no other node knows them.
+	// A node that was never admitted may change its settings, since no other node knows them.
 	wantsChange := wantsOtherName || id.Member.Voters != voters
 	if wantsChange && !id.hasCluster() {
 		return id, id.becomeNewMember(want, voters)

@@ -22,7 +22,7 @@ type levelKey struct{}
 
 type read struct {
 	level Level
-	fresh [shard.MaxGroups + 1]atomic.Bool // the groups that have reached the level since the read began
+	fresh [shard.MaxGroups + 1]atomic.Bool
 }
 
 func WithLevel(ctx context.Context, l Level) context.Context {

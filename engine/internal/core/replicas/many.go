@@ -88,7 +88,7 @@ func (m *Many) Wait(ctx context.Context, retryable func(*propose.Request) bool) 
 	}
 }
 
-// Err returns the error of a command after Wait. If it is nil, the command's Result is valid.
+// Err returns a command's error after Wait. If it is nil, the command's Result is valid.
 func (m *Many) Err(r *propose.Request) error {
 	err := r.Err()
 	if err == nil {

@@ -15,13 +15,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
+// NodeConfig has fields of engine.Config, which documents them.
 type NodeConfig struct {
 	// Node is shared by all replicas. Its Groups and LogStore are zero if the caller has not chosen them.
 	Node       raftfsm.Config
 	Replicas   int          // 0 accepts what the directory has
 	Cluster    *Cluster     // nil unless the process is a member of a cluster
-	Assembling func(string) // is told why a new member has no cluster yet; may be nil
+	Assembling func(string) // told why a new member has no cluster yet; may be nil
 }
 
 type opener struct {
@@ -30,8 +30,8 @@ type opener struct {
 	lock *disk.DirLock // on the data directory; nil once a node has taken it over
 }
 
-// OpenNodes opens the replicas and adds them to set. A new member of a cluster first waits until it has joined, or ctx ends.
-// Also after an error, the caller must close the nodes in set, and then the lock unless that is nil.
+// OpenNodes opens the replicas and adds them to set. A new member first waits until it has joined, or ctx ends. Even after an
+// error, the caller must close the nodes in set, and then the lock unless it is nil.
 func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, error) {
 	cfg.Node.Causes = new(command.VectorClock) // shared by all replicas of this process
 	o := opener{NodeConfig: cfg, set: set}
@@ -135,7 +135,7 @@ func (o *opener) openSeveral(id *Identity) error {
 	}
 	wg.Wait()
 
-	// Add the nodes that have opened even after an error, so that the caller closes them.
+	// Add the open nodes even after an error, so that the caller closes them.
 	for _, n := range nodes {
 		if n != nil {
 			o.set.Add(n)

@@ -30,9 +30,9 @@ type Cluster struct {
 	TLS             peertls.Files
 	ReplaceAfter    time.Duration
 
-	Selling    func(group int) bool // as in raftfsm.ClusterConfig
-	BeforeLogs func()               // called once the port is open, before the logs are; may be nil
-	Version    uint32               // the cluster version that the node reports; 0 means this release's
+	Selling    func(group int) bool
+	BeforeLogs func() // called once the port is open, before the logs are; may be nil
+	Version    uint32 // the cluster version that the node reports; 0 means this release's
 }
 
 func (o *opener) openMember(ctx context.Context) error {
@@ -40,7 +40,7 @@ func (o *opener) openMember(ctx context.Context) error {
 	id, err := loadMember(o.wanted())
 	if err != nil {
 		if c.Listener != nil {
-			_ = c.Listener.Close() // err is the more useful error
+			_ = c.Listener.Close()
 		}
 		return err
 	}
@@ -68,8 +68,7 @@ func (o *opener) openMember(ctx context.Context) error {
 	return o.add(cfg)
 }
 
-// enterCluster joins or bootstraps a cluster, or checks that this release can run beside the node's peers. Only then does it
-// prepare the data directory.
+// enterCluster prepares the data directory only once the node has a cluster, and this release can run beside its peers.
 func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Identity) (err error) {
 	switch {
 	case !id.hasCluster():
@@ -133,7 +132,6 @@ func (o *opener) loadSecurity(ln net.Listener, nodeID string) (*peertls.Security
 	return security, security.BindTo(nodeID)
 }
 
-// assemble waits until the node belongs to a cluster, and writes that cluster's id to the data directory.
 func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identity) error {
 	c := o.Cluster
 	report := func(why string) { o.Node.Logger.Info("usher: no cluster yet", "why", why) }

@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// A server may limit how many calls run at once. A call gives up its turn while it waits for replication, and takes it again
-// afterwards. The functions here report that to the serving.Pauser in the context, and do nothing without one.
+// A server may limit how many calls run at once, through a serving.Pauser in the context. A call gives up its turn while it waits
+// for replication. Without a Pauser, these functions do nothing.
 
 func Pause(ctx context.Context) {
 	if p := serving.PauserFrom(ctx); p != nil {

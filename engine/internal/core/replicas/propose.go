@@ -30,7 +30,7 @@ func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, retrya
 	return res.Result, err
 }
 
-// Commit proposes a command that is safe to retry, and returns a rejection as the error.
+// Commit is Propose for a command that is safe to retry. A rejection becomes the error.
 func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error) {
 	r := propose.NewRequest()
 	r.Cmd = cmd
@@ -41,7 +41,7 @@ func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard
 
 // ProposeFull is Propose for commands whose result is more than a shard.Result.
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
-	// A node halts at a command that it does not know, so a new command waits until all nodes support it.
+	// A node halts at a command that it does not know.
 	if minVersion := r.Since(); minVersion > opcode.Oldest {
 		if err := s.AwaitVersion(ctx, minVersion); err != nil {
 			return command.Result{}, err
@@ -119,8 +119,8 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 	return r, nil
 }
 
-// errOffering means that the log has deferred a command, because free seats must first be offered to a waiting list. The command is
-// retried; if the retries time out, the caller sees an overload.
+// errOffering means that the log has deferred a command until free seats are offered to a waiting list. If the retries time out,
+// the caller sees an overload.
 var errOffering = NotApplied(fmt.Errorf("%w: %w", outcome.ErrOverload, boxoffice.ErrOffering))
 
 func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (err error) {
@@ -175,7 +175,7 @@ func mayRetry(err error, retryable bool) bool {
 	return err == errOffering || errors.Is(err, raftfsm.ErrAtBarrier)
 }
 
-// asNoQuorum replaces ErrNotLeader by ErrNoQuorum, because callers need not know about routing.
+// asNoQuorum hides ErrNotLeader, because callers need not know about routing.
 func asNoQuorum(err error) error {
 	if errors.Is(err, outcome.ErrNotLeader) {
 		return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: no leader", outcome.ErrNoQuorum)}

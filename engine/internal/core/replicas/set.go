@@ -36,7 +36,7 @@ type Set struct {
 	Tracer *telemetry.Tracer
 
 	owner Owner
-	alone bool            // all of the cluster's replicas are in this process
+	alone bool
 	nodes []*raftfsm.Node // the first one also talks to other processes
 
 	// gaveUpAt is, for each group, the index for which a Stale read has waited in vain.
@@ -61,8 +61,8 @@ func (s *Set) Has(group int) bool { return group >= 1 && group < s.Groups() }
 
 func (s *Set) Alone() bool { return s.alone }
 
-// Reader returns the most up-to-date of this process's replicas of a group. Successive calls never see an older state, and see every
-// write that this process has acknowledged. Writes that another node acknowledged may arrive a moment later: see AwaitFreshness.
+// Reader returns this process's most current replica of a group. Successive calls never see an older state, and see every write
+// that this process has acknowledged. For other nodes' writes, see AwaitFreshness.
 func (s *Set) Reader(group int) *raftfsm.Group {
 	best := s.nodes[0].Group(group)
 	for _, n := range s.nodes[1:] {
@@ -73,8 +73,7 @@ func (s *Set) Reader(group int) *raftfsm.Group {
 	return best
 }
 
-// Leader returns this process's replica that leads a group, or nil. A replica that has lost
-// leadership may not know it yet, so the highest term decides.
+// Leader returns this process's replica that leads a group, or nil. A deposed leader may not know it yet, so the highest term decides.
 func (s *Set) Leader(group int) *raftfsm.Group {
 	var best *raftfsm.Group
 	for _, n := range s.nodes {
@@ -89,7 +88,6 @@ func (s *Set) Leader(group int) *raftfsm.Group {
 	return best
 }
 
-// leaderNode falls back to the node that forwards to other processes.
 func (s *Set) leaderNode(group int) *raftfsm.Node {
 	if g := s.Leader(group); g != nil {
 		for _, n := range s.nodes {
@@ -101,7 +99,6 @@ func (s *Set) leaderNode(group int) *raftfsm.Node {
 	return s.nodes[0]
 }
 
-// Preload loads an evicted event, both on this process's replicas and at the group's leader.
 func (s *Set) Preload(ctx context.Context, group int, event uint32) {
 	for _, n := range s.nodes {
 		n.Group(group).Preload(event)

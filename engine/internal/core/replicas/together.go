@@ -10,9 +10,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Together makes the first attempt for the commands of several calls at once, so that they share log entries and no call needs a
-// goroutine while it waits. A command that Begin has added leaves with the next Propose. The zero value is ready, and
-// safe for concurrent use.
+// Together makes the first attempt for the commands of several calls at once, so that they share log entries and no waiting call
+// needs a goroutine. The zero value is ready, and safe for concurrent use.
 type Together struct {
 	mu     sync.Mutex
 	groups map[int]*sharedAttempt // not proposed yet
@@ -22,7 +21,7 @@ type sharedAttempt struct {
 	set      *Set
 	requests []*propose.Request
 	many     *Many
-	decided  chan struct{} // closed when many has its results
+	decided  chan struct{}
 }
 
 // Proposal is a command whose result has not been fetched. It must be safe to retry.
@@ -58,7 +57,7 @@ func (s *Set) Begin(ctx context.Context, t *Together, group int, r *propose.Requ
 	return p
 }
 
-// Propose proposes the commands that were added since its last call, and does not wait. If ctx ends, they fail.
+// Propose sends the commands added since its last call, and does not wait. If ctx ends, they fail.
 func (t *Together) Propose(ctx context.Context) {
 	t.mu.Lock()
 	groups := t.groups
@@ -87,7 +86,7 @@ func (p *Proposal) Decided() <-chan struct{} {
 	return p.first.decided
 }
 
-// Result returns what Set.Propose would, with the same retries. It must be called once.
+// Result returns what Set.Propose would. It must be called once.
 func (p *Proposal) Result(ctx context.Context) (shard.Result, error) {
 	const retryable = true
 	if p.first == nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// During a rolling upgrade, a feature of a version above opcode.Oldest is used only once all nodes support it, because an older node
-// could not apply its commands. Nothing needs such a gate for opcode.Oldest or below: see raftfsm.Group.CheckBarrier.
+// A feature of a version above opcode.Oldest is used only once all nodes support it, because an older node could not apply its
+// commands. For earlier versions, see raftfsm.Group.CheckBarrier.
 
 // Supports reports whether this process knows that all nodes support the version want. It asks no other node, so it suits the
 // claim path.
@@ -29,7 +29,7 @@ func (s *Set) Supports(want uint32) bool {
 	return true
 }
 
-// supportsNow is Supports, but catches up with the directory's leader before it says no.
+// supportsNow catches up with the directory's leader before it says no.
 func (s *Set) supportsNow(ctx context.Context, want uint32) (bool, error) {
 	if s.Supports(want) {
 		return true, nil
@@ -74,8 +74,8 @@ func (e versionError) Error() string {
 
 func (versionError) Unwrap() []error { return []error{outcome.ErrStarting, ErrOldNodes} }
 
-// Upgrade switches a group to the rules of this release, if all nodes support them. Each group records in its own log which version's rules it
-// applies, so that all replicas switch at the same entry.
+// Upgrade switches a group to the rules of this release, if all nodes support them. Each group logs the switch, so that all its
+// replicas switch at the same entry.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
 	if s.Reader(group).Version() >= raftfsm.ClusterVersion {
 		return nil

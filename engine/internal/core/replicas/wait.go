@@ -12,7 +12,7 @@ import (
 // Wait adds a wait for a group to the call's timing of a stage, and to its trace.
 type Wait struct {
 	timed timing.Wait
-	span  trace.Span // nil unless the call is sampled
+	span  trace.Span // nil unless sampled
 }
 
 func (s *Set) BeginWait(ctx context.Context, stage timing.Stage, group int) (context.Context, Wait) {

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// CategoryPrices computes the price range of each category, as the buyers in a waiting room see it.
+// CategoryPrices computes each category's price range for buyers in a waiting room.
 type CategoryPrices struct {
 	settings *Settings
 	list     *pricing.List
@@ -46,7 +46,6 @@ func (c *CategoryPrices) Has(category string) bool {
 	return c.plain[category] || len(c.ownPrice[category]) > 0
 }
 
-// FreePlaces are the free places of a category, on general sale or in one channel.
 type FreePlaces struct {
 	Channel string
 	Count   uint32
@@ -68,6 +67,7 @@ func (c *CategoryPrices) Range(category, channel, ticketType string, free ...Fre
 	r := PriceRange{Low: math.MaxInt64}
 	lowestFree := int64(math.MaxInt64)
 
+	// An empty seatID means the category's price.
 	add := func(seatID, channel string) int64 {
 		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
 		r = PriceRange{Low: min(r.Low, price), High: max(r.High, price), PlusTax: r.PlusTax || plusTax}

@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file converts the channels that an event is to have to changes for the log. A channel is a set of seats that is reserved for
-// buyers who know its key. Channels are not stored in an event's settings: the log keeps them with the seats, where blocking
-// seats changes them too. A change of settings therefore carries only the difference.
-
 // ChannelChanges returns the changes that give an event the wanted channels and no others. existing names its current channels,
 // in order. The log keeps channels with the seats, where blocking changes them too, so new settings carry only the difference.
 func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {

@@ -30,7 +30,6 @@ func (s *Settings) TypesFor(channels []string) *pricing.Settings {
 	return p
 }
 
-// HasPrivatePrices reports whether buyers see less of the price settings than staff.
 func (s *Settings) HasPrivatePrices() bool { return len(s.ReservedTypes)+len(s.ChannelPrices) > 0 }
 
 // StaffPrices returns the price settings without the vouchers. The caller may change its maps, but not what is in them.

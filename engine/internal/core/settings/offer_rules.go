@@ -27,7 +27,6 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 		}
 	}
 
-	// List the ticket types that some buyer may have.
 	channels := s.channelsWithOwnOffers()
 	isHiddenFromAll := s.hides(channels)
 	rules.Types = input.SortedKeys(without(s.TicketTypes, isHiddenFromAll))
@@ -73,7 +72,7 @@ func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany 
 	return c
 }
 
-// highest returns prices in the layout of inventory.OfferList.Prices.
+// highest has the layout of inventory.OfferList.Prices.
 func (c *CategoryPrices) highest(categories []chart.Category, channel string, types []string) (prices []int64) {
 	const unaffordable = 4 * pricing.MaxAmount
 	for _, category := range categories {

@@ -8,8 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// checkRoomChange rejects a change of a waiting room that would be unfair to those who wait, or that the log cannot make. Either room
-// may be nil.
+// checkRoomChange rejects what would be unfair to those who wait, or what the log cannot change.
 func checkRoomChange(was, next *eventspec.WaitingRoom) error {
 	if was == nil {
 		return nil

@@ -21,7 +21,7 @@ func (s *Settings) MovedFrom(old *Settings) bool {
 	return s.When() != old.When() || !s.StartsAt.Equal(old.StartsAt)
 }
 
-// Title returns the event's name and its present date, which differs from the date in its id after a postponement.
+// Title has the present date, which differs from that in the id after a postponement.
 func (s *Settings) Title() string {
 	if s.IsStock() {
 		return cmp.Or(s.Name, s.StockID)
@@ -29,8 +29,7 @@ func (s *Settings) Title() string {
 	return strings.TrimPrefix(s.Name+", "+s.When(), ", ")
 }
 
-// starts returns the moments at which the event may start, in the venue's zone. There are two if daylight saving repeats the show
-// time, and an error if it skips the show time.
+// starts returns two moments if daylight saving repeats the show time, and an error if it skips the show time.
 func (s *Settings) starts() ([]time.Time, error) {
 	day, err := input.ParseDate("event_date", s.EventDate)
 	if err != nil {
@@ -63,8 +62,7 @@ func (s *Settings) setStart(old *Settings) error {
 		}
 	}
 
-	// An event that has not moved keeps its start. When daylight saving repeats a show time, earlier releases may have chosen its second
-	// occurrence, and computing the start again would move the event.
+	// Keep the start: where daylight saving repeats a show time, earlier releases may have chosen its second occurrence.
 	if sameZone && old.EventDate == s.EventDate && old.ShowTime == s.ShowTime {
 		s.StartsAt = old.StartsAt
 		return nil

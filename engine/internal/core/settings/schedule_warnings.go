@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 )
 
-// An end of sale is probably mistyped outside of these bounds.
+// An end of sale outside these bounds is probably mistyped.
 const (
 	earliestOffsale = 7 * 24 * time.Hour // before the event starts
 	latestOffsale   = 6 * time.Hour      // after its day, for parties and hotels

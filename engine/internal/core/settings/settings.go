@@ -18,14 +18,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Settings are an event's settings as the log stores them, with the defaults filled in.
+// Settings are the stored form, with the defaults filled in.
 type Settings struct {
 	Spec
 	StartsAt time.Time `json:"starts_at"`
 	// FirstChannels are a new event's channels, as encoded inventory.ChannelChanges. Spec.Channels is always nil here, because it
 	// would reveal the keys.
 	FirstChannels []byte `json:"first_channels,omitempty"`
-	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in the currencies where that matters.
+	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
 	// Presales is keyed by channel.
 	Presales map[string]eventspec.Presale `json:"presales,omitempty"`
@@ -64,7 +64,7 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	}
 	return s, cmp.Or(
 		input.InRange("hold_seconds", s.HoldSeconds, 1, 3600),
-		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99),
+		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99), // 0 means no suffix
 		input.CheckOptionalID("space", s.Space),
 		CheckMode("strategy", s.Strategy),
 		input.CheckPrintable("name", s.Name, MaxName),

@@ -12,7 +12,7 @@ import (
 
 func (s *Settings) IsStock() bool { return s.StockID != "" }
 
-// TakesPlace reports whether the event happens on a day. A stock has no date, and that of a standalone waiting room only names it.
+// TakesPlace is false for a stock, and for a standalone waiting room, whose date only names it.
 func (s *Settings) TakesPlace() bool { return !s.IsStock() && !s.IsStandalone() }
 
 func (s *Settings) NeedTickets(field string) error {

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Op is one write to an event, with a response of type T. Only Event and Command are required.
+// Op is one write, with a response of type T. Only Event and Command are required.
 type Op[T any] struct {
 	Event *catalog.Event
 

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Read calls fn with a view that is as fresh as the consistency level in ctx demands. If fn rejects the request, the replica catches
-// up with the leader, and fn is called again.
+// Read calls fn at the consistency level in ctx. If fn rejects the request, the replica catches up with the leader, and fn is
+// called again.
 func Read(ctx context.Context, event *catalog.Event, fn func(View) error) error {
 	if err := event.Replicas.AwaitFreshness(ctx, event.Group); err != nil {
 		return err
@@ -45,7 +45,7 @@ func (v View) Seats() *shard.State { return v.Office.Seats() }
 
 func (v View) Inventory() *inventory.Event { return v.Office.Seats().Event(v.No) }
 
-// Head returns the settings and totals of the event, which stay in memory even if the event is evicted.
+// Head stays in memory even if the event is evicted.
 func (v View) Head() inventory.Head { return v.Office.Seats().Head(v.No) }
 
 // Confirm calls fn, which checks a request, without a lock and without waiting first. If fn rejects the request, the replica
@@ -59,7 +59,7 @@ func Confirm(ctx context.Context, event *catalog.Event, fn func(*catalog.Event) 
 				return err
 			}
 		}
-		hasCaughtUp = true
+		hasCaughtUp = true // by the time of the next call
 		return fn(event)
 	})
 }
@@ -105,8 +105,7 @@ func Get[T any](ctx context.Context, event *catalog.Event, fn func(View) (T, err
 	return out, err
 }
 
-// Reader chooses between Read and Local, for code that serves both as a whole read and as a step of another operation. It is
-// not a function type, because a call through one would move what fn captures to the heap.
+// Reader chooses between Read and Local. It is not a function type, because a call through one would move fn's captures to the heap.
 type Reader bool
 
 const (
@@ -141,7 +140,7 @@ func Event(set *replicas.Set, group int, event uint32, fn func(*shard.State)) er
 	return reader.View(fn)
 }
 
-// LookUp is like Event, for a function that calls the look-ups of the event's group.
+// LookUp is Event for a function that calls the group's look-ups.
 func LookUp(event *catalog.Event, fn func(*shard.State)) error {
 	reader := event.Replicas.Reader(event.Group)
 	unpin := reader.Pin(event.No)

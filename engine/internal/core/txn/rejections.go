@@ -49,8 +49,8 @@ func decodeRejection(data []byte) error {
 		return rejection
 	}
 
-	// If this release knows neither the error's type nor its sentinel, report an invalid field, so that clients do not retry. The
-	// field is the payment, since rejections are stored only for requests that were paid in advance.
+	// If this release knows neither the type nor the sentinel, report an invalid field, so that clients do not retry. Only
+	// prepaid requests store rejections, so the field is the payment.
 	knowsSentinel := err == nil && outcome.Number(plain) != 0
 	if !knowsSentinel {
 		problem := strings.TrimPrefix(rejection.text, "usher: ")
@@ -88,7 +88,7 @@ func RegisterRejections(errs ...error) {
 	}
 }
 
-// Final returns a rejection that also matches inventory.ErrRemembered, and any other error unchanged.
+// Final makes a rejection match inventory.ErrRemembered.
 func Final(err error) error {
 	if !replicas.IsRejection(err) {
 		return err

@@ -18,8 +18,8 @@ type Request struct {
 	Event  *catalog.Event
 	Key    inventory.Key // zero if the request has no key
 	Former *[16]byte     // see Key.Hash
-	// Prepaid means that the caller has taken money for the request, and will refund it after a rejection. So a rejection is
-	// logged, and stays the key's result: an earlier attempt may still be waiting in another node, and must not succeed later.
+	// Prepaid means that the caller has taken money, and will refund it after a rejection. So a rejection is logged as the key's
+	// result: an attempt that still waits in another node must not succeed later.
 	Prepaid bool
 
 	unresolved bool // see Key.SetNumberedFields
@@ -29,7 +29,7 @@ func (r *Request) Propose(ctx context.Context, cmd command.Command, retryable bo
 	return r.Event.Replicas.Propose(ctx, r.Event.Group, r.proposal(cmd), retryable)
 }
 
-// Begin is Propose in two steps, for a command that is safe to retry. with may be nil.
+// Begin is for a command that is safe to retry. with may be nil.
 func (r *Request) Begin(ctx context.Context, with *replicas.Together, cmd command.Command) replicas.Proposal {
 	return r.Event.Replicas.Begin(ctx, with, r.Event.Group, r.proposal(cmd))
 }
@@ -50,7 +50,7 @@ func (r *Request) Recall(result *shard.Result) (known bool) {
 		return false
 	}
 	group := r.Event.Replicas.Reader(r.Event.Group)
-	_ = group.View(func(state *shard.State) { // a replica that has stopped fails the next step
+	_ = group.View(func(state *shard.State) { // a stopped replica fails the next step
 		key := state.KnownKey(group.Now(), r.Event.No, r.Key, r.Former)
 		known = state.Recall(group.Now(), r.Event.No, &key, result)
 	})

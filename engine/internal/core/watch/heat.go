@@ -36,7 +36,6 @@ func HeatMetrics(h *heat.Heat) []prometheus.Collector {
 	}
 }
 
-// HeatViewer is the serving.HeatViewer of a node.
 type HeatViewer struct {
 	catalog *catalog.Catalog
 	closed  *atomic.Bool
@@ -86,7 +85,6 @@ func (v *HeatViewer) Focus() heat.Focus { return v.focus }
 
 func (v *HeatViewer) Close() { v.viewer.Close() }
 
-// HeatFrames is the serving.HeatFrames of a node.
 type HeatFrames struct {
 	heat   *heat.Heat
 	ref    *catalog.Event

@@ -80,7 +80,6 @@ func (t *Tracker) Follow(holder string) {
 	t.dirty[f] = struct{}{}
 }
 
-// Unfollow ends all Follows of a holder.
 func (t *Tracker) Unfollow(holder string) {
 	f := t.followers[holder]
 	if f == nil {

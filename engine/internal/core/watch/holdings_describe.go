@@ -29,7 +29,7 @@ type part struct {
 	stamp  uint64
 }
 
-// describe reads what a follower has now, and forgets the records that are no longer theirs.
+// describe also forgets the records that are no longer the follower's.
 func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *follower) (*Holdings, error) {
 	holdings := &Holdings{Holder: f.holder, Truncated: f.truncated}
 
@@ -145,7 +145,7 @@ func (s set) put(f *follower, member bool) {
 	}
 }
 
-// holdsStamp changes when one of the holds ends, is extended, begins or ceases to be paid, or is erased.
+// holdsStamp returns a stamp: a hash of state that changes whenever the records do.
 func holdsStamp(v txn.View, holds []uint32) (stamp uint64) {
 	for _, n := range holds {
 		if h, ok := v.Inventory().Hold(n); ok {

@@ -53,7 +53,7 @@ func (t *Tracker) begin(ctx context.Context, event *catalog.Event) error {
 	return nil
 }
 
-// lookUpNewcomers finds the holds and bookings of new followers. describe finds their parties.
+// lookUpNewcomers finds holds and bookings. describe finds the parties.
 func (t *Tracker) lookUpNewcomers(ctx context.Context, event *catalog.Event) error {
 	left := slices.Collect(maps.Values(t.newcomers))
 	var at position // how far the records of left[0] have been found
@@ -156,7 +156,7 @@ func (t *Tracker) findAccepted(ctx context.Context, event *catalog.Event) error 
 		step := min(len(left), records.ScanAtOnce)
 		for _, n := range left[:step] {
 			switch h, ok := v.Inventory().Hold(n); {
-			case !ok || h.State() != inventory.HoldHeld: // the offer has ended
+			case !ok || h.State() != inventory.HoldHeld:
 			case h.Pending():
 				kept = append(kept, n)
 			default:

@@ -1,11 +1,7 @@
-// Package watch is the source of live changes: it notifies subscribers when an event's seats change.
+// Package watch notifies subscribers when an event's seats change.
 //
-//	Table    receives the changes from the state machines
-//	One      follows one event
-//	All      follows every event, and collects which ones have changed
-//	Tracker  follows the holds and bookings of single holders
-//
-// [HeatViewer] and [HeatFrames] connect the viewers of an event to its heat.
+// [Table] receives the changes from the state machines. [One] follows one event, [All] every event, and [Tracker] the records of
+// single holders. [HeatViewer] and [HeatFrames] connect an event's viewers to its heat.
 package watch
 
 import (
@@ -80,7 +76,7 @@ func (t *Table) DropAll(a *All) {
 	t.count.Add(-1)
 }
 
-// Changed wakes the subscribers of these events of a group; nil means all its events.
+// Changed takes nil for all events of the group.
 func (t *Table) Changed(group int, events []uint32) {
 	if t.count.Load() == 0 {
 		return
@@ -104,7 +100,7 @@ func (t *Table) Changed(group int, events []uint32) {
 	}
 }
 
-// WakeAll wakes all subscribers, so that they see that the engine has closed.
+// WakeAll lets the subscribers see that the engine has closed.
 func (t *Table) WakeAll() {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -175,5 +171,5 @@ func (a *All) Take() (ev Event, ok bool) {
 	return ev, true
 }
 
-// Return requeues an event that was taken but could not be read.
+// Return requeues an event that could not be read.
 func (a *All) Return(ev Event) { a.note(ev.Group, []uint32{ev.No}) }

@@ -18,8 +18,8 @@ var errSyntax = errors.New("not valid JSON")
 
 var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
 
-// Members splits a JSON object into its members. Decoding into a struct would accept duplicate
-// fields, and names in another case. The values are parts of raw.
+// Members splits a JSON object into values that alias raw. Decoding into a struct would accept duplicate fields, and names in
+// another case.
 func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
 	// The loop finds duplicates itself, to name them. Callers check the text of the values that they use.
 	in := decoders.Get().(*jsontext.Decoder)
@@ -57,7 +57,7 @@ func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
 	return members, nil
 }
 
-// Text reads a value of Members as a string. ok is false for anything else, including null.
+// Text returns false for anything but a string, including null.
 func Text(value json.RawMessage) (text string, ok bool) {
 	if len(value) == 0 || value[0] != '"' {
 		return "", false
@@ -67,14 +67,12 @@ func Text(value json.RawMessage) (text string, ok bool) {
 	return string(unquoted), true
 }
 
-// WholeNumber reads a whole JSON number from 0. ok is false for anything else, including null.
+// WholeNumber returns false for anything but an integer from 0, including null.
 func WholeNumber(value json.RawMessage) (n int64, ok bool) {
 	n, err := strconv.ParseInt(string(value), 10, 64)
 	return n, err == nil && n >= 0
 }
 
-// Printable reports whether text is 1 to max printable ASCII characters, without a space at either
-// end.
 func Printable(text string, max int) bool {
 	if len(text) == 0 || len(text) > max {
 		return false
