@@ -13,21 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These steps of a Venues run test drafts, the unpublished designs of charts. Each save names the revision that it replaces, and may be
-// retried. A draft consists of two stored documents, its design and its pictures, which the directory must keep as long as any draft
-// needs them.
-//
-// The directory is the cluster's record of charts and drafts, and expect applies a command to it and checks the error. A caller is
-// given by its scope (by), the venues that it may act for. The test has four documents, numbered from 1, and stores each number in the
-// field Bytes; 0 means no document.
-
-// draft is the model of a chart id's draft.
 type draft struct {
 	first, last *directory.SaveDraft // the save that created the draft, and the latest save
 	pictures    directory.DraftDocument
 }
 
-// draftDocument returns the only chunk of one of a few documents, so that saves share them and return to earlier ones.
+// draftDocument returns one of a few documents, so that saves share them and return to earlier ones. The model keeps n in
+// DraftDocument.Bytes, where 0 means no document.
 func draftDocument(n uint32) *shard.ChartChunk {
 	data := fmt.Append(nil, "draft ", n)
 	sum := sha256.Sum256(data)
@@ -39,7 +31,6 @@ func (w *Venues) pickDocument() directory.DraftDocument {
 	return directory.DraftDocument{Sum: draftDocument(n).Sum, Bytes: n}
 }
 
-// pickRevision returns the revision that an editor believes the draft to have. It is usually the right one.
 func (w *Venues) pickRevision(id string) uint64 {
 	switch r := w.drafts[id]; {
 	case property.OneIn(w, 4):
@@ -50,7 +41,7 @@ func (w *Venues) pickRevision(id string) uint64 {
 	return 0
 }
 
-// saveDraft makes a new save. Its revision and name are unique, so it cannot be mistaken for a retry.
+// saveDraft makes a save whose revision and name are unique, so that it cannot be mistaken for a retry.
 func (w *Venues) saveDraft() error {
 	by, id, _ := w.pickChart()
 	n := len(w.saves) + 1
@@ -65,10 +56,8 @@ func (w *Venues) saveDraft() error {
 	return w.save(c)
 }
 
-// saveAgain retries one of the last saves, whether it succeeded or not.
-//
-// It skips one case: the save created a draft, and that draft was deleted so long ago that the directory has forgotten the deletion. The
-// save would then create the draft again and use its revision a second time, which a real retry does not do.
+// saveAgain retries a recent save, unless it created a draft whose deletion the directory has forgotten. That would create the
+// draft again and reuse its revision, which a real retry does not do.
 func (w *Venues) saveAgain() error {
 	if len(w.saves) == 0 {
 		return nil
@@ -80,11 +69,8 @@ func (w *Venues) saveAgain() error {
 	return w.save(c)
 }
 
-// save predicts the result of a save, sends its documents and then the save itself, and updates the model.
-//
-// A retry of the draft's latest save succeeds. A retry of the save that created a draft must fail once the draft is deleted, or it would
-// bring the draft back. Any other save must name the present revision, which is 0 without a draft. A new draft also needs room in the
-// venue's quota of charts, which exceeds checks.
+// save expects a retry of the latest save to succeed. A retry of the first save must fail once the draft is deleted, or it would
+// bring the draft back.
 func (w *Venues) save(c *directory.SaveDraft) error {
 	var want error
 	old := w.drafts[c.ChartID]
@@ -142,7 +128,6 @@ func (w *Venues) deleteDraft() error {
 	return err
 }
 
-// discard removes a chart id's draft from the model, if it has one.
 func (w *Venues) discard(id string) {
 	if r := w.drafts[id]; r != nil {
 		w.discarded[r.first] = w.now
@@ -160,7 +145,6 @@ func (w *Venues) sweep() error {
 	return err
 }
 
-// verifyDrafts compares the drafts with the model, and checks that the directory has exactly the documents that they need.
 func (w *Venues) verifyDrafts() error {
 	d := w.directory()
 	needed := make(map[uint32]bool)

@@ -14,14 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These are the random steps of a Venues run. Creating an event takes three commands: the directory assigns it to a group, the group
-// creates it, and the directory activates it. Deleting takes two: the group deletes it, and the directory removes it. Each command is a
-// step of its own, so that they interleave and arrive late.
-//
-// The directory is the cluster's record of charts, events and quotas. expect applies a command to it or to the events' group, and checks
-// the error. A caller is given by its scope (by), the venues that it may act for; an empty scope allows all venues.
-
-// Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
 func (w *Venues) Actions() map[string]func() error {
 	return map[string]func() error{
 		"store a chart": w.storeChart, "delete a chart": w.deleteChart, "set a quota": w.setQuota,
@@ -33,8 +25,7 @@ func (w *Venues) Actions() map[string]func() error {
 	}
 }
 
-// withEvent returns an action that runs step on one of the newest events. That event may already be deleted, which tests a command that
-// arrives late.
+// withEvent may pick a deleted event, which tests a command that arrives late.
 func (w *Venues) withEvent(step func(*venueEvent) error) func() error {
 	return func() error {
 		if len(w.all) == 0 {
@@ -44,7 +35,7 @@ func (w *Venues) withEvent(step func(*venueEvent) error) func() error {
 	}
 }
 
-// chartDocument returns the only chunk of a chart with the given number of seats. That number also identifies a version in the model.
+// chartDocument returns a chart's only chunk. The number of seats identifies the version in the model.
 func chartDocument(seats uint32) *shard.ChartChunk {
 	data := fmt.Append(nil, "chart ", seats)
 	sum := sha256.Sum256(data)
@@ -64,8 +55,6 @@ func (w *Venues) pickChart() (directory.Scope, string, error) {
 	return by, id, nil
 }
 
-// storeChart stores a version of a chart. A conditional store succeeds only if the current version is the expected one, or already the
-// new one.
 func (w *Venues) storeChart() error {
 	by, id, want := w.pickChart()
 	doc := chartDocument(uint32(1 + w.Roll(3)))
@@ -95,7 +84,6 @@ func (w *Venues) storeChart() error {
 	return err
 }
 
-// deleteChart deletes a chart with its draft, or only the old versions that no event uses.
 func (w *Venues) deleteChart() error {
 	by, id, want := w.pickChart()
 	c := &directory.DeleteChart{ChartID: id, By: by, OldVersions: property.OneIn(w, 2)}
@@ -103,7 +91,6 @@ func (w *Venues) deleteChart() error {
 	hasOnlyDraft := len(versions) == 0 && w.drafts[id] != nil
 	deletesOnlyDraft := hasOnlyDraft && !c.OldVersions
 
-	// inUse reports whether an event in the caller's scope uses the version with this many seats.
 	const anyVersion = 0
 	inUse := func(seats uint32) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(w.events)), func(e *venueEvent) bool {
@@ -142,7 +129,7 @@ func (w *Venues) setQuota() error {
 	return err
 }
 
-// assign makes the first step of creating an event: the directory assigns it to a group. All events use the same series name.
+// assign gives all events the same series name, to test that unrelated organizers do not share a series.
 func (w *Venues) assign() error {
 	if len(w.charts) == 0 {
 		return nil
@@ -160,8 +147,7 @@ func (w *Venues) assign() error {
 	return w.admit(e)
 }
 
-// assignAgain retries the assignment of an event. The directory remembers a removed event only for a limited time. After that time it would
-// treat the retry as a new event, so the model skips that case.
+// assignAgain skips an event whose removal the directory has forgotten, because the retry would count as a new event.
 func (w *Venues) assignAgain(e *venueEvent) error {
 	var want error
 	if e.removedAt != 0 {
@@ -174,7 +160,6 @@ func (w *Venues) assignAgain(e *venueEvent) error {
 	return err
 }
 
-// admit sends a new event's assignment to the directory. It must fail if the id is taken or a quota is exceeded.
 func (w *Venues) admit(e *venueEvent) error {
 	id := e.assignment.Create.ID
 	by := e.assignment.By
@@ -195,15 +180,13 @@ func (w *Venues) admit(e *venueEvent) error {
 	return nil
 }
 
-// seriesFor returns the first event of the series that a new event joins, or nil if the event begins a series. All events use the same
-// series name, so this tests that unrelated organizers do not share a series. A venue that has an event stays in that event's series.
+// seriesFor returns the first event of the series that a new event joins, or nil if it begins one.
 func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 	live := slices.DeleteFunc(slices.Clone(w.all), func(e *venueEvent) bool { return e.removedAt != 0 })
 	if at := slices.IndexFunc(live, func(e *venueEvent) bool { return e.venue == venue }); at >= 0 {
 		return live[at].series
 	}
 
-	// A venue without events joins the first series that it may.
 	for _, e := range live {
 		members := slices.DeleteFunc(slices.Clone(live), func(other *venueEvent) bool { return other.series != e.series })
 		if mayJoinSeries(members, venue, by) {
@@ -214,7 +197,6 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 	return nil
 }
 
-// mayJoinSeries reports whether a caller with the scope by may add a venue to the series that consists of these events.
 func mayJoinSeries(members []*venueEvent, venue string, by directory.Scope) bool {
 	// For a caller with all venues, the creator of some event in the series must have been able to act for this venue.
 	if len(by) == 0 {
@@ -226,7 +208,6 @@ func mayJoinSeries(members []*venueEvent, venue string, by directory.Scope) bool
 	return !slices.ContainsFunc(members, isForeign)
 }
 
-// create is the second step of a creation: the group gets the chart, and creates the event.
 func (w *Venues) create(e *venueEvent) error {
 	if e.deleted {
 		_, err := w.expect(eventsGroup, shard.ErrEventDeleted, &e.assignment.Create)
@@ -242,8 +223,7 @@ func (w *Venues) create(e *venueEvent) error {
 	return err
 }
 
-// activate is the last step of a creation. A late activation of a removed event must not activate a new event with the same id. The nonce,
-// which the directory gives each assignment, tells the two apart.
+// activate checks that a late activation of a removed event leaves alone a new event with the same id. The nonce tells the two apart.
 func (w *Venues) activate(e *venueEvent) error {
 	if !e.inGroup {
 		return nil
@@ -261,7 +241,6 @@ func (w *Venues) activate(e *venueEvent) error {
 	return err
 }
 
-// sell holds the first seat, and books or releases it.
 func (w *Venues) sell(e *venueEvent) error {
 	if !e.inGroup || e.booked {
 		return nil
@@ -283,8 +262,8 @@ func (w *Venues) sell(e *venueEvent) error {
 	return err
 }
 
-// grow reserves more seats for an event, as a change of chart does. The larger of the amounts is chosen so that two venues of the same API
-// key can exceed their shared default quota.
+// grow reserves more seats, as a change of chart does. With the larger amount, two venues of one API key can exceed their shared
+// default quota.
 func (w *Venues) grow(e *venueEvent) error {
 	c := &directory.Reserve{By: e.assignment.By}
 	c.ID = e.assignment.Create.ID
@@ -301,7 +280,6 @@ func (w *Venues) grow(e *venueEvent) error {
 	return err
 }
 
-// delete is the first step of a deletion: the group deletes the event, unless it has a booking.
 func (w *Venues) delete(e *venueEvent) error {
 	var want error
 	switch {
@@ -316,7 +294,6 @@ func (w *Venues) delete(e *venueEvent) error {
 	return err
 }
 
-// remove is the second step of a deletion: the directory forgets the event.
 func (w *Venues) remove(e *venueEvent) error {
 	if !e.deleted {
 		return nil

@@ -11,18 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// These are the random steps that buyers and staff take in a Run: they hold seats, pay, release and cancel. A payment starts a checkout
-// in the log. The Run records each checkout as a "purchase", so that later checks know what the buyer asked for and was told.
-//
-// x.house is the state machine under test, and x.do applies a command to it. An error of x.do is a test failure, whereas out.Err is an
-// ordinary rejection. x.Roll(n) draws a number below n, and x.tally counts the situations reached. A "night" is an event, and a "bundle"
-// is a hold over both nights. A list of seats may contain an area code, which packs a standing area's number with a count of places.
-
-// someSeats returns one to three of an event's seats, and now and then places in its area.
 func (x *Run) someSeats(event uint32) (seats []uint32) {
 	seatCount := x.house.Event(event).Seats()
 
-	// Each bit of mask makes one seat a candidate. The first candidate is always taken, and each other one half of the time.
 	mask := 1 + x.Roll(1<<seatCount-1)
 	for seat := range seatCount {
 		if mask>>seat&1 == 0 {
@@ -41,7 +32,6 @@ func (x *Run) someSeats(event uint32) (seats []uint32) {
 	return seats
 }
 
-// hold claims seats of one night, or of both.
 func (x *Run) hold() error {
 	holder := []byte(property.Pick(x.Dice, "ann", "bob", "cid"))
 	ttl := property.Pick[int64](x.Dice, 1_000, 20_000, 60_000)
@@ -56,7 +46,7 @@ func (x *Run) hold() error {
 	return err
 }
 
-// someHold returns a random hold, mostly one that is still held and that a caller may use directly. It returns false if it finds none.
+// someHold mostly picks a hold that a caller may still use directly.
 func (x *Run) someHold() (event uint32, h inventory.HoldInfo, ok bool) {
 	event = uint32(x.Roll(x.events))
 	e := x.house.Event(event)
@@ -78,7 +68,6 @@ func (x *Run) someHold() (event uint32, h inventory.HoldInfo, ok bool) {
 	return event, property.Pick(x.Dice, candidates...), true
 }
 
-// pay starts a checkout for a random hold. The amount may be zero, and a bundle's price is mostly split between its two nights.
 func (x *Run) pay() error {
 	event, h, ok := x.someHold()
 	if !ok {
@@ -100,14 +89,12 @@ func (x *Run) pay() error {
 	return x.startCheckout(c)
 }
 
-// key returns the idempotency key with the number n.
 func (x *Run) key(n int) (k inventory.Key) {
 	binary.LittleEndian.PutUint32(k.Hash[:], uint32(n))
 	k.Print[0] = 1
 	return k
 }
 
-// startCheckout applies a Pay command, and records the purchase if a new checkout has begun.
 func (x *Run) startCheckout(c *shard.Pay) error {
 	before := x.house.Checkouts()
 	out, err := x.do(c)
@@ -129,7 +116,7 @@ func (x *Run) startCheckout(c *shard.Pay) error {
 	return nil
 }
 
-// addPurchase records the purchase of checkout n. Its charge, the key under which the provider knows the payment, must be unique.
+// addPurchase checks that the purchase's charge key is unique.
 func (x *Run) addPurchase(n uint32, p *purchase) {
 	p.charge = saga.ChargeKey(holdName(p.event, p.hold), p.try)
 	for uint32(len(x.purchases)) < n {
@@ -141,7 +128,7 @@ func (x *Run) addPurchase(n uint32, p *purchase) {
 	x.purchases[n-1] = p
 }
 
-// payAgain retries a request with its key. The response must be the same checkout or its result.
+// payAgain retries a request with its key, which must return the same checkout or its result.
 func (x *Run) payAgain() error {
 	if len(x.purchases) == 0 {
 		return nil
@@ -169,7 +156,6 @@ func (x *Run) payAgain() error {
 	return nil
 }
 
-// expectReplay repeats a payment, which must return the checkout or booking (what) with this number, and leave the digest as it is.
 func (x *Run) expectReplay(c *shard.Pay, what string, number uint32, digest uint64) error {
 	out, err := x.do(c)
 	if err != nil {
@@ -182,7 +168,7 @@ func (x *Run) expectReplay(c *shard.Pay, what string, number uint32, digest uint
 	return nil
 }
 
-// expectDeclinedAgain repeats a declined payment, which must return its stored result. A Count of 1 marks that result as a decline.
+// expectDeclinedAgain expects the stored result, in which a Count of 1 marks a decline.
 func (x *Run) expectDeclinedAgain(c *shard.Pay) error {
 	out, err := x.do(c)
 	if err != nil {
@@ -195,7 +181,6 @@ func (x *Run) expectDeclinedAgain(c *shard.Pay) error {
 	return nil
 }
 
-// release releases a hold, and notes if that happened during its payment.
 func (x *Run) release() error {
 	event, h, ok := x.someHold()
 	if !ok {
@@ -211,7 +196,6 @@ func (x *Run) release() error {
 	return err
 }
 
-// extend extends a hold, which must fail while it is being paid.
 func (x *Run) extend() error {
 	event, h, ok := x.someHold()
 	if !ok {
@@ -225,8 +209,7 @@ func (x *Run) extend() error {
 	return err
 }
 
-// bookOld books a hold as old versions did, which had no checkouts in the log: the provider captures the money outside the log, and a Book
-// command only names the payment. A deposit is the provider's record of that payment.
+// bookOld books as old versions did, which had no checkouts: the money is captured outside the log, and Book only names the payment.
 func (x *Run) bookOld() error {
 	event, h, ok := x.someHold()
 	if !ok || h.Bundle != 0 {
@@ -250,7 +233,6 @@ func (x *Run) bookOld() error {
 	return nil
 }
 
-// cancel cancels a booking or some of its seats.
 func (x *Run) cancel() error {
 	event := uint32(x.Roll(x.events))
 	e := x.house.Event(event)
@@ -259,7 +241,7 @@ func (x *Run) cancel() error {
 	}
 	booking, _ := e.BookingInfo(uint32(1 + x.Roll(int(e.Bookings()))))
 
-	// Mostly cancel a single seat or place, with a refund that may be too high. Without seats, the command cancels the whole booking.
+	// The refund may be too high. Without seats, the command cancels the whole booking.
 	c := &shard.CancelSeats{Event: event, Booking: booking.Number}
 	if x.Roll(3) > 0 && len(booking.Seats) > 0 {
 		c.Seats = []uint32{property.Pick(x.Dice, booking.Seats...)}
@@ -269,7 +251,6 @@ func (x *Run) cancel() error {
 		c.Refund = property.Pick(x.Dice, 0, 1, 1, booking.Amount/3, booking.Amount/2, booking.Amount-booking.Refunded, booking.Amount+1)
 	}
 
-	// Now and then use the older Cancel command instead.
 	if x.Roll(8) == 0 {
 		old := &shard.Cancel{Event: event, Booking: booking.Number}
 		if booking.Checkout == 0 {
@@ -287,7 +268,7 @@ func (x *Run) cancel() error {
 	return nil
 }
 
-// cancelSeats cancels, and records the refund that the buyer is promised.
+// cancelSeats records the refund that the buyer is promised.
 func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
 	b, _ := x.house.Event(c.Event).BookingInfo(c.Booking)
 	out, err := x.do(c)
@@ -312,7 +293,6 @@ func (x *Run) addRefund(event, booking uint32) {
 	x.addPurchase(info.Number, &purchase{event: info.Event, hold: info.Hold, try: info.Try, amount: info.Amount, currency: info.Currency, toldState: shard.CheckoutCaptured})
 }
 
-// block takes a random seat off sale, or more often puts it back on sale.
 func (x *Run) block() error {
 	event := uint32(x.Roll(x.events))
 	c := &shard.Block{Event: event, Seats: []uint32{uint32(x.Roll(int(x.house.Event(event).Seats())))}, Unblock: x.Roll(3) > 0}
@@ -320,14 +300,13 @@ func (x *Run) block() error {
 	return err
 }
 
-// sweep expires the holds whose time is up.
 func (x *Run) sweep() error {
 	_, err := x.do(&shard.Expire{Limit: 1000})
 	return err
 }
 
-// wait lets time pass. The simulation assumes that a provider call is delayed by less than ten minutes, and that a deposed leader notices
-// its replacement within that time.
+// wait assumes that a provider call is delayed by less than ten minutes, and that a deposed leader notices its replacement within
+// that time.
 func (x *Run) wait() error {
 	millis := property.Pick[int64](x.Dice, 1, 60, 60, 1_000, 1_000, 5_000, 30_000, 30_000)
 	if x.Roll(30) == 0 {
@@ -337,7 +316,6 @@ func (x *Run) wait() error {
 		millis = 25 * 3_600_000
 	}
 
-	// Before a wait of ten minutes or more, all delayed provider calls arrive, and a deposed leader stops.
 	if millis >= 600_000 {
 		for len(x.pendingCalls) > 0 {
 			if err := x.arrive(); err != nil {

@@ -10,15 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file checks a Run. Verify compares the log with the provider's "deposits", which record what really happened to the money. At the
-// end of the run, finish stops all failures, lets every checkout complete, and checks that the money matches the booked seats.
-//
-// x.house is the state machine under test. A "purchase" is the test's record of a checkout, with what the buyer was told. A checkout is
-// CheckoutLapsed if its hold expired during the payment. A "notice" is a provider webhook, a "report" is a command that writes a
-// provider's response to the log, and a "job" is the leader's work on one checkout. x.covered is the amount of a payment's refunds that a
-// chargeback has replaced.
-
-// Verify checks what must hold after each step.
 func (x *Run) Verify() error {
 	if x.provider.violation != nil {
 		return x.provider.violation
@@ -44,7 +35,6 @@ func (x *Run) Verify() error {
 	return x.verifySeats()
 }
 
-// verify checks that the provider moved money only as allowed, whoever asked for it.
 func (t *fakeProvider) verify() error {
 	for _, d := range t.deposits {
 		switch {
@@ -81,7 +71,7 @@ func (x *Run) verifyCheckout(bought *purchase, info *shard.CheckoutInfo) error {
 	return x.checkPromise(bought, info)
 }
 
-// paysFor reports whether the provider has accepted a checkout's payment. With a booking, the amount must match. d may be nil.
+// paysFor reports whether the provider has accepted a checkout's payment. d may be nil.
 func paysFor(d *deposit, info *shard.CheckoutInfo) bool {
 	if d == nil || !d.reserved {
 		return false
@@ -89,14 +79,9 @@ func paysFor(d *deposit, info *shard.CheckoutInfo) bool {
 	return info.Booking == 0 || d.amount == moneyOf(info.Amount, info.Currency)
 }
 
-// checkPromise checks that the result which the buyer was told is still true. If the buyer has not been told anything yet and the checkout
-// now has a definite result, checkPromise records that result as told.
-//
-// A buyer who was told of a booking must keep it. After a reported failure or an expired hold, a booking is allowed only if the checkout
-// is marked Late, which says that the payment arrived afterwards. A late payment that ends without a booking must give a reason. Busy
-// means that the checkout still needs a call to the provider.
+// checkPromise checks that the first definite result, which the buyer is told, stays true. After a reported failure or an expired
+// hold, a booking is allowed only if the checkout is marked Late.
 func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
-	// A toldState of 0 means that the buyer has not been told a result yet.
 	toldOfFailure := p.toldState != 0 && p.toldState != shard.CheckoutBooked && p.toldState != shard.CheckoutCaptured
 	endedWithoutBooking := info.Booking == 0 && !info.Busy()
 	switch {
@@ -112,7 +97,6 @@ func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 		return fmt.Errorf("its hold had expired, but the booking is not marked as paid late")
 	}
 
-	// The buyer is told the first definite result. Later checks compare the log with it.
 	if p.toldState != 0 {
 		return nil
 	}
@@ -126,7 +110,6 @@ func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 	return nil
 }
 
-// verifySeats checks that each seat is free, blocked, or belongs to exactly one hold or booking.
 func (x *Run) verifySeats() error {
 	for no := range uint32(x.events) {
 		e := x.house.Event(no)
@@ -141,14 +124,12 @@ func (x *Run) verifySeats() error {
 	return nil
 }
 
-// seatOwners is what an event's holds and bookings say about its seats and its standing area.
 type seatOwners struct {
 	event    uint32
-	statuses []inventory.Status          // by seat; Available if the seat has no owner
-	places   map[inventory.Status]uint32 // how many standing places are held, and how many are booked
+	statuses []inventory.Status // by seat; Available if the seat has no owner
+	places   map[inventory.Status]uint32
 }
 
-// collect adds the event's active holds and bookings.
 func (o *seatOwners) collect(e *inventory.Event) error {
 	for n := uint32(1); ; n++ {
 		h, ok := e.HoldInfo(n)
@@ -174,7 +155,6 @@ func (o *seatOwners) collect(e *inventory.Event) error {
 	return nil
 }
 
-// add gives a status to the seats of one hold or booking. Standing places have no numbers, so they are only counted.
 func (o *seatOwners) add(seats []uint32, status inventory.Status) error {
 	for _, seat := range seats {
 		if _, count, inArea := inventory.SplitCode(seat); inArea {
@@ -189,7 +169,6 @@ func (o *seatOwners) add(seats []uint32, status inventory.Status) error {
 	return nil
 }
 
-// compare checks the event's own statuses and counts.
 func (o *seatOwners) compare(e *inventory.Event) error {
 	for seat, want := range o.statuses {
 		got := e.Status(uint32(seat))
@@ -208,7 +187,6 @@ func (o *seatOwners) compare(e *inventory.Event) error {
 	return nil
 }
 
-// checkTotals checks the end of a run: all captured money is booked or refunded, and nothing is open or held.
 func (x *Run) checkTotals() error {
 	if open := slices.Collect(x.house.OpenCheckouts(0)); len(open) > 0 {
 		return fmt.Errorf("nothing may be open at the end, but %d checkouts are; the first is %s: %+v", len(open), checkoutNames[open[0].State], open[0])
@@ -224,8 +202,8 @@ func (x *Run) checkTotals() error {
 	return x.checkDeposits(cost, hasBooking)
 }
 
-// addUpBookings adds what an event's active bookings cost to cost, and marks their payments in hasBooking. Both maps are keyed by
-// payment. It fails if a seat is still held, or if a booking's money is not settled as promised.
+// addUpBookings adds an event's active bookings to both maps, which are keyed by payment. It fails if a seat is still held, or a
+// booking's money is not settled as promised.
 func (x *Run) addUpBookings(no uint32, cost map[string]int64, hasBooking map[string]bool) error {
 	e := x.house.Event(no)
 	holdsPlaces := e.Areas() > 0 && e.Area(0).Held > 0
@@ -249,7 +227,7 @@ func (x *Run) addUpBookings(no uint32, cost map[string]int64, hasBooking map[str
 	return nil
 }
 
-// checkDeposits checks that the provider has kept exactly as much of each payment as its bookings cost. It deletes from both maps.
+// checkDeposits checks that the provider has kept exactly what each payment's bookings cost. It deletes from both maps.
 func (x *Run) checkDeposits(cost map[string]int64, hasBooking map[string]bool) error {
 	for _, d := range x.provider.deposits {
 		id := "till:" + d.id // bookings name their payment as "method:id"
@@ -274,11 +252,10 @@ func (x *Run) checkDeposits(cost map[string]int64, hasBooking map[string]bool) e
 	return nil
 }
 
-// maxCallDelay is how long, in milliseconds, calls may still be on their way after failures have stopped.
+// maxCallDelay is how long calls may stay in flight after failures have stopped, in ms.
 const maxCallDelay = 600_000
 
-// finish stops all failures: pending calls arrive, time passes, and the leader continues until nothing is
-// left to do. That must end, with the right result.
+// finish stops all failures, and lets the leader work until nothing is left to do. That must end, with the right totals.
 func (x *Run) finish() error {
 	x.noFailures = true
 	x.chooseFate = nil
@@ -286,7 +263,6 @@ func (x *Run) finish() error {
 		x.leaders = []*process{{since: x.now}}
 	}
 
-	// A silent provider sends only the essential webhooks: those about changes that Usher could not learn in another way.
 	if x.rates.silent {
 		x.notices = slices.DeleteFunc(x.notices, func(n pendingNotice) bool { return !n.essential })
 	}
@@ -294,7 +270,7 @@ func (x *Run) finish() error {
 		return err
 	}
 
-	// Do all work that is possible now. When nothing changes any more, advance the clock by a growing pause.
+	// Do all the work that is possible now, and then advance the clock by a growing interval.
 	failuresStopped := x.now
 	for pause := int64(100); ; {
 		before := x.house.ChangeCount()
@@ -319,7 +295,7 @@ func (x *Run) finish() error {
 			return x.checkTotals()
 		}
 
-		// Nothing has changed, so advance the clock, but do not skip the moment by which all delayed calls must have arrived.
+		// Do not skip the moment by which all delayed calls must have arrived.
 		step := pause
 		if left := failuresStopped + maxCallDelay - x.now; left > 0 {
 			step = min(pause, left)
@@ -329,7 +305,7 @@ func (x *Run) finish() error {
 	}
 }
 
-// deliverCalls lets some or all of the delayed provider calls and reports arrive. It reports whether it has delivered any.
+// deliverCalls lets some or all delayed calls and reports arrive.
 func (x *Run) deliverCalls(all bool) (delivered bool, err error) {
 	for range len(x.pendingCalls) + len(x.reports) {
 		if !all && x.Roll(2) != 0 {
@@ -350,7 +326,6 @@ func (x *Run) deliverCalls(all bool) (delivered bool, err error) {
 	return delivered, nil
 }
 
-// isFinished reports whether nothing is left to do, now or later.
 func (x *Run) isFinished() bool {
 	for no := range uint32(x.events) {
 		if e := x.house.Event(no); e.ActiveHolds() > 0 {
@@ -360,7 +335,6 @@ func (x *Run) isFinished() bool {
 	return x.house.CountOpenCheckouts()+len(x.notices)+len(x.pendingCalls)+len(x.reports) == 0
 }
 
-// finishRound does everything that can be done now.
 func (x *Run) finishRound() error {
 	if err := x.sweep(); err != nil {
 		return err
@@ -373,7 +347,6 @@ func (x *Run) finishRound() error {
 		}
 	}
 
-	// Let the leader advance each open checkout until the checkout is complete or has to wait.
 	for _, j := range x.openJobs(x.leader()) {
 		for steps := 0; ; steps++ {
 			did, err := x.advance(x.leader(), j)

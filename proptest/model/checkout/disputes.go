@@ -9,21 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// This file simulates disputes. A buyer asks their bank to reverse a captured payment, and the dispute is later won or lost by the shop.
-// A lost dispute is a chargeback: the buyer has the money back, so Usher must not refund it as well. A "deposit" is the provider's record
-// of a payment.
-//
-// The "house" is the state machine under test, and x.do applies a command to it. Each stage of a dispute is a
-// dispute.Report, which deposit.chargeback keeps. x.Roll(n) draws a number below n.
-
-// allowDisputes upgrades the house to the version that records disputes.
 func (x *Run) allowDisputes() error {
 	x.disputes = true
 	_, err := x.do(&shard.Upgrade{Version: shard.TicketsVersion})
 	return err
 }
 
-// disputePayment opens the dispute of a captured payment, decides it, reverses a loss, or repeats the first report late.
 func (x *Run) disputePayment() error {
 	if !x.disputes || len(x.purchases) == 0 {
 		return nil
@@ -38,7 +29,6 @@ func (x *Run) disputePayment() error {
 		return nil
 	}
 
-	// Advance the payment's dispute by a stage.
 	switch paid.chargeback.Status {
 	case 0: // there is no dispute yet
 		paid.chargeback = dispute.Report{Event: checkout.Event, Booking: checkout.Booking, ID: "dp", Amount: property.Pick(x.Dice, paid.captured, paid.captured/2+1, 1)}
@@ -67,7 +57,6 @@ func (x *Run) disputePayment() error {
 	return fmt.Errorf("a late report has reopened the dispute of %s", paid.id)
 }
 
-// canBeDisputed reports whether the test may dispute this payment, which belongs to the checkout.
 func (d *deposit) canBeDisputed(checkout *shard.CheckoutInfo) bool {
 	if d.captured == 0 || d.hasFailedRefund() {
 		return false
@@ -76,13 +65,13 @@ func (d *deposit) canBeDisputed(checkout *shard.CheckoutInfo) bool {
 		return true
 	}
 
-	// Without a booking, the payment can be disputed only while Usher is returning captured money (Taken), and only if no earlier dispute
-	// of the payment has named a booking.
+	// Without a booking, a dispute is possible only while Usher is returning captured money, and only if no earlier dispute has
+	// named a booking.
 	return checkout.Taken && d.chargeback.Booking == 0
 }
 
-// decideDispute closes a dispute. That takes days, so nothing from before may still be in flight: a new leader replaces all earlier ones,
-// and all delayed provider calls and their results are delivered first.
+// decideDispute first replaces the leaders and delivers all delayed calls. A decision takes days, so nothing from before may
+// still be in flight.
 func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	x.leaders = []*process{{since: x.now}}
 	if _, err := x.deliverCalls(true); err != nil {
@@ -91,8 +80,7 @@ func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	return x.recordDispute(d, to)
 }
 
-// recordDispute writes a dispute's new status to the log, sometimes with the request to cancel the booking. It then wakes the leader's
-// workers, because a refund may have been waiting for the decision.
+// recordDispute wakes the leader's jobs, because a refund may have been waiting for the decision.
 func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 	d.chargeback.Status = to
 	c := &shard.RecordDispute{Report: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
@@ -107,7 +95,6 @@ func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 	return err
 }
 
-// closeDisputes decides all open disputes.
 func (x *Run) closeDisputes() error {
 	for _, d := range x.provider.deposits {
 		if d.chargeback.Status == dispute.Open {
@@ -119,16 +106,13 @@ func (x *Run) closeDisputes() error {
 	return nil
 }
 
-// covered returns how much of a payment Usher no longer has to refund, because a chargeback has already returned that money to the buyer.
+// covered returns how much of a payment Usher need not refund, because a chargeback has already returned it.
 func (x *Run) covered(d *deposit) int64 {
 	return x.house.Disputes().Totals(d.chargeback.Payment).Covered
 }
 
-// refuseDisputed rejects a refund while the payment's dispute is open.
-//
-// Once the dispute is lost, the provider allows refunds again, so it is up to Usher not to pay the buyer twice. The run fails in two cases.
-// Either Usher sends a refund before it has deducted the whole chargeback from what it owes. Or the chargeback and all refunds, including
-// pending ones (returning), add up to more than was captured.
+// refuseDisputed rejects a refund while the dispute is open. Once it is lost, the provider allows refunds again, so it is up to
+// Usher to deduct the whole chargeback first and not pay the buyer twice.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
 	case c.Status == dispute.Open:
@@ -141,7 +125,6 @@ func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	return nil
 }
 
-// hasFailedRefund reports whether a refund of the payment has failed and has not been replaced yet.
 func (d *deposit) hasFailedRefund() bool {
 	for _, r := range d.refunds {
 		if r.state == refundFailed {

@@ -10,48 +10,38 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file simulates the leader's worker that drives checkouts. For each open checkout it asks package saga for the next provider call,
-// makes the call, judges the response, and proposes a report to the log. These phases are separate steps here, so that a crash or a
-// change of leader can fall between any two.
-//
-// x.house is the state machine under test. A "report" is the Settle command that records a provider's response. x.fails(n) is true once in
-// n calls, which is how failures are injected, and x.tally counts the situations reached.
-
-// process simulates a leader that executes the checkouts. It may not know yet that it has been replaced.
+// process simulates a leader that drives checkouts. It may not know yet that it has been replaced.
 type process struct {
 	since int64 // log time when it began to lead
 	jobs  []*job
 }
 
-// jobPhase is the phase of a worker's step for a checkout. The process may crash between any two phases.
+// jobPhase divides a worker's step, so that a crash or a change of leader can fall between any two phases.
 type jobPhase uint8
 
 const (
-	jobIdle     jobPhase = iota
-	jobAsked             // the provider was called
-	jobAnswered          // the provider has answered
-	jobSettling          // its response is proposed to the log
+	jobIdle jobPhase = iota
+	jobAsked
+	jobAnswered
+	jobSettling // its response is proposed to the log
 )
 
-// job is a process's work on one checkout.
 type job struct {
-	n      uint32             // the checkout's number
-	memory saga.Memory        // what package saga remembers between steps; a crash loses it
+	n      uint32
+	memory saga.Memory        // a crash loses it
 	info   shard.CheckoutInfo // as it was last read
 	phase  jobPhase
-	step   saga.Step    // the provider call that saga has chosen
-	answer saga.Answer  // the response to step, from jobAnswered on
-	report shard.Settle // the command to propose, in jobSettling
+	step   saga.Step
+	answer saga.Answer
+	report shard.Settle
 
-	// While mustLookUp is set, the only calls that saga may choose are a lookup and a void. An earlier call may have taken effect
-	// unnoticed, so saga must learn the payment's state before it charges, captures or refunds.
-	mustLookUp bool // the result of the last call is unknown, or the process has just become the leader
+	// While mustLookUp is set, saga may choose only a lookup or a void, because an earlier call may have taken effect unnoticed.
+	mustLookUp bool // the last call's result is unknown, or the process is a new leader
 }
 
-// leader returns the present leader.
 func (x *Run) leader() *process { return x.leaders[len(x.leaders)-1] }
 
-// takeOver makes another process the leader. The previous one may not know that.
+// takeOver starts a new leader, which the previous one may not notice.
 func (x *Run) takeOver() error {
 	before := x.leader()
 	x.leaders = append(x.leaders[:0], &process{since: x.now})
@@ -62,7 +52,7 @@ func (x *Run) takeOver() error {
 	return nil
 }
 
-// crash ends a process. Its memory is lost, but its calls are still on their way.
+// crash loses a process's memory, but leaves its calls in flight.
 func (x *Run) crash(victim *process) {
 	wasLeader := victim == x.leader()
 	x.leaders = slices.DeleteFunc(x.leaders, func(o *process) bool { return o == victim })
@@ -77,7 +67,6 @@ func (x *Run) crash(victim *process) {
 	x.tally["died"]++
 }
 
-// wake tells the leader that a checkout has changed.
 func (x *Run) wake(n uint32) {
 	for _, j := range x.leader().jobs {
 		if j.n == n && j.phase == jobIdle {
@@ -86,7 +75,6 @@ func (x *Run) wake(n uint32) {
 	}
 }
 
-// drive lets a process make one step for one checkout.
 func (x *Run) drive() error {
 	worker := x.leader()
 	if len(x.leaders) > 1 && x.Roll(3) == 0 {
@@ -127,7 +115,6 @@ func (x *Run) openJobs(leader *process) []*job {
 	return leader.jobs
 }
 
-// advance makes one step. moved reports whether it changed anything.
 func (x *Run) advance(worker *process, j *job) (moved bool, err error) {
 	if x.fails(x.rates.death) {
 		x.tally["died at phase "+string('0'+rune(j.phase))]++
@@ -156,8 +143,6 @@ func (x *Run) advance(worker *process, j *job) (moved bool, err error) {
 		verdict := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())
 		j.phase = jobIdle
 		if verdict.Settled {
-			// The response gives a report for the log. For a payment whose multi-event hold has expired, reserveAgain first claims the
-			// seats again, and adds the outcome to the report.
 			j.report = verdict.Settle
 			j.phase = jobSettling
 			if err := x.reserveAgain(j); err != nil {
@@ -170,13 +155,12 @@ func (x *Run) advance(worker *process, j *job) (moved bool, err error) {
 		return true, nil
 	}
 
-	// In phase jobSettling, the report goes to the log.
 	j.phase = jobIdle
 	return true, x.propose(j.report)
 }
 
-// begin asks saga for the job's next provider call and sends it. It returns false if there is no call to make. A deposed leader sometimes
-// works from its stale copy of the checkout.
+// begin sends the job's next call, and returns false if there is none. A deposed leader sometimes works from its stale copy of
+// the checkout.
 func (x *Run) begin(worker *process, j *job) bool {
 	if worker == x.leader() || !x.fails(2) {
 		info, ok := x.house.Checkout(j.n)
@@ -184,8 +168,7 @@ func (x *Run) begin(worker *process, j *job) bool {
 			return false
 		}
 
-		// The last call's result is no longer unknown if the checkout has moved on in the log. That shows as a new state, a new refunded
-		// amount (Returned), or a change in whether the money is captured (Taken).
+		// The last call's result is no longer unknown once the checkout has moved on in the log.
 		if info.State != j.info.State || info.Returned != j.info.Returned || info.Taken != j.info.Taken {
 			j.mustLookUp = false
 		}
@@ -199,8 +182,8 @@ func (x *Run) begin(worker *process, j *job) bool {
 		x.provider.fail("checkout %d, %s: %v is asked without a look at what there is", j.n, checkoutNames[j.info.State], j.step.Ask)
 	}
 
-	// No refund may be sent while the buyer disputes the payment, or while a chargeback still has to be deducted (Credit). The provider
-	// refuses a refund during a dispute, but would make it if the dispute were lost meanwhile.
+	// No refund may be sent during a dispute, or before a chargeback is deducted (Credit). The provider refuses a refund during a
+	// dispute, but would make it if the dispute were lost meanwhile.
 	d := j.info.Disputes
 	isDisputed := d.Open || d.Credit > 0
 	if j.step.Ask == saga.Refund && isDisputed {
@@ -211,14 +194,13 @@ func (x *Run) begin(worker *process, j *job) bool {
 	return true
 }
 
-// propose writes a provider's report to the log: now, later, both, or never.
 func (x *Run) propose(report shard.Settle) error {
 	if !x.fails(x.rates.report) {
 		_, err := x.settle(report)
 		return err
 	}
 
-	// The proposal fails in one of four ways: it is lost, it is late, it arrives now and again later, or it arrives twice now.
+	// The report is lost, is late, arrives now and again later, or arrives twice now.
 	switch x.Roll(4) {
 	case 0:
 		x.tally["report lost"]++
@@ -237,7 +219,6 @@ func (x *Run) propose(report shard.Settle) error {
 	return err
 }
 
-// checkoutNames are the names of the checkout's states.
 var checkoutNames = [...]string{
 	shard.CheckoutPaying: "paying", shard.CheckoutBooked: "booked", shard.CheckoutCaptured: "captured", shard.CheckoutLapsed: "lapsed",
 	shard.CheckoutUnwinding: "unwinding", shard.CheckoutDeclined: "declined", shard.CheckoutFailed: "failed", shard.CheckoutVoided: "voided",

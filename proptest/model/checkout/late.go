@@ -7,14 +7,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file simulates how the leader handles a late payment for a bundle, which is one hold over several events with a "part" in each.
-// x.house is the state machine under test. A job is the leader's work on one checkout: j.info is the checkout, and j.report is the
-// provider's result that is about to be written to the log. x.tally counts the situations reached.
-
-// reserveAgain handles a payment that arrives after its multi-event hold has expired. Like the engine, it claims the seats again, and
-// puts the new hold (Anew) or the failure (Gone) into the report. After a crash, the next leader finds that hold by its key.
+// reserveAgain claims the seats again for a late payment of a bundle, as the engine does, and adds the outcome to the report.
+// After a crash, the next leader finds the new hold by its key.
 func (x *Run) reserveAgain(j *job) error {
-	// Only a successful payment for an expired bundle needs this step. The state machine itself grants a single event's seats again.
+	// The state machine itself grants a single event's seats again.
 	paid := j.report.Word == shard.ReportAuthorized || j.report.Word == shard.ReportCaptured
 	old, known := x.house.Event(j.info.Event).HoldInfo(j.info.Hold)
 	isSingleEvent := known && old.Bundle == 0
@@ -22,7 +18,6 @@ func (x *Run) reserveAgain(j *job) error {
 		return nil
 	}
 
-	// Ask for the same seats in each event of the expired bundle.
 	bundle, _ := x.house.Bundle(old.Bundle)
 	claim := &shard.Claim{TTL: 60_000, Holder: []byte(old.Holder), Admitted: true}
 	for _, p := range bundle.Parts {
@@ -30,7 +25,7 @@ func (x *Run) reserveAgain(j *job) error {
 		claim.Items = append(claim.Items, inventory.Item{Event: p.Event, Seats: part.Seats})
 	}
 
-	// Claim under a key derived from the checkout. If the hold of that key has ended too, try the next key.
+	// If the hold of one key has ended too, try the next key.
 	for attempt := byte(0); len(claim.Items) > 0; attempt++ {
 		claim.Key = inventory.Key{Hash: [16]byte{'l', 'a', 't', 'e', byte(j.n >> 8), byte(j.n), attempt}}
 		out, err := x.do(claim)

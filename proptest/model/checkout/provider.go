@@ -10,29 +10,22 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// This file simulates the payment provider. It authorizes, captures and voids payments with random outcomes, sends webhooks, and records
-// a violation if Usher makes a call that it never should. A "charge" is Usher's key for one attempt to pay.
-//
-// t.x is the Run that the provider belongs to. x.Roll(n) draws a number below n, x.fails(n) is true once in n calls, and x.tally counts
-// the situations reached. To void a payment is to release its reserved money.
-
-// deposit is one payment, with what really happened to its money.
+// deposit is the provider's record of what really happened to one payment.
 type deposit struct {
 	charge, id   string        // Usher's key and the provider's id; id is empty if a void arrived before the charge
 	amount       payment.Money // may differ from the requested amount
 	status       payment.Status
 	reserved     bool            // it was authorized or captured at some time
 	captures     map[string]bool // idempotency keys of the captures; "at once" marks a capture by the authorization itself
-	captureCount int             // how often money was captured
-	captured     int64           // total captured amount
+	captureCount int
+	captured     int64
 	refunds      map[string]*refund
 	refunded     int64          // refunds that have arrived
 	returning    int64          // refunds that are on their way
 	chargeback   dispute.Report // the payment's dispute; its Status is 0 if there is none
 }
 
-// fakeProvider is a payment provider that does no more than the contract of payment.Provider says. The checks
-// compare the log with its deposits.
+// fakeProvider does no more than the contract of payment.Provider says.
 type fakeProvider struct {
 	x        *Run
 	deposits []*deposit
@@ -45,8 +38,7 @@ type fakeProvider struct {
 	singleUse       bool // the buyer's payment options work for one charge only: a retry is refused
 	slowRefunds     int  // how many of 4 refunds need some time and may fail
 
-	// The next Verify fails the run if violation is set.
-	violation error // a call that a process should never have made
+	violation error // the first call that should never have been made; it fails the next Verify
 }
 
 func newProvider(x *Run) *fakeProvider {
@@ -61,7 +53,6 @@ func newProvider(x *Run) *fakeProvider {
 	}
 }
 
-// find finds a payment by its id or, without an id, by its charge.
 func (t *fakeProvider) find(charge, id string) *deposit {
 	for _, d := range t.deposits {
 		matchesID := id != "" && d.id == id
@@ -73,7 +64,6 @@ func (t *fakeProvider) find(charge, id string) *deposit {
 	return nil
 }
 
-// payment returns the deposit as the provider's API shows it.
 func (d *deposit) payment(showRefunded bool) payment.Payment {
 	p := payment.Payment{ID: d.id, Status: d.status, Amount: d.amount, Refunded: d.refunded, Returning: d.returning}
 	isFullyRefunded := d.captured > 0 && d.refunded == d.captured
@@ -86,7 +76,6 @@ func (d *deposit) payment(showRefunded bool) payment.Payment {
 	return p
 }
 
-// fail records the first violation, which the next Verify reports.
 func (t *fakeProvider) fail(format string, args ...any) {
 	if t.violation == nil {
 		t.violation = fmt.Errorf(format, args...)
@@ -117,7 +106,6 @@ func (t *fakeProvider) do(s saga.Step) (p payment.Payment, err error) {
 	return d.payment(t.reportsRefunded), nil
 }
 
-// authorize executes a charge. It may reject the charge, or create a payment that is accepted, declined or pending.
 func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 	n, p := t.x.checkoutOf(c.Key)
 	if p == nil {
@@ -144,7 +132,6 @@ func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 		return nil, payment.ErrBadOptions
 	}
 
-	// Create the payment, sometimes with the wrong amount or currency.
 	d := &deposit{charge: c.Key, id: fmt.Sprint("pi_", len(t.deposits)+1), amount: c.Amount, captures: map[string]bool{}, refunds: map[string]*refund{}}
 	t.deposits = append(t.deposits, d)
 	if t.x.fails(5 * t.x.rates.call) {
@@ -158,7 +145,7 @@ func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 	return d, nil
 }
 
-// decide chooses a payment's result: accepted, declined or pending. Only the first decision may leave the payment pending.
+// decide may leave a payment pending only the first time.
 func (t *fakeProvider) decide(d *deposit, first bool) {
 	switch roll := t.x.Roll(8); {
 	case roll == 7 && first:
@@ -183,7 +170,6 @@ func (t *fakeProvider) captureMoney(d *deposit) {
 	d.captured += d.amount.Amount
 }
 
-// notify sends a webhook. An essential one is never dropped, because nothing else would reveal the change.
 func (t *fakeProvider) notify(d *deposit, essential bool) {
 	if t.x.rates.silent && !essential {
 		return
@@ -194,7 +180,6 @@ func (t *fakeProvider) notify(d *deposit, essential bool) {
 	})
 }
 
-// paymentOf returns the payment that a call names.
 func (t *fakeProvider) paymentOf(c *payment.Call) (*deposit, error) {
 	d := t.find(c.Charge, c.PaymentID)
 	if d == nil || d.id == "" {
@@ -203,7 +188,7 @@ func (t *fakeProvider) paymentOf(c *payment.Call) (*deposit, error) {
 	return d, nil
 }
 
-// capture takes the reserved money. A call with a new key captures it again, so that the checks notice if Usher changes its key.
+// capture takes the money again for a call with a new key, so that the checks notice if Usher changes its key.
 func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 	d, err := t.paymentOf(c)
 	if err != nil {
@@ -217,7 +202,7 @@ func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 	switch {
 	case d.captures[c.Key]: // a retry changes nothing
 	case d.status == payment.Authorized, d.status == payment.Captured && !d.captures["at once"]:
-		d.captures[c.Key] = true // with another key this is a second capture
+		d.captures[c.Key] = true
 		t.captureMoney(d)
 		t.notify(d, false)
 	case d.status == payment.Captured: // the authorization has captured the money already
@@ -227,8 +212,6 @@ func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 	return d, nil
 }
 
-// void releases a payment that is not captured. If voidIsFinal is set, the void of an unknown charge leaves a deposit without an id, which
-// rejects the charge when it arrives.
 func (t *fakeProvider) void(c *payment.Call) (*deposit, error) {
 	d := t.find(c.Charge, c.PaymentID)
 	if d == nil {
@@ -251,8 +234,7 @@ func (t *fakeProvider) void(c *payment.Call) (*deposit, error) {
 	return d, nil
 }
 
-// providerMoves makes a change at the provider: a buyer or a bank accepts or declines, a reservation ends,
-// or a declined buyer pays in another way.
+// providerMoves makes a change that Usher has not asked for: a decision, the end of an authorization, or a payment after a decline.
 func (x *Run) providerMoves() error {
 	x.provider.finishRefunds(false)
 	var open []*deposit

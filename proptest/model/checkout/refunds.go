@@ -8,13 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file has the refunds of the simulated payment provider. A refund arrives at once or stays pending, and a pending refund may fail.
-// A "deposit" is the provider's record of a payment.
-//
-// t.x is the test run: Roll(n) draws a number below n, and tally counts the situations reached. A deposit's field returning is the sum of
-// its pending refunds, and refunded is the sum of those that have arrived. t.notify sends a webhook that may be lost.
-
-// refund is a refund of a payment at the fake provider.
 type refund struct {
 	amount int64
 	state  refundState
@@ -29,7 +22,7 @@ const (
 	refundMadeUp // it had failed, and an operator has dealt with it
 )
 
-// refund executes a refund call. A retry with the same key returns the state of the first refund.
+// refund returns the state of the first refund for a retry with the same key.
 func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 	paid, err := t.paymentOf(c)
 	if err != nil {
@@ -52,7 +45,6 @@ func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 		return nil, err
 	}
 
-	// The refund is new. It stays pending in slowRefunds of four cases, and otherwise arrives at once.
 	r := &refund{amount: c.Amount.Amount, state: refundOnItsWay}
 	paid.refunds[c.Key] = r
 	paid.returning += r.amount
@@ -65,7 +57,6 @@ func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 	return paid, nil
 }
 
-// finishRefund lets a pending refund arrive at the buyer.
 func (t *fakeProvider) finishRefund(d *deposit, r *refund) {
 	r.state = refundArrived
 	d.returning -= r.amount
@@ -73,7 +64,7 @@ func (t *fakeProvider) finishRefund(d *deposit, r *refund) {
 	t.notify(d, false)
 }
 
-// finishRefunds lets some or all pending refunds arrive or fail. It also plays the operator, who replaces a failed refund by hand.
+// finishRefunds also plays the operator, who replaces a failed refund by hand.
 func (t *fakeProvider) finishRefunds(all bool) {
 	happens := func(oneIn int) bool { return all || t.x.Roll(oneIn) == 0 }
 	for _, d := range t.deposits {
@@ -89,7 +80,7 @@ func (t *fakeProvider) finishRefunds(all bool) {
 	}
 }
 
-// decideRefund lets a pending refund arrive or fail. One in three fails, but never that of a disputed payment.
+// decideRefund never fails the refund of a disputed payment.
 func (t *fakeProvider) decideRefund(d *deposit, r *refund) {
 	if t.x.Roll(3) < 2 || d.chargeback.Status != 0 {
 		t.finishRefund(d, r)
@@ -101,7 +92,6 @@ func (t *fakeProvider) decideRefund(d *deposit, r *refund) {
 	t.notify(d, false)
 }
 
-// replaceRefund pays the amount of a failed refund by a new one, as far as the payment still has money.
 func (t *fakeProvider) replaceRefund(d *deposit, failed *refund) {
 	failed.state = refundMadeUp
 	made := &refund{amount: min(failed.amount, d.captured-d.refunded-d.returning)}

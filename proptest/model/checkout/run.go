@@ -14,10 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file sets up a run and plays its random steps. A checkout is one attempt to pay for a hold, and a "report" is the Settle command
-// that writes a provider's response to the log. A digest is a hash of a state machine's data. Times are in Unix milliseconds.
-
-// Play makes a number of steps, lets everything finish, and returns the counts of what has occurred.
 func Play(d property.Dice, steps int) (map[string]int, error) {
 	x, err := NewRun(d)
 	if err == nil && x.Roll(3) == 2 {
@@ -41,9 +37,8 @@ func Play(d property.Dice, steps int) (map[string]int, error) {
 	return x.tally, nil
 }
 
-// Run is one random test of payments. It simulates a small venue ("house") with its log, a payment provider that misbehaves, leaders that
-// drive checkouts and may crash, and buyers. The provider knows what really happened to the money. After each step and at the end, the
-// log must agree with it.
+// Run simulates a small venue ("house") with its log, a provider that misbehaves, leaders that may crash, and buyers. Times are
+// in Unix milliseconds.
 type Run struct {
 	property.Dice
 	house, replica *shard.State // the replica gets the same commands, and is restored at other times
@@ -54,23 +49,20 @@ type Run struct {
 
 	rates failureRates
 
-	// These fields simulate the provider, the leaders, and the messages in flight between them.
 	provider     *fakeProvider
-	leaders      []*process      // the last one leads; the one before it may not know that yet
-	pendingCalls []*pendingCall  // calls that have not reached the provider yet
-	reports      []shard.Settle  // proposed answers that have not reached the log yet
-	notices      []pendingNotice // webhooks that have not reached Usher yet
+	leaders      []*process // the last one leads; the one before it may not know that yet
+	pendingCalls []*pendingCall
+	reports      []shard.Settle
+	notices      []pendingNotice
 
-	// The checks compare the log with this record of what buyers did.
 	purchases   []*purchase         // indexed by the checkout's number minus 1
 	promised    map[[2]uint32]int64 // refunds promised for a booking that still stands, by event and number
 	oldBookings int                 // number of bookings without a checkout
 
-	// These fields steer the failures, and count what has happened.
-	noFailures bool                // there are no more failures
-	calls      int                 // number of calls to the provider
+	noFailures bool
+	calls      int
 	chooseFate func(saga.Ask) fate // if set, decides what happens to each call, in place of chance
-	tally      map[string]int      // how often each situation was reached
+	tally      map[string]int
 }
 
 // failureRates says how often things fail in a run. A rate of n means once in n times, and 0 means never.
@@ -87,7 +79,6 @@ func (r *failureRates) forCall(a saga.Ask) int {
 	return r.call
 }
 
-// purchase is a buyer's attempt to pay, with what the buyer was told.
 type purchase struct {
 	event, hold, try uint32 // try tells the checkouts of one hold apart
 	amount           int64
@@ -104,7 +95,6 @@ const Steps = 120
 
 const startTime = int64(1_700_000_000_000)
 
-// NewRun creates a house of 2 to 4 seats, for one or two nights.
 func NewRun(d property.Dice) (*Run, error) {
 	x := &Run{Dice: d, house: shard.New(), replica: shard.New(), now: startTime, events: 1 + d.Roll(2), tally: map[string]int{}, promised: map[[2]uint32]int64{}}
 	x.area = d.Roll(3) == 0
@@ -117,7 +107,6 @@ func NewRun(d property.Dice) (*Run, error) {
 	return x, x.open()
 }
 
-// open creates the events.
 func (x *Run) open() error {
 	seats := uint32(2 + x.Roll(3))
 	spec := &seating.PlanSpec{Categories: 1, Sections: 1}
@@ -146,12 +135,11 @@ func (x *Run) open() error {
 	return nil
 }
 
-// chartOf returns the command that stores doc as a chart in one chunk. id stands in for its checksum.
+// chartOf uses id in place of the chart's checksum.
 func chartOf(id byte, seats uint32, doc []byte) *shard.ChartChunk {
 	return &shard.ChartChunk{Sum: [32]byte{id}, Blob: sha256.Sum256(doc), Seats: seats, Size: uint32(len(doc)), Data: doc}
 }
 
-// do runs a command on the house and on its replica.
 func (x *Run) do(c shard.Command) (shard.Result, error) {
 	var a, b shard.Result
 	x.house.Advance(x.now)
@@ -167,14 +155,12 @@ func (x *Run) do(c shard.Command) (shard.Result, error) {
 	return a, nil
 }
 
-// digest returns the house's digest at the present time.
 func (x *Run) digest() uint64 {
 	x.house.Advance(x.now)
 	x.replica.Advance(x.now)
 	return x.house.Digest()
 }
 
-// settle writes a provider's report to the log.
 func (x *Run) settle(w shard.Settle) (shard.Result, error) {
 	was, _ := x.house.Checkout(w.Checkout)
 	out, err := x.do(&w)
@@ -185,7 +171,6 @@ func (x *Run) settle(w shard.Settle) (shard.Result, error) {
 	return out, err
 }
 
-// restore restores the replica from a snapshot, as after a crash.
 func (x *Run) restore() error {
 	var b bytes.Buffer
 	if _, err := x.replica.Freeze().WriteTo(&b); err != nil {
@@ -202,14 +187,13 @@ func (x *Run) restore() error {
 	return nil
 }
 
-// times returns the times for package saga. The process's clock runs with the log's.
+// times lets the process's clock run with the log's.
 func (x *Run) times() saga.Times {
 	return saga.Times{Log: x.now, Run: time.Duration(x.now-startTime) * time.Millisecond, Jitter: 0.5}
 }
 
 func holdName(event, hold uint32) string { return fmt.Sprintf("h%d-%d", event, hold) }
 
-// checkoutOf returns the number and the purchase of the checkout with this charge key. It returns 0 and nil if there is none.
 func (x *Run) checkoutOf(charge string) (uint32, *purchase) {
 	for i, p := range x.purchases {
 		if p != nil && p.charge == charge {
@@ -234,7 +218,7 @@ type action struct {
 	do   func(*Run) error
 }
 
-// actions are the possible actions. The key is an action's weight.
+// actions is built from lists keyed by weight.
 var actions = weighted(map[int][]action{
 	24: {{"drive", (*Run).drive}},
 	4:  {{"hold", (*Run).hold}, {"pay", (*Run).pay}},
@@ -246,7 +230,6 @@ var actions = weighted(map[int][]action{
 	},
 })
 
-// weighted lists each action as many times as its weight, in a fixed order.
 func weighted(by map[int][]action) (all []action) {
 	for _, n := range []int{24, 4, 2, 1} {
 		for range n {

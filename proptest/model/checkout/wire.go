@@ -13,20 +13,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file simulates the unreliable network between Usher and the payment provider. Calls, their responses and the provider's webhooks
-// ("notices") can be lost, delayed or duplicated. A "job" is a leader's work on one checkout, and a "report" is the command that writes a
-// provider's response to the log.
-//
-// A saga.Step is one provider call, and its Ask is the kind of call. x.provider.do executes a step, and x.settle writes a report to
-// x.house, the state machine under test. x.fails(n) is true once in n calls, and x.tally counts the situations reached.
-
-// pendingCall is a call on its way to the provider.
 type pendingCall struct {
 	step saga.Step
 	job  *job // the job that waits for the response, or nil
 }
 
-// fate is what happens to a call.
 type fate uint8
 
 const (
@@ -40,7 +31,6 @@ const (
 	fateNotDone         // it was not executed, and the caller knows that
 )
 
-// call sends the call of a job's present step.
 func (x *Run) call(j *job) {
 	j.phase = jobAsked
 	x.calls++
@@ -77,9 +67,8 @@ func (x *Run) call(j *job) {
 	}
 }
 
-// refusal returns the error for a call that the provider refuses. That is normally ErrRejected, which tells Usher that the call will never
-// take effect. For two kinds of call that could be untrue, because the provider may still execute them later: a charge, and the void of a
-// payment that is not authorized. These calls get no response instead.
+// refusal normally returns ErrRejected, which promises that the call will never take effect. A charge, or the void of a payment
+// that is not authorized, may still be executed later, so those get no response instead.
 func (x *Run) refusal(s saga.Step) error {
 	d := x.provider.find(s.Call.Charge, s.Call.PaymentID)
 	isAuthorized := d != nil && d.status == payment.Authorized
@@ -100,7 +89,6 @@ func (j *job) setAnswer(p payment.Payment, err error) {
 	j.phase = jobAnswered
 }
 
-// arrive lets a random pending call arrive.
 func (x *Run) arrive() error {
 	if len(x.pendingCalls) == 0 {
 		return nil
@@ -122,7 +110,6 @@ func (x *Run) arrive() error {
 	return nil
 }
 
-// reportLate lets a response reach the log that was proposed long ago.
 func (x *Run) reportLate() error {
 	if len(x.reports) == 0 {
 		return nil
@@ -141,8 +128,6 @@ type pendingNotice struct {
 	essential bool
 }
 
-// deliverNotice delivers one of the provider's webhooks, not always the oldest. It may come again or get lost. Now
-// and then there is a webhook about an unknown payment.
 func (x *Run) deliverNotice() error {
 	if x.fails(10) {
 		return x.recordNotice(&payment.Notice{ID: "evt_other", Charge: property.Pick(x.Dice, "", "h9-9", "h0-1.7", "x")})
@@ -175,7 +160,6 @@ func (x *Run) recordNotice(notice *payment.Notice) error {
 		return nil
 	}
 
-	// Skip a webhook that the log has already recorded.
 	var key inventory.Key
 	key.Print = sha256.Sum256([]byte(notice.ID))
 	copy(key.Hash[:], key.Print[:])
@@ -185,7 +169,6 @@ func (x *Run) recordNotice(notice *payment.Notice) error {
 		return nil
 	}
 
-	// Ask the provider for the payment's present state, and write it to the log if that settles anything.
 	info, ok := x.house.Checkout(no)
 	if !ok {
 		return nil
@@ -219,7 +202,7 @@ func (x *Run) recordNotice(notice *payment.Notice) error {
 	return err
 }
 
-// otherPayment sends a report about another payment than the checkout's. It must change nothing.
+// otherPayment sends a report about a payment that is not the checkout's, which must change nothing.
 func (x *Run) otherPayment() error {
 	if len(x.purchases) == 0 {
 		return nil

@@ -9,14 +9,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file lists the random actions of a Run, and has those that join and leave rooms. An action applies one command to the real waiting
-// rooms and to their replica (the results a and b), and compares both with the model's result. A nil *Model stands for a room that does
-// not exist.
-//
-// A room may serve the "nights" (events) of a whole series. x.room picks a random room and its model, both calls a function on the rooms
-// and on the replica, and x.Roll(n) draws a number below n.
-
-// Actions returns all possible actions by name. An action that is listed under two names is twice as likely.
+// Actions lists an action twice to make it twice as likely.
 func (x *Run) Actions() map[string]func() error {
 	return map[string]func() error{
 		"join": x.join, "join again": x.join, "join many": x.joinMany, "leave": x.leave, "enter": x.enter, "visit": x.visit,
@@ -30,7 +23,6 @@ func (x *Run) Actions() map[string]func() error {
 	}
 }
 
-// Play creates waiting rooms and makes a number of steps.
 func Play(d property.Dice, steps int) (property.Tally, error) {
 	x, err := NewRun(d)
 	if err == nil {
@@ -42,10 +34,9 @@ func Play(d property.Dice, steps int) (property.Tally, error) {
 	return x.seen, property.Play(steps, property.Stepper(x), x.Thaw)
 }
 
-// people is the number of people, small enough that they join again.
+// people is small enough that the same people join again.
 const people = 60
 
-// holderIDs holds the hash of each person's name, by which a room knows them.
 var holderIDs = func() (ids [people][16]byte) {
 	for n := range ids {
 		ids[n] = entrantID(holderName(n))
@@ -53,15 +44,14 @@ var holderIDs = func() (ids [people][16]byte) {
 	return ids
 }()
 
-// entrantKey is that of all rooms, which have one secret.
+// entrantKey serves all rooms, because they have one secret.
 var entrantKey = waitroom.NewEntrantKey([32]byte{7})
 
 func entrantID(holder string) [16]byte { return waitroom.HashHolder(&entrantKey, holder) }
 
 func holderName(n int) string { return "person " + strconv.Itoa(n) }
 
-// entrant returns a random person who wants to join, with a lane (the general one or a tier's) and sometimes preferred nights. A few
-// entrants have an invalid lane or corrupt preferences.
+// entrant sometimes returns a person with an invalid lane or corrupt preferences.
 func (x *Run) entrant(m *Model) waitroom.Entrant {
 	person := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
 	lanes := 4
@@ -77,7 +67,6 @@ func (x *Run) entrant(m *Model) waitroom.Entrant {
 		return person
 	}
 
-	// Half of the entrants prefer some nights. A few of them get one of the 96 bits of their packed preferences flipped.
 	var nights []int
 	for range 1 + x.Roll(events) {
 		if n := x.Roll(events); !slices.Contains(nights, n) {
@@ -105,7 +94,6 @@ func (x *Run) joinSome(n int) error {
 	return x.joinRoom(no, m, n)
 }
 
-// joinRoom lets n random people join room no, whose model is m.
 func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	if m != nil {
 		withCodes := m.Cfg.Invited
@@ -136,7 +124,7 @@ func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	return nil
 }
 
-// ticket returns a random queue ticket's number. Most often the ticket is in one of the given states, but it may not even exist.
+// ticket mostly picks a ticket in one of the given states, but may return one that does not exist.
 func (x *Run) ticket(m *Model, in ...waitroom.TicketState) uint32 {
 	if m == nil {
 		return uint32(x.Roll(5))
@@ -153,14 +141,12 @@ func (x *Run) ticket(m *Model, in ...waitroom.TicketState) uint32 {
 	return property.Pick(x.Dice, list...)
 }
 
-// leave lets the holder of a random ticket leave the room.
 func (x *Run) leave() error {
 	no, m := x.room()
 	c := &waitroom.Leave{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.InShop)}
 	return x.apply(c, m, func() error { return m.Leave(x.now, c.Ticket) })
 }
 
-// sameErrors checks that the errors of the rooms (a) and of the replica (b) are both want.
 func sameErrors(a, b, want error, format string, args ...any) error {
 	if a != want || b != want {
 		return fmt.Errorf("%s: error %v, on the replica %v, model %v", fmt.Sprintf(format, args...), a, b, want)
@@ -175,7 +161,6 @@ func (x *Run) openMore() error {
 		c.Event = uint32(n)
 	}
 
-	// Half of the time, name another room instead: the single event's room, one without an id, or one that would admit nobody.
 	switch x.Roll(6) {
 	case 0:
 		c.ID = "event/one"

@@ -8,21 +8,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These actions of a Run test rooms that admit only people with an invitation code. Each applies a command to the real rooms and to their
-// replica (the results a and b), and compares both with the model's result.
-//
-// x.room picks a random room's number and its model, which is nil if the room does not exist. both calls a function on the rooms and on
-// the replica. People are numbered: holderName gives a person's name, and holderIDs the hash by which a room knows them.
-
-// codes is the number of codes, fewer than there are people.
+// codes is fewer than there are people.
 const codes = 40
 
-// code returns a code in one of its spellings.
 func (x *Run) code() string {
 	return fmt.Sprintf(property.Pick(x.Dice, "guest %02d", "GUEST-%02d", "gu-est%02d ", "Guest%02d"), x.Roll(codes))
 }
 
-// invite adds invitations to a room, most often to one for invited people.
 func (x *Run) invite() error {
 	no, m := x.room()
 	c := &waitroom.Invite{Room: no}
@@ -30,7 +22,6 @@ func (x *Run) invite() error {
 		c.List = append(c.List, waitroom.Invitation{Code: x.code(), Seats: property.Pick[uint32](x.Dice, 0, 1, 2, 2, 6)})
 	}
 
-	// Sometimes include an invalid invitation: its code is only separators, or it allows too many seats.
 	if property.OneIn(x.Dice, 20) {
 		c.List[0] = property.Pick(x.Dice, waitroom.Invitation{Code: " - "}, waitroom.Invitation{Code: "many", Seats: 1001})
 	}
@@ -49,14 +40,13 @@ func (x *Run) invite() error {
 	return nil
 }
 
-// withdraw removes a random invitation code from a room.
 func (x *Run) withdraw() error {
 	no, m := x.room()
 	c := &waitroom.Withdraw{Room: no, Code: x.code()}
 	return x.apply(c, m, func() error { return m.Withdraw(x.now, c.Code) })
 }
 
-// joinInvitees lets people join with codes. Most have a code of their own, so that not only the first ones get in.
+// joinInvitees gives most people a code of their own, so that not only the first ones get in.
 func (x *Run) joinInvitees(no uint32, m *Model, n int) error {
 	c := &waitroom.JoinInvited{Room: no, Requests: true}
 	for range n {
@@ -84,7 +74,6 @@ func (x *Run) joinInvitees(no uint32, m *Model, n int) error {
 	return nil
 }
 
-// compareInvitations checks the list of invitations, and what they allow.
 func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 	r := rs.Room(m.No)
 	var want, got []waitroom.InvitationInfo
@@ -96,7 +85,6 @@ func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 		}
 	}
 
-	// Read the list in pages of three. Invitations returns where the next page begins, or 0 after the last.
 	for from := uint32(1); from != 0; {
 		from = r.Invitations(from, 3, func(v waitroom.InvitationInfo) { got = append(got, v) })
 	}
@@ -104,7 +92,6 @@ func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 		return fmt.Errorf("invitations are\n%v\nmodel\n%v", got, want)
 	}
 
-	// Check each person's limit on seats at each event.
 	for who := range holderIDs {
 		name := holderName(who)
 		for _, e := range m.Events {

@@ -8,14 +8,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A "party" is an entry on an event's waiting list, which is separate from its waiting room. This file tests the two things that the room
-// decides for a party: whether its holder is invited, and whether people in the queue must be served first.
-//
-// The room keeps its queue tickets in the order of joining, numbered from 1. A ticket names the "nights" (the room's events) that it wants
-// as a bit set. both calls a function on the real rooms and on their replica, and returns the results a and b. The general room is an
-// event's main room, as opposed to that of a presale channel.
-
-// party lets somebody join the waiting list of an event whose sale is not over, as the box office would.
+// party joins an event's waiting list, as the box office would. The room decides whether the holder is invited, and who must be
+// served first.
 func (x *Run) party() error {
 	m := property.Pick(x.Dice, x.models...).general()
 	event := property.Pick(x.Dice, m.Events...)
@@ -38,7 +32,6 @@ func (x *Run) party() error {
 	return nil
 }
 
-// partyResult is what a room says when a party joins the waiting list.
 type partyResult struct {
 	seats  uint32 // how many seats the holder's invitations allow, or 0 for no limit
 	newest uint32 // the room's last ticket when the party joined
@@ -46,8 +39,7 @@ type partyResult struct {
 	err    error
 }
 
-// addParty returns the result that the room must give a party. If the party may join and its code is unused, the code becomes the
-// holder's.
+// addParty gives an unused code to the holder if the party may join.
 func (m *Model) addParty(now int64, id [16]byte, holder, code string) (result partyResult) {
 	invitation := m.invitation(code)
 	switch {
@@ -74,7 +66,6 @@ func (m *Model) isInvited(holder string) bool {
 	return !m.Cfg.Invited || slices.ContainsFunc(m.Invitations, func(v *Invitation) bool { return v.Holder == holder })
 }
 
-// compareParties checks, for each night, whether the queue holds up a party, and for each person, whether they are invited.
 func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	for night, event := range m.Events {
 		if err := m.compareHoldsUp(rs, event, m.liveTicketsFor(night)); err != nil {
@@ -89,7 +80,7 @@ func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	return nil
 }
 
-// liveTicketsFor returns the numbers of the tickets that want a night, and that still wait or are admitted, or whose successors do.
+// liveTicketsFor includes ended tickets whose successors are live.
 func (m *Model) liveTicketsFor(night int) (numbers []uint32) {
 	knowsSuccessors := !m.hasForgotten()
 	for _, t := range m.Tickets {
@@ -101,15 +92,11 @@ func (m *Model) liveTicketsFor(night int) (numbers []uint32) {
 	return numbers
 }
 
-// compareHoldsUp checks HoldsUp, which says whether a party must wait for its offer. The party must wait while the room is stopped. It must
-// also wait while somebody else who was in the queue before it still waits or is admitted.
-//
-// The check tries several values for two arguments: newest is the room's last ticket when the party joined, and own is the party's own
-// ticket.
+// compareHoldsUp checks that a party must wait for its offer while the room is stopped, or while somebody else who joined before
+// it is still live.
 func (m *Model) compareHoldsUp(rs *waitroom.Rooms, event uint32, live []uint32) error {
 	isStopped := m.State == waitroom.Paused || m.State == waitroom.Closed
 
-	// Try no ticket (0) and the first two live tickets, and for newest also the middle and the end of the queue.
 	front := append([]uint32{0}, live[:min(len(live), 2)]...)
 	if len(live) > 0 && m.ticket(live[0]).Successor != 0 {
 		front = append(front, m.ticket(live[0]).Successor)

@@ -7,22 +7,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These actions of a Run test requests. A buyer who waits may request seats, and on admission gets an "offer": a hold that is pending
-// until they accept it. The real rooms and their replica must agree with the model, and x.stock stands in for the seats.
-//
-// The "group" is the state machine that owns both rooms and seats, whose role the test plays. both calls a function on the real rooms and
-// on their replica. x.seen and sawIf count the situations reached.
-
-// beginEntry begins a log entry, which resets the budget of work for offers. Commands share an entry until time passes, the rooms do their
-// timed work, or a restart happens.
+// beginEntry resets the budget of work for offers. Commands share an entry until time passes, the rooms do their timed work, or a
+// restart happens.
 func (x *Run) beginEntry() {
 	x.rooms.BeginEntry()
 	x.replica.BeginEntry()
 	x.worked = 0
 }
 
-// apply applies a command to the rooms and the replica, and calls effect to apply it to the model m. All three errors must match. m is
-// nil for a room that does not exist.
+// apply applies c to the rooms and the replica, and effect to the model. All three errors must match.
 func (x *Run) apply(c waitroom.Command, m *Model, effect func() error) error {
 	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Apply(x.now, c).Err })
 	want := waitroom.ErrUnknownRoom
@@ -32,7 +25,6 @@ func (x *Run) apply(c waitroom.Command, m *Model, effect func() error) error {
 	return sameErrors(a, b, want, "%T %+v", c, c)
 }
 
-// allowRequests lets room no take requests, and adds a random seat category to the names that requests may use.
 func (x *Run) allowRequests(no uint32, m *Model) error {
 	name := uint64(1 + x.Roll(4))
 	return x.apply(&waitroom.AllowRequests{Room: no, Names: waitroom.Names{Categories: []uint64{name}}}, m, func() error {
@@ -44,7 +36,6 @@ func (x *Run) allowRequests(no uint32, m *Model) error {
 	})
 }
 
-// request returns a random request, which may be empty. A room that takes no requests only rarely gets one.
 func (x *Run) request(m *Model) waitroom.PackedRequest {
 	if m == nil {
 		return waitroom.PackedRequest{}
@@ -54,7 +45,6 @@ func (x *Run) request(m *Model) waitroom.PackedRequest {
 		return waitroom.PackedRequest{}
 	}
 
-	// Choose a plain request, one with categories and a price limit, or one with large values in all its packed fields.
 	q := property.Pick(x.Dice, waitroom.Request{}, waitroom.Request{Categories: [4]uint8{2, 1}, HasMaxPrice: true}, waitroom.Request{
 		Accessible: 7, Companion: 5, Categories: [4]uint8{63, 1, 32, 62}, HasMaxPrice: true, MaxPrice: 262_142_000,
 		Types: [3]waitroom.TypeCount{{Type: 1, Count: 15}, {Type: 8, Count: 1}, {Type: 15, Count: 9}},
@@ -80,7 +70,6 @@ func (x *Run) setContact() error {
 
 // useOffer accepts an offer as the group does, which may fail at a limit, or changes the hold of one that is accepted.
 func (x *Run) useOffer() error {
-	// Pick a hold that is the offer of a ticket whose deadline has not passed.
 	offers := slices.DeleteFunc(x.heldHolds(), func(hold Hold) bool {
 		_, ticket := x.sessionOf(hold)
 		return ticket == nil || hold != Hold{ticket.Offer.Event, ticket.Offer.Hold} || ticket.Deadline <= x.now
@@ -91,7 +80,7 @@ func (x *Run) useOffer() error {
 	hold := property.Pick(x.Dice, offers...)
 	m, ticket := x.sessionOf(hold)
 
-	// The buyer changes the seats of an accepted offer, which replaces its hold by a new one. stock.Kept has what each hold has taken.
+	// Changing the seats of an accepted offer replaces its hold.
 	if !ticket.Offer.Pending {
 		next := x.stock.newHold(x.stock.Kept[hold])
 		x.stock.release(hold)
@@ -102,13 +91,12 @@ func (x *Run) useOffer() error {
 		return nil
 	}
 
-	// A pending offer is accepted, which begins the session. miss is why the acceptance fails, or 0.
+	// Accepting a pending offer begins the session.
 	ticketRef := waitroom.TicketRef{Room: m.No, Ticket: ticket.No}
 	offerEnd := ticket.Deadline
 	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
 
-	// Sometimes the buyer has already visited a website that the room guards. The visit begins the session, and sets its Deadline to a
-	// short idle timeout. SessionEnd is the latest that further visits can move that deadline to.
+	// An earlier visit to a guarded website has begun the session already, with a short idle timeout.
 	if property.OneIn(x.Dice, 4) {
 		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: ticketRef, Event: hold.Event, Idle: 300}); err != nil {
 			return err
@@ -120,7 +108,7 @@ func (x *Run) useOffer() error {
 		return err
 	})
 
-	// In the model, the session lasts at least as long as the offer would have.
+	// The session lasts at least as long as the offer would have.
 	sessionEnd, want := m.Enter(x.now, ticket.No, hold.Event)
 	x.sawIf(offerEnd > sessionEnd, "offer extends the session")
 	m.sawIf(sessionEnd < ticket.SessionEnd && ticket.SessionEnd < offerEnd, "offer extends an idle session")

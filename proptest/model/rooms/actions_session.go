@@ -9,14 +9,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These actions of a Run cover a buyer's session, from first use of the admission to the booking that ends it, and the operator's changes
-// to a room. Each acts on the real rooms, their replica and the model. x.stock stands in for the seats, and a nil *Model for a room that
-// does not exist.
-//
-// both calls a function on the real rooms and on their replica, and returns the results a and b. The stock counts seats in pools, one for
-// each event and sales channel, and stock.Kept lists the holds that are still held. x.Roll(n) draws a number below n.
-
-// event returns an event, mostly one of the room's.
 func (x *Run) event(m *Model) uint32 {
 	if m != nil && x.Roll(8) > 0 {
 		return property.Pick(x.Dice, m.Events...)
@@ -24,7 +16,6 @@ func (x *Run) event(m *Model) uint32 {
 	return uint32(x.Roll(seriesNights))
 }
 
-// enter uses a ticket's admission, which begins its session.
 func (x *Run) enter() error {
 	no, m := x.room()
 	ticketRef := waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
@@ -47,13 +38,12 @@ func (x *Run) enter() error {
 	return nil
 }
 
-// grantHold gives a hold to a session in a random room.
 func (x *Run) grantHold() error {
 	x.grantOne(x.room())
 	return nil
 }
 
-// grantOne gives a new hold to a session in room no. Now and then it reuses the number of an earlier hold, as a retried claim would.
+// grantOne sometimes reuses the number of an earlier hold, as a retried claim would.
 func (x *Run) grantOne(no uint32, m *Model) {
 	ticket := x.ticket(m, waitroom.InShop)
 	h := Hold{Event: uint32(x.Roll(seriesNights))}
@@ -68,7 +58,6 @@ func (x *Run) grantOne(no uint32, m *Model) {
 	x.noteHold(no, m, ticket, h)
 }
 
-// noteHold tells the rooms, the replica and the model that the session of ticket n has got hold h.
 func (x *Run) noteHold(no uint32, m *Model, n uint32, h Hold) {
 	both(x, func(rs *waitroom.Rooms) int {
 		rs.NoteHold(waitroom.TicketRef{Room: no, Ticket: n}, h.Event, h.Hold)
@@ -92,7 +81,6 @@ func (x *Run) grantMany() error {
 	return nil
 }
 
-// heldHolds returns the holds that are still held, in order.
 func (x *Run) heldHolds() (list []Hold) {
 	for h := range x.stock.Kept {
 		list = append(list, h)
@@ -101,7 +89,6 @@ func (x *Run) heldHolds() (list []Hold) {
 	return list
 }
 
-// book books one hold, or all holds of its session.
 func (x *Run) book() error {
 	list := x.heldHolds()
 	if len(list) == 0 {
@@ -120,8 +107,8 @@ func (x *Run) book() error {
 	return nil
 }
 
-// holdsEnd lets some holds expire, without telling the waiting rooms. Freed seats go to the event's waiting list first. To simulate that,
-// holdsEnd sometimes sets stock.Busy, which stays set until the rooms have done their next timed work.
+// holdsEnd lets some holds expire without telling the rooms. Freed seats go to the waiting list first, which stock.Busy simulates
+// until the rooms' next step.
 func (x *Run) holdsEnd() error {
 	x.stock.Busy = property.OneIn(x.Dice, 3)
 	for _, h := range x.heldHolds() {
@@ -132,8 +119,6 @@ func (x *Run) holdsEnd() error {
 	return nil
 }
 
-// sell sells an event out, or makes it available again. It may also end a sale or restart it, which waiting
-// rooms must handle too.
 func (x *Run) sell() error {
 	m := property.Pick(x.Dice, x.models...)
 	e := property.Pick(x.Dice, m.Events...)
@@ -149,7 +134,6 @@ func (x *Run) sell() error {
 	return nil
 }
 
-// setState opens, pauses, closes or drains a random room.
 func (x *Run) setState() error {
 	no, m := x.room()
 	c := &waitroom.Set{Room: no, Mask: waitroom.SetState, State: property.Pick(x.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)}
@@ -159,7 +143,6 @@ func (x *Run) setState() error {
 	return x.setTo(m, c)
 }
 
-// set sends an operator's change with random fields, many of them out of range.
 func (x *Run) set() error {
 	no, m := x.room()
 	c := &waitroom.Set{
@@ -176,7 +159,6 @@ func (x *Run) set() error {
 	return x.setTo(m, c)
 }
 
-// announce sends or withdraws a message, at times together with another change.
 func (x *Run) announce() error {
 	no, m := x.room()
 	c := &waitroom.Set{Room: no, Announce: true, Message: property.Pick(x.Dice, "", "the stalls are sold out", strings.Repeat("x", 500), strings.Repeat("x", 501))}
@@ -187,7 +169,6 @@ func (x *Run) announce() error {
 	return x.setTo(m, c)
 }
 
-// setTo applies an operator's change to the rooms, the replica and the model, and compares their errors.
 func (x *Run) setTo(m *Model, c *waitroom.Set) error {
 	return x.apply(c, m, func() error { return m.Set(x.now, c) })
 }

@@ -11,18 +11,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// These actions of a Run move the clock, let the rooms do their timed work (a "step": open, draw, expire and admit), and restore the
-// rooms from snapshots and backups.
-//
-// A Run holds the real rooms, a replica, and a model of each room. The draw is the lottery that orders the people who joined before the
-// opening. An "offer" is a hold that a room makes for a buyer on admission. A restore from a backup begins a new "era" of tickets, and
-// gives each room a new random id, its epoch. Times are in milliseconds.
-
-// wait lets time pass: not at all, a little, until about the moment when something is due, or hours.
 func (x *Run) wait() error {
 	to := x.now
 
-	// Case 1 waits for about a minute, which is the window of the limit on admissions.
+	// Case 1 waits for about the window of the limit on admissions.
 	switch x.Roll(16) {
 	case 0:
 		to += 3_600_000 * int64(1+x.Roll(30))
@@ -63,10 +55,8 @@ func (x *Run) moment() int64 {
 
 func (x *Run) step() error { return x.stepBy(property.Pick(x.Dice, 1, 1, 2, 5, 30, 200)) }
 
-// stepBy does the timed work that is due, at most limit items of each kind.
-//
-// The model does not predict how many positions of a draw one step reveals. It copies that number from the real room, and stepBy only
-// checks that the draw ends eventually.
+// stepBy does at most limit items of each kind of timed work. The model copies from the real room how many positions of a draw a
+// step reveals, so stepBy only checks that the draw ends.
 func (x *Run) stepBy(limit int) error {
 	type result struct {
 		admitted uint32
@@ -78,9 +68,7 @@ func (x *Run) stepBy(limit int) error {
 		x.stock.Busy = false
 	}()
 
-	// Choose between Step and StepShared. A log entry may spend only a limited amount of work on offers, and StepShared divides that budget
-	// among the rooms. A room gets a share if it has work due and one of its waiting buyers has requested seats. x.shares tells the models
-	// how many rooms get a share.
+	// A shared step divides an entry's budget for offers among the rooms that are due and have requests.
 	step := &waitroom.Admit{Limit: uint32(limit)}
 	if x.Roll(4) > 0 { // with many rooms StepShared would divide limit too, but a run never has that many
 		step.Shared = true
@@ -88,13 +76,12 @@ func (x *Run) stepBy(limit int) error {
 		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), takesNoShare))
 	}
 
-	// A third of the runs have the steps of a cluster from before waitroom.EntropyVersion. Each other step has an entropy of its own.
+	// A third of the runs step like a cluster from before waitroom.EntropyVersion.
 	if x.models[0].Seed[3]%3 > 0 {
 		x.entropies++
 		binary.BigEndian.PutUint64(step.Entropy[:], x.entropies)
 	}
 
-	// Step the rooms and the replica (both returns their results a and b), then each model, and compare the numbers of admissions.
 	a, b := both(x, func(rs *waitroom.Rooms) result { got := rs.Apply(x.now, step); return result{got.Count, got.More} })
 	want := result{}
 	for i, m := range x.models {
@@ -102,7 +89,7 @@ func (x *Run) stepBy(limit int) error {
 		want.admitted += uint32(m.Step(x.now, limit, max(m.Drawn, x.countDrawn(m)), step.Entropy))
 		want.more = want.more || m.due(x.now)
 		if drawing {
-			x.steps[i]++ // the steps that this room's draw has taken
+			x.steps[i]++
 		}
 		if m.Phase == waitroom.Drawing && x.steps[i] > 2*len(m.Tickets)+2 {
 			return fmt.Errorf("the draw does not end: after %d steps only %d of %d have a place", x.steps[i], m.Drawn, len(m.Order))
@@ -118,12 +105,11 @@ func (x *Run) stepBy(limit int) error {
 	return nil
 }
 
-// countDrawn returns how many participants of the draw have a position (an Ordinal) in the real room.
+// countDrawn returns how many participants of the draw have an ordinal in the real room.
 func (x *Run) countDrawn(m *Model) (n int) {
 	r := x.rooms.Room(m.No)
 
-	// The participants are the tickets in m.Listed. The real room steps before the model, so the model may not have begun its draw yet
-	// (DrawAt is 0). m.Listed is then empty, and the tickets in the lobby count instead.
+	// The real room steps first, so the model may not have begun its draw yet. The tickets in the lobby then stand in for m.Listed.
 	for i := uint32(1); ; i++ {
 		t, ok := r.Ticket(i, x.now)
 		if !ok {
@@ -137,7 +123,7 @@ func (x *Run) countDrawn(m *Model) (n int) {
 	}
 }
 
-// runUntilIdle does everything that is due. That must end, and then nobody else can be admitted.
+// runUntilIdle does everything that is due, which must end.
 func (x *Run) runUntilIdle() error {
 	for range 2000 {
 		if !x.rooms.Due(x.now) && !x.replica.Due(x.now) {
@@ -179,7 +165,6 @@ func (x *Run) crash() error {
 	(*target).SetSeller(x.stock)
 	x.beginEntry()
 
-	// The restored rooms must write the same snapshot, and must not have read past its end.
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Offer.Pending }), "snapshot with an offer")
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Session != 0 }), "snapshot with a bound session")
 	again, err := snapshotOf(*target)
@@ -192,7 +177,6 @@ func (x *Run) crash() error {
 	return nil
 }
 
-// crashInDraw crashes if a draw is in progress.
 func (x *Run) crashInDraw() error {
 	for _, m := range x.models {
 		if m.Phase == waitroom.Drawing {
@@ -202,7 +186,6 @@ func (x *Run) crashInDraw() error {
 	return nil
 }
 
-// freeze takes two snapshots of the same moment, so that Thaw can check that later commands do not change a frozen one.
 func (x *Run) freeze() error { return x.Keep(x.rooms.Freeze(), x.rooms.Freeze()) }
 
 // restore either makes a backup, or returns to the last one and begins a new era.
@@ -216,7 +199,6 @@ func (x *Run) restore() error {
 		return err
 	}
 
-	// Restore both copies from the backup, and then the models.
 	x.eras++
 	before := x.epochs()
 	x.models = nil
@@ -248,7 +230,6 @@ func (x *Run) restore() error {
 	return nil
 }
 
-// epochs returns the set of the rooms' present epochs.
 func (x *Run) epochs() map[[16]byte]bool {
 	all := map[[16]byte]bool{}
 	for no := range uint32(x.rooms.Len()) {

@@ -11,19 +11,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file models presales. A channel sells to buyers who know its key, and has a line of its own, which is a separate room beside the
-// event's general room. The line copies the general room's settings, and opens when the channel's sale begins.
-//
-// A "night" is one of a room's events. x.stock stands in for the seats, and its From map holds when each channel's sale begins. both calls
-// a function on the real rooms and on their replica, and x.apply also compares their error with the model's.
-
-// fans is the only channel.
 const fans = "fans"
 
-// general returns the model of m's general room, which is m itself unless m is a channel's line.
+// general returns m itself, unless m is a channel's line.
 func (m *Model) general() *Model { return m.models[m.General] }
 
-// channelLines returns the rooms whose general room is m.
 func (m *Model) channelLines() []*Model {
 	return slices.DeleteFunc(slices.Clone(m.models), func(line *Model) bool { return line == m || line.General != m.No })
 }
@@ -38,7 +30,7 @@ func (m *Model) supply(event uint32) waitroom.Supply {
 	return supply
 }
 
-// presale sets the start of a channel's sale at one event, and tells the rooms as the group does. The line opens with the first sale.
+// presale sets the start of a channel's sale at one event, and tells the rooms as the group does.
 func (x *Run) presale() error {
 	if !x.presales {
 		return nil
@@ -51,7 +43,7 @@ func (x *Run) presale() error {
 		opens = min(opens, x.stock.Supply(e, fans, x.now).OpensAt)
 	}
 
-	// Tell the real rooms. In the model, the first sale creates the line, and later ones may move its opening until it has opened.
+	// The first sale creates the line, and later ones may move its opening until it has opened.
 	both(x, func(rs *waitroom.Rooms) int { rs.FollowChannels(x.now, event); return 0 })
 	return x.apply(&waitroom.OpenChannel{Event: event, Channel: fans}, m, func() error {
 		switch lines := m.channelLines(); {
@@ -70,7 +62,7 @@ func (x *Run) presale() error {
 	})
 }
 
-// addLine adds the model of a channel's room. It has the present settings of the general room m, and a seed of its own.
+// addLine models a channel's line, with the present settings of the general room m and a seed of its own.
 func (x *Run) addLine(m *Model, opens int64) {
 	info := x.rooms.Room(m.No).Info(x.now)
 	c := &waitroom.OpenRoom{ID: fmt.Sprint("channel/", len(x.models)), Config: m.Cfg}
@@ -91,8 +83,7 @@ func (x *Run) addLine(m *Model, opens int64) {
 	x.models, x.steps = append(x.models, line), append(x.steps, 0)
 }
 
-// rush lets a crowd with seat requests into all rooms at once, so that the rooms compete for the work that one log entry may spend on
-// them.
+// rush fills all rooms with requests at once, so that they compete for one log entry's budget.
 func (x *Run) rush() error {
 	if !x.presales {
 		return nil

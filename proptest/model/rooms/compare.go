@@ -10,14 +10,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file reads everything that the real waiting rooms expose, and compares it with the model: each room's summary, its tickets, and
-// its draw, the lottery that orders the people who came before the opening.
-//
-// A ticket waits in a lane, which is the general one or a priority tier's. Its Ordinal is its fixed number in that lane, and its Position
-// is its present rank among all who wait. A room with a Channel is a presale's line, and shares the invitations of its general room. An
-// era is the run of tickets between two restores from a backup.
-
-// compare checks that all reads of the waiting rooms agree with their models.
 func (x *Run) compare(rs *waitroom.Rooms) error {
 	if rs.Len() != len(x.models) || rs.Room(uint32(len(x.models))) != nil {
 		return fmt.Errorf("%d rooms, model %d", rs.Len(), len(x.models))
@@ -52,8 +44,7 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 	return nil
 }
 
-// compareInfo compares a room's summary. The model does not predict the version and the epoch, so they are copied from the real room. The
-// eras are compared by their first tickets.
+// compareInfo copies what the model does not predict, such as the version and the epoch, from the real room.
 func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 	got := r.Info(now)
 	invitations := m.general().Invitations
@@ -92,7 +83,6 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 // near returns how many waiting holders would be admitted within half an hour at the present pace.
 func (m *Model) near() int { return min(m.count(waitroom.Waiting), 30*int(m.Pace)) }
 
-// compareTickets compares every ticket, each person's latest ticket, and that the numbers just outside the range do not exist.
 func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	positions := m.positions()
 	newest := map[[16]byte]uint32{}
@@ -134,9 +124,8 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	return nil
 }
 
-// compareDraw checks that the draw's public data give the same result when the draw is repeated.
+// compareDraw checks the draw's public data, and repeats the draw from them. Only the commitment is public until the draw has ended.
 func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
-	// Build the public data from the model. Only the commitment is public until the draw has ended.
 	want := waitroom.DrawInfo{Commitment: sha256.Sum256(m.Seed[:])}
 	var list []waitroom.DrawEntry
 	var positions []uint32 // by ticket
@@ -156,7 +145,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		}
 	}
 
-	// Read the room's data in small pages, to test paging too.
+	// Small pages test paging too.
 	if got := r.Draw(); got != want {
 		return fmt.Errorf("its draw is\n%+v\nmodel\n%+v", got, want)
 	}
@@ -176,7 +165,6 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		return nil
 	}
 
-	// Erase the positions, and compute them again from the seed.
 	for i := range got {
 		got[i].Ordinal = 0
 	}

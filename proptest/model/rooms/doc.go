@@ -1,16 +1,11 @@
-// Package rooms compares waiting rooms with a model of them.
+// Package rooms compares waiting rooms with a [Model] of them.
 //
-// [Model] describes what a waiting room must do. It has a list of queue tickets, and the times of recent admissions. Each ticket waits
-// in a lane, the general one or a priority tier's, and the lanes are served one admission at a time. The model makes its own draw, the
-// lottery that orders the people who came before the opening.
+// A [Run] applies each command to real waiting rooms, to a replica that crashes at other times, and to the model, which makes its
+// own draw. A nil *Model stands for a room that does not exist. A separate watcher checks, without a model, that nobody is
+// admitted too early and that the limits on admissions are kept.
 //
-// A [Run] has real waiting rooms, a replica that crashes at other times, and the model. A separate watcher checks without a model that
-// nobody is admitted too early, and that the limits on admissions are kept.
-//
-// [Stock] stands in for the seats. It records each offer, the hold that a room makes on admission for a buyer who has requested seats.
-// The rooms must make the same offers as the model, in the same order.
-//
-//	TestRoomsAgainstModel, TestRoomsFromSeeds, FuzzRooms
+// [Stock] stands in for the seats. It records each offer, the hold that a room makes when it admits a buyer with a request. The
+// rooms must make the same offers as the model, in the same order.
 //
 // Begin with run.go.
 package rooms

@@ -8,21 +8,16 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file checks shard.DueCache, which recomputes an event's due time only after a write to that event was noted in shard.Writes. A
-// missed note leaves a stale time, which the comparison reveals. x.stock is the fake seat inventory. A Pool is the seats of one event and
-// sales channel, and its Supply says whether any are left and on sale.
-
-// cachedDue caches the time at which the waiting rooms next have work to do, as their group's leader does.
+// cachedDue checks shard.DueCache, as a group's leader uses it. A write that is not noted leaves a stale time, which a walk over
+// all rooms reveals.
 type cachedDue struct {
-	of     *waitroom.Rooms // the rooms that the cache belongs to; a restore replaces them
+	of     *waitroom.Rooms // a restore replaces them
 	writes *shard.Writes
 	cache  shard.DueCache
 	left   map[Pool]waitroom.Supply // each pool's supply at the last check
 }
 
-// check compares the cached time with a walk over all rooms.
 func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
-	// Start afresh if the rooms were restored.
 	if c.of != rs {
 		c.of = rs
 		c.writes = new(shard.Writes)
@@ -46,7 +41,6 @@ func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
 		}
 	}
 
-	// Compare the cache with the uncached result.
 	want := x.now
 	if !rs.Due(x.now) {
 		want = max(rs.NextDue(x.now), x.now+1)

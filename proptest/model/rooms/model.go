@@ -7,33 +7,26 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file defines the model's data. Times are in Unix milliseconds. A room serves one or more events ("nights"), and a presale channel
-// has a separate room beside the general one. A waiting buyer may request seats, and on admission gets an "offer", which is a hold on
-// matching seats. One log entry may spend only a limited budget of work on offers.
-
-// sawIf counts a situation, so that the test can show that it was reached.
 func (g *group) sawIf(happened bool, what string) {
 	if happened {
 		g.seen[what]++
 	}
 }
 
-// Model says what one waiting room must do, following the documentation of package waitroom. It is deliberately naive: it keeps only
-// lists, and searches them for every result.
+// Model says what one waiting room must do, following the documentation of package waitroom. It is deliberately naive: it keeps
+// only lists, and searches them for every result. Times are in Unix milliseconds.
 //
-// People who join before the opening wait in the lobby, and a draw orders them. Each ticket then waits in a lane: the general one, or a
-// priority tier's. An admitted ticket is "inside" until it ends.
+// Each ticket waits in a lane, the general one (0) or a priority tier's. An admitted ticket is inside until it ends.
 type Model struct {
 	*group
 	No         uint32
-	General    uint32 // the number of its general room, which is No unless it is a channel's
+	General    uint32 // equals No unless the room is a channel's line
 	Channel    string // empty: it is a general room
 	ID         string
 	Events     []uint32
 	Cfg        waitroom.Config
 	Seed, Salt [32]byte
 
-	// The operator sets State, Reason and Message. Phase says whether the room is before, in or after its draw.
 	State       waitroom.State
 	Reason      string
 	Message     string
@@ -41,7 +34,7 @@ type Model struct {
 	Pace, KeyNo uint32 // admissions a minute; a counter that rises with each new key
 	Pacing      waitroom.Pacing
 	Eras        []uint32 // the first ticket of each era; a restore from a backup begins a new era
-	Since       int64    // since when it has admitted without interruption, or 0 while it does not admit
+	Since       int64    // since when it has admitted without interruption; 0 while stopped
 
 	Tickets []*Ticket // ticket n is at index n-1
 	Lanes   []*Lane
@@ -54,7 +47,7 @@ type Model struct {
 
 	Listed []uint32 // participants of the draw, in the order of their tickets
 	Order  []uint32 // the same, in the order of the draw
-	Drawn  int      // how many of Order are known already
+	Drawn  int      // how many of Order are revealed
 	DrawAt int64    // when the draw began, or 0 if there was none
 	Digest [32]byte // the hash of the participants' ids
 
@@ -66,10 +59,9 @@ type Model struct {
 	GaveUpNear         []int64 // times at which a holder near the front left
 }
 
-// Ticket is a position in a waiting room.
 type Ticket struct {
 	No       uint32
-	ID       [16]byte // the hash of the holder's name
+	ID       [16]byte
 	Lane     uint8
 	Nights   waitroom.Nights // the wanted events, as bits by their index in Model.Events
 	State    waitroom.TicketState
@@ -86,14 +78,12 @@ type Ticket struct {
 	SessionEnd int64  // once the session has begun: the latest that Deadline can become
 }
 
-// Lane holds the order of a lane's tickets, and the lane's share of the admissions.
 type Lane struct {
 	General, Lane      uint64   // the ratio: this lane gets Lane admissions for every General admissions of the general lane
 	Base, Served, Last uint64   // since Clock was Base, the lane has had Served admissions; the last was due at Last
 	Line               []uint32 // tickets in the order of their positions, including those that have left
 }
 
-// group is what the models of a run share.
 type group struct {
 	stock  *Stock
 	models []*Model
@@ -120,7 +110,6 @@ func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
 	return m
 }
 
-// clone copies the model for a backup.
 func (m *Model) clone() *Model {
 	c := *m
 	c.Tickets = nil
@@ -148,7 +137,6 @@ func (m *Model) clone() *Model {
 	return &c
 }
 
-// ticket returns ticket n, or nil if it does not exist.
 func (m *Model) ticket(n uint32) *Ticket {
 	if n == 0 || int(n) > len(m.Tickets) {
 		return nil
@@ -156,7 +144,6 @@ func (m *Model) ticket(n uint32) *Ticket {
 	return m.Tickets[n-1]
 }
 
-// newest returns the latest ticket of a holder.
 func (m *Model) newest(id [16]byte) *Ticket {
 	for i := len(m.Tickets) - 1; i >= 0; i-- {
 		if m.Tickets[i].ID == id {
@@ -166,7 +153,6 @@ func (m *Model) newest(id [16]byte) *Ticket {
 	return nil
 }
 
-// live reports whether the ticket still waits or is inside.
 func (t *Ticket) live() bool {
 	switch t.State {
 	case waitroom.InLobby, waitroom.Waiting, waitroom.Admitted, waitroom.InShop:
@@ -190,12 +176,11 @@ func (m *Model) count(in ...waitroom.TicketState) (n int) {
 	return n
 }
 
-// wantsNight reports whether a set of nights includes the event with this index in Model.Events. An empty set means all events.
+// wantsNight takes an index into Model.Events. An empty set means all events.
 func wantsNight(wanted waitroom.Nights, night int) bool {
 	return wanted.Set() == 0 || wanted.Set()>>night&1 == 1
 }
 
-// isPossible reports whether any event that the ticket wants has seats left.
 func (m *Model) isPossible(t *Ticket) bool {
 	for i, e := range m.Events {
 		if wantsNight(t.Nights, i) && m.supply(e).Left {
@@ -205,7 +190,6 @@ func (m *Model) isPossible(t *Ticket) bool {
 	return false
 }
 
-// over reports whether the sales of all these events have ended.
 func (m *Model) over(n waitroom.Nights) bool {
 	for i, e := range m.Events {
 		if wantsNight(n, i) && !m.supply(e).Over {
@@ -215,7 +199,6 @@ func (m *Model) over(n waitroom.Nights) bool {
 	return true
 }
 
-// end puts a ticket into a final state, and releases its pending offer.
 func (m *Model) end(t *Ticket, as waitroom.TicketState) {
 	if t.Offer.Pending {
 		m.sawIf(as == waitroom.Lapsed, "offer expires")

@@ -7,22 +7,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file is the model's version of the commands of a waiting room. Each method returns what the real room must return. A ticket waits,
-// is admitted, enters the shop with its first use (a "session"), and ends when its holds are booked, its time is up, or its holder
-// leaves.
-//
-// Before the room opens, tickets may wait in a lobby, which a lottery (the draw) then orders. "Nights" are the room's events that a ticket
-// wants, as a bit set with a ranking. A request asks for seats, and an offer is the hold that the room makes for it on admission. A
-// presale channel has a room of its own, called its line. m.stock is the fake seat inventory.
-
 // admitOnTheWay is the most holders that a command other than Step admits as a side effect.
 const admitOnTheWay = 64
 
-// rememberedHolds is the most holds that a room tracks for one session. If a session gets more, its list grows to rememberedHolds+1 entries
-// and stops there. That length means that the list is incomplete.
+// rememberedHolds is the most holds that a room tracks for one session. A list with one entry more is incomplete, and grows no further.
 const rememberedHolds = 64
 
-// Join gives positions in the queue.
 func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Joined, err error) {
 	if m.Cfg.Invited {
 		return nil, waitroom.ErrInvitationRequired
@@ -35,7 +25,7 @@ func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Jo
 	return list, nil
 }
 
-// join returns an entrant's ticket, which is the existing one if that is still active. The zero result is a refusal.
+// join returns the entrant's live ticket, or a new one. The zero result is a refusal.
 func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 	request := m.packed[e.Request]
 	isUnknownLane := int(e.Lane) >= len(m.Lanes)
@@ -58,7 +48,6 @@ func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 	return waitroom.Joined{Ticket: t.No, New: true}
 }
 
-// addTicket puts a new ticket into the lobby, or at the end of its lane.
 func (m *Model) addTicket(t *Ticket) {
 	if m.Phase != waitroom.Before || !m.Cfg.Lobby {
 		m.enqueue(t)
@@ -70,14 +59,12 @@ func (m *Model) takesEntrants() bool {
 	return m.State != waitroom.Closed && m.State != waitroom.Draining
 }
 
-// validNights reports whether n is a set of the room's events, ranks up to four of them, and has no other bits set. It unpacks n and packs
-// it again with waitroom.Prefer, which reproduces only a valid value.
+// validNights unpacks n and packs it again with waitroom.Prefer, which reproduces only a valid value.
 func (m *Model) validNights(n waitroom.Nights) bool {
 	same, ok := waitroom.Prefer(m.namedNights(n)...)
 	return ok && same == n && bits.Len64(n.Set()) <= len(m.Events)
 }
 
-// namedNights returns the ranked nights, and then the others of the set.
 func (m *Model) namedNights(n waitroom.Nights) []int {
 	list := n.Preferred()
 	for night := range m.Events {
@@ -88,7 +75,6 @@ func (m *Model) namedNights(n waitroom.Nights) []int {
 	return list
 }
 
-// Leave gives up a position or ends an admission.
 func (m *Model) Leave(now int64, n uint32) error {
 	m.openIfDue(now)
 	t := m.ticket(n)
@@ -103,7 +89,6 @@ func (m *Model) Leave(now int64, n uint32) error {
 	return nil
 }
 
-// giveUp ends a ticket whose holder leaves. For a waiting ticket it records the time, and whether the ticket was near the front.
 func (m *Model) giveUp(now int64, t *Ticket) {
 	if t.State == waitroom.Waiting {
 		m.GaveUp = append(m.GaveUp, now)
@@ -114,7 +99,6 @@ func (m *Model) giveUp(now int64, t *Ticket) {
 	m.end(t, waitroom.GaveUp)
 }
 
-// Enter begins a session.
 func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 	m.openIfDue(now)
 	t := m.ticket(n)
@@ -142,9 +126,8 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 	return t.Deadline, nil
 }
 
-// NoteHold adds a hold to the list of ticket n's session, unless the hold belongs to a session already. If the list is full, NoteHold first
-// drops the holds that have ended, except the ticket's offer. If the list is still full, the new hold is added all the same. That extra
-// entry marks the list as incomplete, and no later hold is recorded.
+// NoteHold adds a hold to ticket n's session, unless a session has it already. A full list first drops its ended holds, except
+// the ticket's offer.
 func (m *Model) NoteHold(n uint32, h Hold) {
 	t := m.ticket(n)
 	if t == nil || !t.inside() || len(t.Holds) > rememberedHolds {
@@ -161,7 +144,6 @@ func (m *Model) NoteHold(n uint32, h Hold) {
 	t.Holds = append(t.Holds, h)
 }
 
-// sessionOf returns the admission that has a hold, or nil.
 func (g *group) sessionOf(h Hold) (*Model, *Ticket) {
 	for _, m := range g.models {
 		for _, t := range m.Tickets {
@@ -173,8 +155,7 @@ func (g *group) sessionOf(h Hold) (*Model, *Ticket) {
 	return nil, nil
 }
 
-// NoteBooking ends a session when its last hold is booked. A session with more than 64 holds does not end this
-// way, because not all of them are known.
+// NoteBooking ends a session when its last hold is booked, unless its list of holds is incomplete.
 func (g *group) NoteBooking(now int64, h Hold) {
 	m, t := g.sessionOf(h)
 	if t == nil {
@@ -187,7 +168,6 @@ func (g *group) NoteBooking(now int64, h Hold) {
 	m.admit(now, admitOnTheWay)
 }
 
-// Set makes an operator's change.
 func (m *Model) Set(now int64, c *waitroom.Set) error {
 	m.openIfDue(now)
 	// A channel's line gets a new key only together with its general room.
@@ -199,8 +179,7 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 	return nil
 }
 
-// set applies the fields of a valid change that its Mask selects. The pace is the number of admissions a minute, and Credit is the token
-// bucket that enforces it. set first fills the bucket for the time until now at the old pace.
+// set first fills the token bucket for the time until now at the old pace.
 func (m *Model) set(now int64, c *waitroom.Set) {
 	m.addCredit(now)
 	if c.Mask&waitroom.SetMaxActive != 0 {
@@ -246,12 +225,11 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 	}
 }
 
-// validSet reports whether an operator's change selects known fields, and whether their values are in range.
 func (m *Model) validSet(c *waitroom.Set) bool {
 	inRange := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
 	has := func(field uint8) bool { return c.Mask&field != 0 }
 
-	const allFields = 1<<5 - 1 // the mask has one bit for each of five fields
+	const allFields = 1<<5 - 1
 	changesNothing := c.Mask == 0 && !c.Announce
 	switch {
 	case changesNothing, c.Mask > allFields:
@@ -270,7 +248,6 @@ func (m *Model) validSet(c *waitroom.Set) bool {
 	return !has(waitroom.SetState) || validStateAndReason(c)
 }
 
-// validStateAndReason reports whether a change names one of the four states, with a reason that this state allows.
 func validStateAndReason(c *waitroom.Set) bool {
 	if c.State == waitroom.Open || c.State == waitroom.Draining {
 		return c.Reason == ""

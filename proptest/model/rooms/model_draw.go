@@ -9,14 +9,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This is the model of the draw, the lottery that orders everybody who waits in the lobby when a room opens. It is written from the
-// documentation, independently of package waitroom. The real room spreads its draw over several steps, so positions become known
-// gradually.
-//
-// m.Listed holds the participants' ticket numbers in the order of joining, and m.Order holds them in the order of the draw. The first
-// m.Drawn of m.Order are revealed. Each ticket then waits in the Line of its lane, which is the general one or a priority tier's.
+// The draw is modelled from the documentation, independently of package waitroom. The real room spreads its draw over several
+// steps, so positions become known gradually.
 
-// openIfDue opens the waiting room when its time has come. It reserves the positions of the draw, which shuffle gives out.
+// openIfDue only reserves the positions of the draw, which shuffle gives out.
 func (m *Model) openIfDue(now int64) {
 	if m.Phase != waitroom.Before || now < m.Cfg.OpensAt {
 		return
@@ -46,7 +42,7 @@ func (m *Model) openIfDue(now int64) {
 	}
 }
 
-// shuffle makes the whole draw in the first step after the lobby has closed. revealPositions then reveals it position by position.
+// shuffle makes the whole draw in the first step after the lobby has closed.
 func (m *Model) shuffle(entropy waitroom.Entropy) {
 	if m.Phase != waitroom.Drawing || m.Shuffled {
 		return
@@ -69,8 +65,7 @@ func (m *Model) shuffle(entropy waitroom.Entropy) {
 	}
 }
 
-// DrawOrder repeats a draw as the documentation describes it for anyone who wants to verify it. It returns
-// the indexes of the ids in the order of the draw, and the digest of the ids.
+// DrawOrder repeats a draw as the documentation describes it. It returns the ids' indexes in the order of the draw, and their digest.
 func DrawOrder(seed [32]byte, entropy []byte, ids [][16]byte) (order []int, digest [32]byte) {
 	var text []byte
 	order = make([]int, len(ids))
@@ -87,8 +82,7 @@ func DrawOrder(seed [32]byte, entropy []byte, ids [][16]byte) (order []int, dige
 	return order, digest
 }
 
-// below returns a uniform number from 0 to n-1: the high half of a random 64-bit number times n. It draws again if the low half falls in
-// the range that would bias the result.
+// below returns a uniform number from 0 to n-1, by multiplication with rejection of the biased range.
 func below(next func() uint64, n int) int {
 	range64 := new(big.Int).Lsh(big.NewInt(1), 64)
 	biasedBelow := new(big.Int).Mod(range64, big.NewInt(int64(n)))
@@ -101,7 +95,6 @@ func below(next func() uint64, n int) int {
 	}
 }
 
-// revealPositions reveals the positions of the draw up to drawn.
 func (m *Model) revealPositions(drawn int) {
 	for ; m.Drawn < drawn; m.Drawn++ {
 		t := m.ticket(m.Order[m.Drawn])
@@ -115,10 +108,9 @@ func (m *Model) revealPositions(drawn int) {
 	}
 }
 
-// drawn reports whether the ticket's position in the draw is known.
 func (m *Model) drawn(n uint32) bool { return slices.Contains(m.Order[:m.Drawn], n) }
 
-// isUndrawn reports whether some positions of a lane are still unknown, including those of holders who have left.
+// isUndrawn also counts the positions of holders who have left.
 func (m *Model) isUndrawn(lane int) bool {
 	return slices.ContainsFunc(m.Order[m.Drawn:], func(n uint32) bool { return int(m.ticket(n).Lane) == lane })
 }

@@ -25,7 +25,6 @@ func (m *Model) overduePages() (pages [][]*Ticket) {
 	return pages[:max(len(pages)-keptPages, 0)]
 }
 
-// needs reports whether the room must still know a ticket.
 func (m *Model) needs(t *Ticket) bool {
 	return t.live() || slices.Contains(m.Listed, t.No)
 }

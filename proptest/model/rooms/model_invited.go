@@ -7,13 +7,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This is the model of a room that admits only invited people. The first holder who joins with a code owns it from then on. The general
-// room keeps the invitations, and the lines of its channels use the same list.
-//
-// A channel is a presale with a room of its own, its "line". The general room is the event's main room. Each method returns what the real
-// room must return.
-
-// Invitation is a code that lets a holder into a room for invited people.
 type Invitation struct {
 	Text   string // as it was written first
 	Seats  uint32
@@ -21,7 +14,6 @@ type Invitation struct {
 	Ticket uint32 // the holder's queue ticket when they used it
 }
 
-// normalizeCode normalizes a code: case, spaces and hyphens do not matter.
 func normalizeCode(code string) string { return strings.ToUpper(separators.Replace(code)) }
 
 var separators = strings.NewReplacer(" ", "", "-", "")
@@ -35,7 +27,6 @@ func (m *Model) invitation(code string) *Invitation {
 	return nil
 }
 
-// Invite adds invitations, or changes their seats.
 func (m *Model) Invite(list []waitroom.Invitation) (added uint32, err error) {
 	invalid := func(v waitroom.Invitation) bool { return normalizeCode(v.Code) == "" || v.Seats > 1000 }
 	if !m.Cfg.Invited || m.Channel != "" || slices.ContainsFunc(list, invalid) {
@@ -52,7 +43,7 @@ func (m *Model) Invite(list []waitroom.Invitation) (added uint32, err error) {
 	return added, nil
 }
 
-// Withdraw removes an invitation. Nobody stays in the room without one.
+// Withdraw removes an invitation. A holder who has no other leaves the general room and every channel's line.
 func (m *Model) Withdraw(now int64, code string) error {
 	m.openIfDue(now)
 	withdrawn := m.invitation(code)
@@ -61,7 +52,6 @@ func (m *Model) Withdraw(now int64, code string) error {
 	}
 	m.Invitations = slices.DeleteFunc(slices.Clone(m.Invitations), func(other *Invitation) bool { return other == withdrawn })
 
-	// If that was the holder's last invitation, the holder leaves every channel's line and the general room.
 	if withdrawn.Holder != "" && !slices.ContainsFunc(m.Invitations, func(other *Invitation) bool { return other.Holder == withdrawn.Holder }) {
 		for _, line := range m.channelLines() {
 			line.openIfDue(now)
@@ -71,13 +61,12 @@ func (m *Model) Withdraw(now int64, code string) error {
 			}
 		}
 
-		// The invitation names the ticket with which it was used. The holder may have joined again since, so the newest ticket leaves.
+		// The holder may have joined again since using the invitation, so the newest ticket leaves.
 		return m.Leave(now, m.newest(m.ticket(withdrawn.Ticket).ID).No)
 	}
 	return nil
 }
 
-// JoinInvited queues the invitees whose invitation is unused or their own.
 func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	if !m.Cfg.Invited {
 		return nil, waitroom.ErrBadRequest
@@ -111,11 +100,8 @@ func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.
 	return list, nil
 }
 
-// useElsewhere gives an unused invitation to a holder who is not joining this room, but a channel's line or the event's waiting list. It
-// reports whether that was possible.
-//
-// A used invitation must refer to a ticket of this room. So a holder without an active ticket joins the room to get one, and leaves again
-// at once.
+// useElsewhere gives an unused invitation to a holder who joins a channel's line or the waiting list, and reports whether it
+// could. A used invitation must refer to a ticket of this room, so a holder without a live one joins and leaves at once.
 func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder string) bool {
 	m.openIfDue(now)
 	got := m.join(&waitroom.Entrant{ID: id})
@@ -130,7 +116,7 @@ func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder strin
 	return true
 }
 
-// seatsAllowed returns how many seats of an event a holder's invitations allow. It returns 0 if there is no limit.
+// seatsAllowed returns 0 if the holder's invitations set no limit.
 func (m *Model) seatsAllowed(holder string) (seats uint32) {
 	for _, v := range m.Invitations {
 		if v.Holder == holder && v.Seats == 0 {

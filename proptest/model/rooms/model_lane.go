@@ -2,15 +2,10 @@ package rooms
 
 import "github.com/usherhq/usher/waitroom"
 
-// This is the model of lanes. A room has a general lane and one lane for each priority tier, and a tier gets a fixed ratio of admissions
-// to those of the general lane. Model.Clock counts general admissions. Each lane's first ticket is due at some value of that clock, and
-// the earliest is admitted next.
-//
-// A tier's lane gets l.Lane admissions for every l.General general ones. It counts from the clock value l.Base, has had l.Served
-// admissions since, and the last of them was due at l.Last. The draw, the lottery at the opening, reveals its order over several steps. A
-// ticket is "possible" if seats that it wants are left.
+// A tier's lane gets a fixed ratio of admissions to those of the general lane, which Model.Clock counts. Each lane's first ticket
+// is due at some value of that clock, and the earliest is admitted next.
 
-// waitingIn returns the tickets of a lane that wait, now or after the draw, in order. Lane 0 is the general lane.
+// waitingIn includes tickets whose position the draw has not revealed yet.
 func (m *Model) waitingIn(lane int) (list []*Ticket) {
 	for _, n := range m.Lanes[lane].Line {
 		if t := m.ticket(n); t.State == waitroom.Waiting || t.State == waitroom.InLobby {
@@ -20,7 +15,6 @@ func (m *Model) waitingIn(lane int) (list []*Ticket) {
 	return list
 }
 
-// enqueue gives a ticket the next position in its lane.
 func (m *Model) enqueue(t *Ticket) {
 	m.beginWaiting(int(t.Lane))
 	l := m.Lanes[t.Lane]
@@ -42,12 +36,11 @@ func (l *Lane) due() uint64 {
 	general := (l.Served + 1) * l.General
 	whole := general / l.Lane
 	if whole*l.Lane < general {
-		whole++ // round up
+		whole++
 	}
 	return l.Base + whole
 }
 
-// advanceClock moves the clock for one admission from a lane.
 func (m *Model) advanceClock(lane int) {
 	if lane == 0 {
 		m.Clock++
@@ -79,7 +72,7 @@ func (m *Model) earliest(eligible func(lane int) bool) int {
 	return best
 }
 
-// next returns the next ticket to admit; nil if there is none, or if the draw has not revealed it yet.
+// next returns nil if there is no ticket to admit, or if the draw has not revealed it yet.
 func (m *Model) next() *Ticket {
 	fronts := make([]*Ticket, len(m.Lanes))
 	frontUnknown := make([]bool, len(m.Lanes))
@@ -95,8 +88,8 @@ func (m *Model) next() *Ticket {
 	return fronts[lane]
 }
 
-// frontOf returns a lane's front, which is its first waiting ticket for which seats are left, or nil. If the draw still hides some of the
-// lane's positions and no revealed ticket qualifies, the front is unknown.
+// frontOf returns a lane's first waiting ticket for which seats are left, or nil. The front is unknown if the draw still hides
+// some of the lane and no revealed ticket qualifies.
 func (m *Model) frontOf(lane int) (front *Ticket, unknown bool) {
 	waiting := m.waitingIn(lane)
 	partlyHidden := m.isUndrawn(lane)
@@ -112,8 +105,7 @@ func (m *Model) frontOf(lane int) (front *Ticket, unknown bool) {
 	return nil, partlyHidden && len(waiting) > 0
 }
 
-// positions returns the position of each waiting ticket. It admits all of them, one after the other, in a
-// copy of the model.
+// positions ranks the waiting tickets by admitting them all in a copy of the model.
 func (m *Model) positions() map[uint32]uint32 {
 	scratch := *m
 	scratch.Lanes = nil

@@ -7,20 +7,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This is the model of when a room admits buyers and when their admissions expire. Three things limit admissions: the pace, the maximum
-// per minute, and the maximum number of buyers inside.
-//
-// The pace is a number of admissions a minute, and times are in milliseconds. A buyer may have requested seats, and then gets an "offer",
-// a hold on them, on admission. Making and expiring offers costs work, which m.worked counts against the budget of one log entry. m.sawIf
-// and m.seen only count the situations reached.
-
 // Admissions are paced by a token bucket. A pace of n admissions a minute adds n credit each ms, so one admission costs 60,000. The
 // bucket holds the credit of one second, or of one admission if that is more.
 const creditPerAdmission = 60_000
 
 func (m *Model) creditCap() int64 { return max(creditPerAdmission, int64(m.Pace)*1000) }
 
-// addCredit adds the credit for the time that has passed.
 func (m *Model) addCredit(now int64) {
 	if now > m.CreditAt {
 		ms := min(now-m.CreditAt, 60_000) // 60 s fill the credit at any pace
@@ -29,8 +21,7 @@ func (m *Model) addCredit(now int64) {
 	}
 }
 
-// lastMinute returns how many of these times fall in the last minute. Time is divided into slots of 100 ms. The last minute consists of the
-// present slot and the 600 slots before it.
+// lastMinute counts the times in the present slot of 100 ms and the 600 slots before it.
 func lastMinute(times []int64, now int64) (n int) {
 	for _, at := range times {
 		if at/100 >= now/100-600 {
@@ -44,7 +35,6 @@ func (m *Model) isAdmitting() bool {
 	return m.State == waitroom.Open || m.State == waitroom.Draining
 }
 
-// allowed returns how many holders may be admitted now.
 func (m *Model) allowed(now int64) int {
 	m.addCredit(now)
 	if m.Phase == waitroom.Before || !m.isAdmitting() {
@@ -56,7 +46,6 @@ func (m *Model) allowed(now int64) int {
 	return max(0, min(byPace, byMinute, byCapacity))
 }
 
-// countPossible returns how many waiting holders have seats left to buy.
 func (m *Model) countPossible() (n int) {
 	for _, t := range m.Tickets {
 		if t.State == waitroom.Waiting && m.isPossible(t) {
@@ -66,9 +55,8 @@ func (m *Model) countPossible() (n int) {
 	return n
 }
 
-// admit admits up to limit holders, one after the other, and returns how many it has admitted.
 func (m *Model) admit(now int64, limit int) (done int) {
-	// While the event's waiting list is being served, a room with requests admits nobody, so that the list gets the seats first.
+	// A room with requests admits nobody while the waiting list is being served, so that the list gets the seats first.
 	if m.stock.Busy && len(m.requests()) > 0 {
 		m.sawIf(m.allowed(now) > 0 && m.next() != nil, "waiting list comes first")
 		return 0
@@ -117,7 +105,6 @@ func (m *Model) expire(now int64, limit int) {
 	}
 }
 
-// endExpired ends a ticket whose deadline has passed: either its admission was never used, or its session has timed out.
 func (m *Model) endExpired(t *Ticket) {
 	if t.State == waitroom.Admitted {
 		m.end(t, waitroom.Lapsed)
@@ -127,7 +114,6 @@ func (m *Model) endExpired(t *Ticket) {
 	}
 }
 
-// due reports whether there is something to do now.
 func (m *Model) due(now int64) bool {
 	mustOpen := m.Phase == waitroom.Before && now >= m.Cfg.OpensAt
 	if mustOpen || m.Phase == waitroom.Drawing || len(m.overduePages()) > 0 {

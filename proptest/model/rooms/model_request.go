@@ -8,13 +8,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This is the model of requests. A waiting buyer may request seats and ask for mail. On admission, the room holds matching seats as an
-// "offer", and sends the mail. Finding seats takes work, so each log entry has a budget for offers.
-//
-// m.worked is the work spent in the present entry, and m.shares is the number of rooms that divide the budget, or 0 if it is not divided.
-// A request with Quantity 0 is no request. A "night" is an index into m.Events, and m.stock is the fake seat inventory. m.sawIf and m.seen
-// only count the situations reached.
-
 const (
 	offerBudget = 4000 // the work after which a log entry makes no further offer, and lets none expire
 	expiryWork  = 4    // the work of letting one offer expire
@@ -29,7 +22,6 @@ func (m *Model) outOfBudget(own int) bool {
 	return budgetSpent || shareSpent
 }
 
-// SetRequest replaces or withdraws a request.
 func (m *Model) SetRequest(n uint32, q waitroom.Request) error {
 	switch t := m.ticket(n); {
 	case t == nil:
@@ -48,7 +40,7 @@ func (m *Model) SetRequest(n uint32, q waitroom.Request) error {
 	return nil
 }
 
-// SetContact notes whether a holder wants mail. One whose turn has come gets it at once.
+// SetContact sends the mail at once to a holder whose turn has come.
 func (m *Model) SetContact(n uint32, mailed bool) error {
 	t := m.ticket(n)
 	if t == nil {
@@ -73,7 +65,6 @@ func (m *Model) ranked(t *Ticket, qualifies func(waitroom.Supply) bool) (events 
 	return slices.DeleteFunc(events, func(e uint32) bool { return !qualifies(m.supply(e)) })
 }
 
-// serve makes the offer and sends the mail of a ticket that has just been admitted.
 func (m *Model) serve(t *Ticket) {
 	events := m.ranked(t, func(s waitroom.Supply) bool { return s.Left })
 	if t.Request.Quantity > 0 {
@@ -94,7 +85,6 @@ func (m *Model) serve(t *Ticket) {
 	m.mail(t, events)
 }
 
-// mail announces an admission if its holder wants mail. The mail is about the offer's event, or else the first of events.
 func (m *Model) mail(t *Ticket, events []uint32) {
 	if t.Offer.Hold != 0 {
 		events = []uint32{t.Offer.Event}
@@ -105,18 +95,16 @@ func (m *Model) mail(t *Ticket, events []uint32) {
 	}
 }
 
-// requests returns the tickets that wait with a request.
 func (m *Model) requests() []*Ticket {
 	return slices.DeleteFunc(slices.Clone(m.Tickets), func(t *Ticket) bool { return !t.waits() || t.Request.Quantity == 0 })
 }
 
-// compareDemand checks the counts of requests by their first choices, and the sum ahead of each position.
 func (m *Model) compareDemand(r *waitroom.Room, _ int64) error {
 	var want []waitroom.Demand
 	positions := m.positions()
 	seatsAt := make([]uint32, len(positions)+2)
 
-	// Count the requests by first night (from 1, or 0 for any), first category and quantity, in sorted order.
+	// Night counts from 1, and 0 means any.
 	for _, t := range m.requests() {
 		d := waitroom.Demand{Category: int(t.Request.Categories[0]), Quantity: int(t.Request.Quantity)}
 		if nights := t.Nights.Preferred(); nights != nil {
@@ -139,7 +127,6 @@ func (m *Model) compareDemand(r *waitroom.Room, _ int64) error {
 		return nil
 	}
 
-	// The seats requested ahead of a position are the running sum of seatsAt, which has the seats requested at each position.
 	ahead := uint32(0)
 	for position := 1; position < len(seatsAt); position++ {
 		if got := r.RequestedAhead(uint32(position)); got != ahead {

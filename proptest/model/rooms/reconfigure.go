@@ -5,16 +5,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file tests changes to a room's pace, the number of admissions a minute. The pace is either fixed by the operator, or automatic, in
-// which case the leader adjusts it. The Model methods say what must happen, and the Run methods are the random actions.
-//
-// Credit is the token bucket that enforces the pace, and Pacing holds the leader's reasons for an automatic pace. both calls a function on
-// the real rooms and on their replica. A presale channel's room (its "line") follows the settings of the event's general room.
-
 // startPace is the most admissions a minute with which an automatic pace begins.
 const startPace = 600
 
-// restartPace sets the pace of a room that is new, or whose pace has changed its mode.
 func (m *Model) restartPace() {
 	m.Pacing = waitroom.Pacing{}
 	m.Pace = m.Cfg.NewPerMinute
@@ -49,7 +42,6 @@ func (m *Model) AdjustPace(now int64, c *waitroom.AdjustPace) error {
 	return nil
 }
 
-// reconfigure gives a random general room, and its channels' lines, new random settings.
 func (x *Run) reconfigure() error {
 	m := property.Pick(x.Dice, x.models...).general()
 	c := x.randomRoom(m.ID, property.Pick(x.Dice, m.Events...))
@@ -63,7 +55,6 @@ func (x *Run) reconfigure() error {
 	return nil
 }
 
-// adjustPace sends a leader's decision on the pace. Some decisions are stale or have values out of range.
 func (x *Run) adjustPace() error {
 	no, m := x.room()
 	c := &waitroom.AdjustPace{Room: no, From: 60, To: property.Pick[uint32](x.Dice, 0, 6, 60, 420, 6000, waitroom.MaxCount)}

@@ -11,11 +11,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file creates a run and verifies it after each action. The "stock" is a fake seat inventory, which the rooms call as their seller. A
-// room serves one event or the "nights" of a series, and its draw is the lottery that orders those who came before the opening.
-
-// Run is one random test of waiting rooms. It holds the real rooms of a group, a replica that gets the same commands and crashes at other
-// times, and their models. Every action changes all three, and returns an error that says how they differ.
+// Run is one random test of waiting rooms. Every action changes the real rooms, their replica and the models, and returns an
+// error that says how they differ.
 type Run struct {
 	property.Dice
 	property.Freezer
@@ -25,16 +22,15 @@ type Run struct {
 	calls    [2][]string // the calls that the rooms and the replica have made to the stock
 	presales bool        // the run has presales and rushes; runs without them test long, slow queues
 
-	steps []int        // number of steps in the draw of each room
-	watch watch        // checks guarantees without the model
-	due   [2]cachedDue // the cached due times of the rooms and of the replica
-	saved *backup      // the last backup, or nil
-	eras  int          // the number of restores from a backup
+	steps []int
+	watch watch
+	due   [2]cachedDue
+	saved *backup // the last backup, or nil
+	eras  int     // the number of restores from a backup
 
 	entropies uint64 // how many steps have had an entropy
 }
 
-// backup is a snapshot of the waiting rooms, with copies of their models.
 type backup struct {
 	bytes []byte
 	m     []*Model
@@ -48,7 +44,6 @@ const (
 	seriesNights = 4
 )
 
-// NewRun creates a waiting room for a series of one to four nights or a whole season, and often one for a single event.
 func NewRun(d property.Dice) (*Run, error) {
 	stock := NewStock()
 	x := &Run{Dice: d, rooms: waitroom.New(stock), replica: waitroom.New(stock), presales: property.OneIn(d, 3)}
@@ -74,7 +69,6 @@ func NewRun(d property.Dice) (*Run, error) {
 	return x, x.open(x.randomRoom("event/one", singleEvent))
 }
 
-// randomRoom returns a waiting room with random and partly extreme settings.
 func (x *Run) randomRoom(id string, event uint32) *waitroom.OpenRoom {
 	c := &waitroom.OpenRoom{ID: id, Event: event, Secret: [32]byte{7}, Epoch: [16]byte{1, byte(event)}}
 	binary.LittleEndian.PutUint32(c.Seed[3:], uint32(x.Roll(1<<16)))
@@ -91,7 +85,6 @@ func (x *Run) randomRoom(id string, event uint32) *waitroom.OpenRoom {
 	return c
 }
 
-// open applies OpenRoom to the rooms, the replica and the models, and compares the results.
 func (x *Run) open(c *waitroom.OpenRoom) error {
 	no, err := x.rooms.Open(x.now, c)
 	no2, err2 := x.replica.Open(x.now, c)
@@ -102,7 +95,6 @@ func (x *Run) open(c *waitroom.OpenRoom) error {
 	return nil
 }
 
-// openModel applies OpenRoom to the models. The event keeps the room that it has, joins the room with that id, or gets a new room.
 func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
 	for _, m := range x.models {
 		if !slices.Contains(m.Events, c.Event) {
@@ -132,15 +124,15 @@ func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
 	return uint32(len(x.models) - 1), nil
 }
 
-// both runs a command on the rooms and on the replica, and returns their results. It records their calls to the stock and undoes them, so
-// that the model finds the stock unchanged and can make the same calls.
+// both runs a command on the rooms and on the replica. It records their calls to the stock and undoes them, so that the model can
+// make the same calls.
 func both[T any](x *Run, do func(*waitroom.Rooms) T) (a, b T) {
 	x.calls[0] = append(x.calls[0], x.stock.try(func() { a = do(x.rooms) })...)
 	x.calls[1] = append(x.calls[1], x.stock.try(func() { b = do(x.replica) })...)
 	return a, b
 }
 
-// room returns the number of a waiting room, now and then of one that does not exist.
+// room now and then returns a room that does not exist.
 func (x *Run) room() (uint32, *Model) {
 	no := x.Roll(len(x.models))
 	if x.Roll(40) == 39 {
@@ -151,7 +143,6 @@ func (x *Run) room() (uint32, *Model) {
 
 func snapshotOf(rs *waitroom.Rooms) ([]byte, error) { return property.Snapshot(rs.Freeze()) }
 
-// Verify compares everything that can be read.
 func (x *Run) Verify() error {
 	for i, calls := range x.calls {
 		if !slices.Equal(calls, x.stock.Calls) {

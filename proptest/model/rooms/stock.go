@@ -9,8 +9,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Stock is a fake seat inventory for the waiting rooms under test. It only counts seats; which seats a request gets is tested in package
-// features. Stock records the calls that the rooms make, so that they can be compared with the model's calls.
+// Stock is a fake seat inventory that only counts seats. Package features tests which seats a request gets.
 type Stock struct {
 	Taken map[Pool]int    // how many seats of each pool are gone
 	From  map[Pool]int64  // when a channel's sale begins; missing: the event has no such channel
@@ -21,7 +20,6 @@ type Stock struct {
 	Calls []string        // the calls of waitroom.Seller that may have changed something
 }
 
-// Hold is a hold of an event.
 type Hold struct{ Event, Hold uint32 }
 
 // Pool identifies the seats that an event sells to one channel, or to the general sale if Channel is empty.
@@ -33,13 +31,12 @@ type Pool struct {
 // poolSeats is the size of each pool: a few requests sell it out.
 const poolSeats = 24
 
-// Grant records how many seats a hold has taken from a pool. Only offers, the holds that a room makes for requests, take any.
+// Grant is what a hold has taken from a pool. Only offers take any seats.
 type Grant struct {
 	Pool
 	Seats int
 }
 
-// NewStock returns a stock in which every event has seats left.
 func NewStock() *Stock {
 	return &Stock{Taken: map[Pool]int{}, From: map[Pool]int64{}, Ended: map[uint32]bool{}, Kept: map[Hold]Grant{}}
 }
@@ -68,20 +65,16 @@ func (s *Stock) release(h Hold) {
 	delete(s.Kept, h)
 }
 
-// Left implements waitroom.Inventory.
 func (s *Stock) Left(event uint32, now int64) bool { return s.Supply(event, "", now).Left }
 
-// Over implements waitroom.Inventory.
 func (s *Stock) Over(event uint32, _ int64) bool { return s.Ended[event] }
 
-// Held implements waitroom.Inventory.
 func (s *Stock) Held(event, hold uint32) bool {
 	_, held := s.Kept[Hold{event, hold}]
 	return held
 }
 
-// Supply implements waitroom.Seller. It says whether a channel's sale is over, has not begun, or has seats left. math.MaxInt64 means
-// never.
+// Supply uses math.MaxInt64 for never.
 func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply {
 	from, known := s.From[Pool{event, channel}]
 	unknownChannel := channel != "" && !known
@@ -95,11 +88,9 @@ func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply 
 	}
 }
 
-// BeforeOffers implements waitroom.Seller.
 func (s *Stock) BeforeOffers(int64, []uint32) bool { return !s.Busy }
 
-// Offer implements waitroom.Seller. It holds the requested seats at the first of the turn's events that has enough. A request whose seats
-// may be apart costs a quarter of a log entry's budget of work, so that four of them use it up exactly.
+// Offer charges a quarter of an entry's budget for seats that may be apart, so that four such requests use it up exactly.
 func (s *Stock) Offer(_ int64, t *waitroom.Turn) (_ waitroom.Offer, work int) {
 	s.Calls = append(s.Calls, fmt.Sprintf("offer to %x in line %q: %+v of %v at events %v, at most %d, for %d ms",
 		t.Entrant[:4], t.Channel, t.Request, t.Names, t.Events, t.MaxSeats, t.TTL))
@@ -115,13 +106,11 @@ func (s *Stock) Offer(_ int64, t *waitroom.Turn) (_ waitroom.Offer, work int) {
 	return waitroom.Offer{Event: h.Event, Hold: h.Hold, Pending: true, TypesLost: t.Request.Types[0].Count > 0}, work
 }
 
-// EndOffer implements waitroom.Seller.
 func (s *Stock) EndOffer(_ int64, o waitroom.Offer) {
 	s.Calls = append(s.Calls, fmt.Sprintf("end of hold %d", o.Hold))
 	s.release(Hold{o.Event, o.Hold})
 }
 
-// Announce implements waitroom.Seller.
 func (s *Stock) Announce(_ int64, event, _ uint32) {
 	s.Calls = append(s.Calls, fmt.Sprintf("mail about event %d", event))
 }

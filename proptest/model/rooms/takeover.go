@@ -30,7 +30,6 @@ func (x *Run) takeOver() error {
 	return nil
 }
 
-// guestIn returns a guest, who mostly has a ticket in room m.
 func (x *Run) guestIn(m *Model) int {
 	state := property.Pick(x.Dice, waitroom.Waiting, waitroom.Admitted, waitroom.InShop)
 	if t := m.ticket(x.ticket(m, waitroom.InLobby, state)); t != nil {
@@ -67,10 +66,8 @@ func (x *Run) applyTakeover(general *Model, c *waitroom.Takeover) error {
 	return nil
 }
 
-// family returns the general room m, and then the lines of its channels.
 func (m *Model) family() []*Model { return append([]*Model{m}, m.channelLines()...) }
 
-// liveTicket returns a holder's ticket that has not ended, or nil.
 func (m *Model) liveTicket(holder string) *Ticket {
 	if t := m.newest(entrantID(holder)); t != nil && t.live() {
 		return t
@@ -78,7 +75,7 @@ func (m *Model) liveTicket(holder string) *Ticket {
 	return nil
 }
 
-// UseOf returns what a holder has made of the tickets in the family of general room m, and how many holds their admissions list.
+// UseOf returns a holder's use of the rooms in m's family, and how many holds their admissions list.
 func (m *Model) UseOf(now int64, holder string) (use waitroom.GuestUse, holds int) {
 	use.Invited = m.Cfg.Invited && m.isInvited(holder)
 	for _, line := range m.family() {
@@ -97,7 +94,6 @@ func (m *Model) UseOf(now int64, holder string) (use waitroom.GuestUse, holds in
 	return use, holds
 }
 
-// TakeOver gives a holder a guest's tickets and invitations in the family of general room m.
 func (m *Model) TakeOver(now int64, c *waitroom.Takeover) {
 	for _, line := range m.family() {
 		line.takeOverTicket(now, c)
@@ -142,7 +138,7 @@ func (m *Model) takeOverTicket(now int64, c *waitroom.Takeover) {
 	m.end(old, waitroom.GaveUp)
 }
 
-// usableTicket returns a holder's live ticket or nil, once an overdue admission has ended.
+// usableTicket first ends an overdue admission.
 func (m *Model) usableTicket(now int64, holder string) *Ticket {
 	if t := m.liveTicket(holder); t != nil && t.inside() && t.Deadline <= now {
 		m.seen["takeover meets an overdue turn"]++
@@ -163,7 +159,7 @@ func (m *Model) isBetter(a, b *Ticket) bool {
 	return positions[a.No] < positions[b.No]
 }
 
-// takeOverInvitations gives the guest's invitations to the holder. One without a live ticket gets a ticket for them, and gives it up.
+// takeOverInvitations gives a holder without a live ticket one for the invitations, and gives it up at once.
 func (m *Model) takeOverInvitations(now int64, c *waitroom.Takeover) {
 	if !m.Cfg.Invited || !m.isInvited(c.From) {
 		return

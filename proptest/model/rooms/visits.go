@@ -8,17 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file tests visits. When a waiting room guards another website, each visit of an admitted buyer binds the admission to one browser
-// (Session), and may move its deadline to an idle timeout from now. Model.Visit says what must happen, and Run.visit is the random
-// action.
-//
-// A ticket's Deadline is when it expires, and its SessionEnd is the latest that visits can move the deadline to. A Session of 0 names no
-// browser. both calls a function on the real rooms and on their replica. A nil *Model stands for a room that does not exist.
-
 // longestIdle is the most that Visit.Idle may be, in ms.
 const longestIdle = 366 * 24 * 3600 * 1000
 
-// Visit begins or continues the session of a shop's visitor, and returns its deadline.
 func (m *Model) Visit(now int64, c *waitroom.Visit) (int64, error) {
 	if _, err := m.Enter(now, c.Ticket, c.Event); err != nil {
 		return 0, err
@@ -36,7 +28,6 @@ func (m *Model) Visit(now int64, c *waitroom.Visit) (int64, error) {
 	return t.Deadline, nil
 }
 
-// visit lets a few browsers show one admission.
 func (x *Run) visit() error {
 	no, m := x.room()
 	c := &waitroom.Visit{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop), Event: x.event(m)}
@@ -53,7 +44,6 @@ func (x *Run) visit() error {
 	return nil
 }
 
-// applyVisit applies a visit to the rooms, the replica and the model, and compares their deadlines and errors.
 func (x *Run) applyVisit(m *Model, c *waitroom.Visit) error {
 	a, b := both(x, func(rs *waitroom.Rooms) waitroom.Result { return rs.Apply(x.now, c) })
 	var want waitroom.Result
@@ -71,7 +61,6 @@ func (x *Run) applyVisit(m *Model, c *waitroom.Visit) error {
 	return sameErrors(a.Err, b.Err, want.Err, "the visit %+v", c)
 }
 
-// compareSessions compares the browser that each ticket is bound to, and the latest end of its session.
 func (m *Model) compareSessions(r *waitroom.Room, _ int64) error {
 	for _, t := range m.Tickets {
 		wantEnd := cmp.Or(t.SessionEnd, t.Deadline)

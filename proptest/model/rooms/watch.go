@@ -7,22 +7,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file checks a room by comparing two successive readings of it. Ticket states are ordered: in the lobby, waiting, admitted, in the
-// shop, and then the final ones. A ticket's Ordinal is its fixed number in its lane (the general one or a priority tier's), or 0 while the
-// opening lottery has not revealed it.
+// Ticket states are ordered: in the lobby, waiting, admitted, in the shop, and then the final ones.
 
-// watch observes whom the waiting rooms admit, and when. It uses no model, and checks only the guarantees that must hold in every
-// situation, such as the order of admissions.
+// watch compares successive readings of each room. It uses no model, and checks only the guarantees that always hold.
 type watch struct{ rooms []watchedRoom }
 
-// watchedRoom is a room as it was read at the last check.
 type watchedRoom struct {
 	tickets  []waitroom.TicketInfo
 	info     waitroom.RoomInfo
 	admitted []int64 // times of admissions
 }
 
-// check checks every room against its last reading. A room that is seen for the first time is only read.
+// check only reads a room that it sees for the first time.
 func (w *watch) check(x *Run) error {
 	for no := range x.models {
 		if no == len(w.rooms) {
@@ -49,14 +45,13 @@ func (w *watchedRoom) read(r *waitroom.Room, now int64) {
 	}
 }
 
-// check reads the room again, and checks what has changed since the last reading.
 func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 	was := watchedRoom{tickets: slices.Clone(w.tickets), info: w.info}
 	w.read(r, x.now)
 	if err := w.checkVersion(&was); err != nil {
 		return err
 	}
-	var justAdmitted []int // indexes of the tickets that were admitted
+	var justAdmitted []int
 	for i, t := range w.tickets {
 		before := was.stateOf(i, &t)
 		inside := t.State == waitroom.Admitted || t.State == waitroom.InShop
@@ -80,8 +75,8 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 	return w.checkOrder(r, justAdmitted)
 }
 
-// stateOf returns the state that the ticket at index i had in this reading. If t is newer, that is the state of the ticket whose place
-// it has taken over, or else Waiting.
+// stateOf returns the state of the ticket at index i in this reading. If t is newer, that is the state of the ticket that it has
+// taken over, or else Waiting.
 func (w *watchedRoom) stateOf(i int, t *waitroom.TicketInfo) waitroom.TicketState {
 	if i < len(w.tickets) {
 		return w.tickets[i].State
@@ -114,7 +109,6 @@ func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 	return nil
 }
 
-// infoDiffers reports whether two readings of a room differ in a field that the room's version covers.
 func infoDiffers(a, b *waitroom.RoomInfo) bool {
 	state := a.State != b.State || a.Phase != b.Phase || a.KeyNo != b.KeyNo || len(a.Events) != len(b.Events)
 	pace := a.Pace != b.Pace || a.Pacing != b.Pacing || a.Config.Auto != b.Config.Auto
@@ -123,12 +117,11 @@ func infoDiffers(a, b *waitroom.RoomInfo) bool {
 		return true
 	}
 	if a.Channel != "" {
-		return false // a presale channel's room only shows the invitations that the event's general room keeps
+		return false // a channel's line only shows the general room's invitations
 	}
 	return a.Invitations != b.Invitations || a.Invited != b.Invited
 }
 
-// checkLimits checks, after an admission, that the room may admit at all, and that it has kept its limits on people inside and per minute.
 func (w *watchedRoom) checkLimits(now int64) error {
 	info := w.info
 	if info.Phase == waitroom.Before || info.State == waitroom.Paused || info.State == waitroom.Closed {
