@@ -13,13 +13,9 @@ import (
 	"time"
 )
 
-// This file is the tests' client for Usher's API. A request goes over HTTP, over a websocket, or in a batch. The last two carry it as a
-// JSON "call".
-
-// RequestTimeout is how long a client waits for a response.
 const RequestTimeout = 20 * time.Second
 
-// client is shared by all tests. It keeps a connection for each buyer of the largest crowd.
+// client keeps a connection for each buyer of the largest crowd.
 var client = &http.Client{Timeout: RequestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 256}}
 
 // API is the HTTP client of all tests. It may be used concurrently.
@@ -29,20 +25,17 @@ type API struct {
 	Secret  string   // the API key for requests that have none, and for the websockets
 }
 
-// Request is a request to the API.
 type Request struct {
 	Method, Path, Body string
-	MediaType          string            // of Body; empty means JSON
-	Key                string            // the idempotency key, with which the request can be retried
-	Secret             string            // the caller's API key
-	Admission          string            // the token from a waiting room
+	MediaType          string // of Body; empty means JSON
+	Key                string
+	Secret             string
+	Admission          string
 	Header             map[string]string // further headers; only over HTTP
 }
 
-// Get returns a GET request.
 func Get(path string) Request { return Request{Method: http.MethodGet, Path: path} }
 
-// Post returns a POST request with a JSON body.
 func Post(path, body string) Request { return Request{Method: http.MethodPost, Path: path, Body: body} }
 
 // call returns the request as a call of a batch or a websocket.
@@ -60,7 +53,6 @@ func (w *Request) call() map[string]any {
 	return call
 }
 
-// Response is the server's response, whatever its status.
 type Response struct {
 	Status int
 	Body   string
@@ -80,9 +72,8 @@ func (a API) Do(request Request) (Response, error) {
 		req.Header.Set("Content-Type", cmp.Or(request.MediaType, "application/json"))
 	}
 	if request.Key != "" {
-		// The header is written in lower case on purpose. If Go's client sees the canonical Idempotency-Key, it silently retries the
-		// request after a broken connection. The tests must do the retrying, because the response to a second request does not show how the
-		// first one ended.
+		// The header is in lower case on purpose. With the canonical Idempotency-Key, Go's client silently retries after a broken
+		// connection, and the second response does not show how the first request ended.
 		req.Header["idempotency-key"] = []string{request.Key}
 	}
 	if secret := cmp.Or(request.Secret, a.Secret); secret != "" {
@@ -106,7 +97,7 @@ func (a API) Do(request Request) (Response, error) {
 // ErrNotFound is the error of [API.Expect] for an unexpected status 404.
 var ErrNotFound = errors.New("status 404")
 
-// Expect sends a request, and returns an error unless the response has the status. If into is not nil, it decodes the body into it.
+// Expect returns an error unless the response has the status. It decodes the body into into, unless that is nil.
 func (a API) Expect(status int, request Request, into any) (Response, error) {
 	res, err := a.Do(request)
 	switch {
@@ -125,7 +116,7 @@ func (a API) Expect(status int, request Request, into any) (Response, error) {
 	return res, err
 }
 
-// Must sends a request, and fails the test unless the response has the status. Only the test's own goroutine may call it.
+// Must is Expect that fails the test. Only the test's own goroutine may call it.
 func (a API) Must(t testing.TB, status int, request Request, into any) Response {
 	t.Helper()
 	res, err := a.Expect(status, request, into)
@@ -135,19 +126,16 @@ func (a API) Must(t testing.TB, status int, request Request, into any) Response 
 	return res
 }
 
-// Read gets the JSON at a path.
 func (a API) Read(path string, into any) error {
 	_, err := a.Expect(http.StatusOK, Get(path), into)
 	return err
 }
 
-// SeatStatus is a seat in an event's seat map.
 type SeatStatus struct {
 	SeatID string `json:"seat_id"`
 	Status string `json:"status"`
 }
 
-// Seats gets the seat map of an event.
 func (a API) Seats(event string) ([]SeatStatus, error) {
 	var m struct{ Seats []SeatStatus }
 	err := a.Read("/v1/events/"+event+"/seats", &m)
@@ -157,8 +145,7 @@ func (a API) Seats(event string) ([]SeatStatus, error) {
 // ErrBadBatch means that a server accepted a batch, but did not return one response for each call.
 var ErrBadBatch = errors.New("the response to a batch is malformed")
 
-// Batch sends requests as one batch. It always returns one response for each request. If the batch is refused as a whole, each of them is
-// that refusal.
+// Batch always returns one response for each request. If the batch is refused as a whole, each is that refusal.
 func (a API) Batch(requests []Request) ([]Response, error) {
 	calls := make([]map[string]any, len(requests))
 	answers := make([]Response, len(requests))
@@ -188,7 +175,7 @@ func (a API) Batch(requests []Request) ([]Response, error) {
 	return answers, nil
 }
 
-// Identity returns the fields of a response that must be the same in each retry. Other fields, such as server_time, may differ.
+// Identity returns the fields of a response that must be the same in each retry.
 func (a Response) Identity() string {
 	var v struct {
 		HoldID    string   `json:"hold_id"`
@@ -206,7 +193,6 @@ func (a Response) Identity() string {
 	return fmt.Sprint(v)
 }
 
-// Hold is a hold as the API returns it.
 type Hold struct {
 	HoldID    string    `json:"hold_id"`
 	EventID   string    `json:"event_id"`
@@ -220,14 +206,12 @@ type Hold struct {
 	BookingID string `json:"-"` // set by the test when the hold is booked
 }
 
-// Night lists the seats that a stay holds at one event.
 type Night struct {
 	EventID string   `json:"event_id"`
 	SeatIDs []string `json:"seat_ids"`
 	Token   uint64   `json:"fencing_token,omitempty"` // once it is granted
 }
 
-// Equal reports whether two nights are the same.
 func (n Night) Equal(o Night) bool {
 	return n.EventID == o.EventID && n.Token == o.Token && slices.Equal(n.SeatIDs, o.SeatIDs)
 }

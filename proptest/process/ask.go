@@ -14,9 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// These helpers let a test ask a cluster of real processes about its state, over HTTP or with the usher command, and create API keys.
-
-// Groups returns the state of a node's replica of each Raft group, by group number. It fails if the node is not ready.
+// Groups returns a node's replicas by group number. It fails if the node is not ready.
 func (c *Cluster) Groups(n *Node) ([]engine.GroupStatus, error) {
 	var v struct {
 		Groups []engine.GroupStatus `json:"groups"`
@@ -25,7 +23,7 @@ func (c *Cluster) Groups(n *Node) ([]engine.GroupStatus, error) {
 	return v.Groups, err
 }
 
-// Leader returns the leader of a group. If several nodes say that they lead, it returns the one with the highest term.
+// Leader returns the node that claims to lead a group in the highest term.
 func (c *Cluster) Leader(group int) *Node {
 	c.T.Helper()
 	var leader *Node
@@ -46,7 +44,6 @@ func (c *Cluster) Leader(group int) *Node {
 	return leader
 }
 
-// Usher runs the binary, and returns its standard output.
 func (c *Cluster) Usher(args ...string) (string, error) {
 	out, err := exec.Command(Binary(c.T), args...).Output()
 	if exit, ok := err.(*exec.ExitError); ok {
@@ -55,7 +52,6 @@ func (c *Cluster) Usher(args ...string) (string, error) {
 	return string(out), err
 }
 
-// Status returns the cluster as a node sees it.
 func (c *Cluster) Status(n *Node) (v engine.ClusterView, err error) {
 	out, err := c.Usher("cluster", "status", "--admin", n.Ops, "--json")
 	if err == nil {
@@ -78,13 +74,11 @@ func (n *Node) Metric(series string) (float64, error) {
 	return 0, fmt.Errorf("%s has no metric %s", n.ID, series)
 }
 
-// Key is an API key.
 type Key struct {
 	access.Created
 	File string // for --key-file
 }
 
-// CreateKey creates an API key that is named after its role, and writes it to a file. flags are added to usher key create.
 func (c *Cluster) CreateKey(role string, flags ...string) (k Key) {
 	c.T.Helper()
 	out, err := c.Usher(append([]string{"key", "create", "--admin", c.Running()[0].Ops, "--name", role, "--role", role, "--json"}, flags...)...)

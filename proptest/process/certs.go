@@ -15,17 +15,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// This file gives a test cluster its certificates for TLS between the nodes, and tests their renewal while the nodes run.
-
 // Certs is a small CA, with the certificates by which nodes authenticate each other.
 type Certs struct {
 	ca   *peertls.CA
 	dir  string
-	Life time.Duration            // how long the next issued certificate is valid
-	now  map[string]*peertls.Pair // the current certificate of each node
+	Life time.Duration // how long the next issued certificate is valid
+	now  map[string]*peertls.Pair
 }
 
-// NewCerts returns a new CA, whose certificates are valid for 100 days.
 func NewCerts(t testing.TB) *Certs {
 	t.Helper()
 	ca, _, err := peertls.NewCA("proptest", 365*24*time.Hour)
@@ -41,7 +38,6 @@ func NewCerts(t testing.TB) *Certs {
 
 func (s *Certs) file(name string) string { return filepath.Join(s.dir, name) }
 
-// Issue replaces a node's certificate by a new one.
 func (s *Certs) Issue(t testing.TB, id string) {
 	t.Helper()
 	pair, err := s.ca.Issue(peertls.Request{NodeID: id, Life: s.Life})
@@ -58,7 +54,7 @@ func (s *Certs) flags(id string) []string {
 	return []string{"--peer-cert", s.file(id + ".crt"), "--peer-key", s.file(id + ".key"), "--peer-ca", s.file("ca.crt")}
 }
 
-// checkShown returns an error if a node does not present the certificate that was issued last. It connects with the same one.
+// checkShown checks that a node presents the certificate that was issued last.
 func (s *Certs) checkShown(n *Node) error {
 	own, err := tls.X509KeyPair(s.now[n.ID].Cert, s.now[n.ID].Key)
 	if err != nil {

@@ -12,8 +12,6 @@ import (
 	"testing"
 )
 
-// This file starts and ends a test cluster. Each node is a process with three listeners: the API, the operations listener (Ops), and Raft.
-
 // Config describes a cluster. The zero value is three nodes of this source, which connect without TLS.
 type Config struct {
 	Alone  bool                     // a single node without a cluster
@@ -25,14 +23,13 @@ type Config struct {
 	Binary string                   // the binary of the nodes; empty means one built from this source
 }
 
-// Cluster is a cluster of real processes on loopback addresses.
 type Cluster struct {
 	Config
 	T        testing.TB
-	Folder   string // the directory for the nodes' data and logs
+	Folder   string
 	Nodes    []*Node
 	Gateways []*Node
-	join     string // the Raft addresses of the initial nodes, as the value of --join
+	join     string
 }
 
 // Start bootstraps a cluster, and waits until its nodes are ready. They are killed when the test ends.
@@ -60,7 +57,7 @@ func Start(t testing.TB, cfg Config) *Cluster {
 	return c
 }
 
-// clusterFolder returns the directory for the nodes' data and logs. It is in USHER_PROPTEST_KEEP if that is set.
+// clusterFolder is in USHER_PROPTEST_KEEP if that is set.
 func clusterFolder(t testing.TB) string {
 	keep := os.Getenv("USHER_PROPTEST_KEEP")
 	if keep == "" {
@@ -74,11 +71,9 @@ func clusterFolder(t testing.TB) string {
 	return dir
 }
 
-// clusterHosts counts the loopback addresses that nodes were given.
 var clusterHosts atomic.Int32
 
-// allocate gives a node a directory and addresses. They are on a loopback IP of its own, so that no outgoing
-// connection takes one of its ports while the node is down.
+// allocate gives a node a loopback IP of its own, so that no outgoing connection takes one of its ports while it is down.
 func (c *Cluster) allocate(id string) *Node {
 	// The process id chooses the two middle bytes, so that test binaries that run at once rarely share an address.
 	pid := os.Getpid()
@@ -114,7 +109,6 @@ func (c *Cluster) allocate(id string) *Node {
 	return n
 }
 
-// Grow adds a node to the bootstrapped cluster, and waits until it is ready.
 func (c *Cluster) Grow(id string) *Node {
 	c.T.Helper()
 	n := c.allocate(id)
@@ -125,7 +119,6 @@ func (c *Cluster) Grow(id string) *Node {
 	return n
 }
 
-// end leaves no process behind. If the test has failed, it shows the end of each node's log.
 func (c *Cluster) end() {
 	all := slices.Concat(c.Gateways, c.Nodes)
 	for _, n := range all {
@@ -140,12 +133,10 @@ func (c *Cluster) end() {
 	}
 }
 
-// Running returns the nodes whose process is running.
 func (c *Cluster) Running() []*Node {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return !n.Runs() })
 }
 
-// WaitReady waits until nodes have found their groups' leaders.
 func (c *Cluster) WaitReady(nodes ...*Node) {
 	c.T.Helper()
 	for _, n := range nodes {
@@ -159,7 +150,6 @@ func (c *Cluster) WaitReady(nodes ...*Node) {
 	}
 }
 
-// Others returns all nodes but one.
 func Others(nodes []*Node, but *Node) []*Node {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *Node) bool { return n == but })
 }

@@ -5,17 +5,13 @@ import (
 	"strings"
 )
 
-// This file starts and observes gateways in a test cluster. A gateway is a process without data that forwards clients' calls to an
-// upstream, which is a node or another gateway, over connections called links.
-
-// StartGateway starts a gateway in front of nodes or other gateways, and waits until it has reached one of them. The gateway calls them
-// with key. Tests call the gateway with the same Secret as its first upstream.
+// StartGateway starts a gateway that calls its upstreams with key, and waits until it has reached one. Tests call the gateway
+// with the Secret of its first upstream.
 func (c *Cluster) StartGateway(key Key, upstreams ...*Node) *Node {
 	c.T.Helper()
 	return c.StartGatewayWith(nil, key, upstreams...)
 }
 
-// StartGatewayWith starts a gateway with further flags, and waits until it has reached an upstream.
 func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) *Node {
 	c.T.Helper()
 	var urls []string
@@ -23,7 +19,6 @@ func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) 
 		urls = append(urls, n.API)
 	}
 
-	// A Node without a data directory runs as a gateway, and needs neither a Raft address nor peer flags.
 	g := c.allocate(fmt.Sprint("g", len(c.Gateways)+1))
 	g.Dir = ""
 	g.Raft = ""
@@ -36,7 +31,6 @@ func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) 
 	return g
 }
 
-// WaitConnected waits until a gateway has an upstream, or until it has none.
 func (c *Cluster) WaitConnected(g *Node, want bool) {
 	c.T.Helper()
 	c.Eventually(func() error {

@@ -5,16 +5,13 @@ import (
 	"strings"
 )
 
-// These are the dimensions of the hall that tests sell.
 const (
 	Rows  = 30
 	Seats = 40 // in each row
 )
 
-// Events are three evenings in the hall.
 var Events = []string{"hall:2031-01-01:19:30", "hall:2031-01-02:19:30", "hall:2031-01-03:19:30"}
 
-// Hall returns the requests that create the hall's chart and its events.
 func Hall(events []string) []Request {
 	writes := []Request{PutChart(Rows, Seats, func(int) string { return "seat" })}
 	for _, id := range events {
@@ -23,7 +20,6 @@ func Hall(events []string) []Request {
 	return writes
 }
 
-// PutChart returns the request that stores the chart "hall": rows of equal length, each with one category.
 func PutChart(rows, seats int, category func(row int) string) Request {
 	var csv strings.Builder
 	csv.WriteString("seat_id,section,row,number,category\n")
@@ -35,20 +31,17 @@ func PutChart(rows, seats int, category func(row int) string) Request {
 	return Request{Method: "PUT", Path: "/v1/charts/hall", MediaType: "text/csv", Body: csv.String()}
 }
 
-// CreateEvent returns the request that creates an evening in the hall. more is empty, or a comma and further fields in JSON.
+// CreateEvent's more is empty, or a comma and further fields in JSON.
 func CreateEvent(id, more string) Request {
 	return Post("/v1/events", fmt.Sprintf(`{"venue_id":"hall","event_date":%q,"show_time":"19:30","chart_id":"hall"%s}`, strings.Split(id, ":")[1], more))
 }
 
-// Seat returns the id of a seat.
 func Seat(row, n int) string { return fmt.Sprintf("%d-%d", row, n) }
 
-// GroupOf returns the number of the Raft group that stores a hold. The number is the first byte of the hold's id, which is written in
-// base 32.
+// GroupOf returns the group that stores a hold, which is the first byte of the hold's base-32 id.
 func GroupOf(hold string) int {
 	const digits = "0123456789abcdefghjkmnpqrstvwxyz"
 	text := strings.TrimPrefix(hold, "hold_")
 
-	// Each digit has five bits, so the byte is the first digit and the upper three bits of the second.
 	return strings.IndexByte(digits, text[0])<<3 | strings.IndexByte(digits, text[1])>>2
 }

@@ -8,8 +8,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
-// This file checks that the nodes of a test cluster hold the same, valid data.
-
 // AwaitApplied waits until every node has applied all that is committed.
 func (c *Cluster) AwaitApplied(nodes []*Node) {
 	c.T.Helper()
@@ -32,7 +30,6 @@ func (c *Cluster) AwaitApplied(nodes []*Node) {
 	})
 }
 
-// Check runs usher check on the data directory of a node that has exited.
 func (c *Cluster) Check(n *Node) {
 	c.T.Helper()
 	if out, err := c.Usher("check", "--data", n.Dir, "--json"); err != nil || !strings.HasPrefix(out, `{"ok":true`) {
@@ -40,8 +37,7 @@ func (c *Cluster) Check(n *Node) {
 	}
 }
 
-// Inspect checks the data directories of nodes that have ended: each by itself with usher check, as an
-// operator would, and all together.
+// Inspect checks the data directories of nodes that have ended, each by itself and all together.
 func (c *Cluster) Inspect(nodes []*Node) {
 	c.T.Helper()
 	var dirs []string
@@ -57,7 +53,7 @@ func (c *Cluster) Inspect(nodes []*Node) {
 		c.T.Error(p)
 	}
 
-	// Every group must have been compared: the c.Shards groups of events, and group 0, the directory.
+	// The directory must have been compared too.
 	if !c.Alone && len(rep.Compared) != c.Shards+1 {
 		c.T.Errorf("digests of %d groups were compared: %v", len(rep.Compared), rep.Compared)
 	}

@@ -14,17 +14,17 @@ import (
 	"time"
 )
 
-// Node is one process of `usher serve` or `usher gateway`, which can be started, stopped and killed repeatedly. Its
-// addresses stay the same. Only the test's goroutine may call the methods that concern the process.
+// Node is one process of `usher serve` or `usher gateway`, whose addresses survive restarts. Only the test's goroutine may call
+// the methods that concern the process.
 type Node struct {
-	Binary string // the binary that Start starts
+	Binary string
 	ID     string
-	Dir    string   // empty for a gateway
-	log    string   // file that all its processes write to
-	API    string   // the URL of the API, as http://host:port
-	Ops    string   // the URL of the operations listener
-	Raft   string   // the host:port on which it listens for other nodes, or empty without a cluster
-	peers  []string // flags by which nodes authenticate each other
+	Dir    string // empty for a gateway
+	log    string // file that all its processes write to
+	API    string // the URL of the API, as http://host:port
+	Ops    string // the URL of the operations listener
+	Raft   string // host:port, or empty without a cluster
+	peers  []string
 	Flags  []string
 	Secret string // the API key with which Public calls
 
@@ -33,10 +33,8 @@ type Node struct {
 	err  error
 }
 
-// Public returns a client for the node's API.
 func (n *Node) Public() API { return API{Base: n.API, Secret: n.Secret} }
 
-// Admin returns a client for the node's operations listener.
 func (n *Node) Admin() API { return API{Base: n.Ops} }
 
 // Start starts the process, and does not wait for it.
@@ -59,7 +57,6 @@ func (n *Node) Start(t testing.TB) {
 	n.cmd.Stdout = out
 	n.cmd.Stderr = out
 
-	// Tie makes the process die with the thread that starts it, so start it on a thread that never ends.
 	Tie(n.cmd)
 	started := make(chan error)
 	clusterStarter() <- func() { started <- n.cmd.Start() }
@@ -87,10 +84,8 @@ var clusterStarter = sync.OnceValue(func() chan<- func() {
 	return todo
 })
 
-// HostOf returns the host and port of a URL without a path.
 func HostOf(url string) string { return strings.TrimPrefix(url, "http://") }
 
-// Runs reports whether the process is running.
 func (n *Node) Runs() bool {
 	if n.done == nil {
 		return false
@@ -103,7 +98,6 @@ func (n *Node) Runs() bool {
 	}
 }
 
-// Signal sends the process a signal.
 func (n *Node) Signal(t testing.TB, s syscall.Signal) {
 	t.Helper()
 	if err := n.cmd.Process.Signal(s); err != nil {
@@ -111,7 +105,6 @@ func (n *Node) Signal(t testing.TB, s syscall.Signal) {
 	}
 }
 
-// Kill ends the process with SIGKILL. For the process alone, this is like a power cut.
 func (n *Node) Kill(t testing.TB) {
 	t.Helper()
 	n.Signal(t, syscall.SIGKILL)
@@ -121,7 +114,6 @@ func (n *Node) Kill(t testing.TB) {
 	}
 }
 
-// Stop ends the process with SIGTERM.
 func (n *Node) Stop(t testing.TB) {
 	t.Helper()
 	n.Signal(t, syscall.SIGTERM)
@@ -135,7 +127,7 @@ func (n *Node) Stop(t testing.TB) {
 	}
 }
 
-// AwaitEnd waits until the process has ended, and returns its exit status as an error.
+// AwaitEnd returns the process's exit status as an error.
 func (n *Node) AwaitEnd(timeout time.Duration) error {
 	select {
 	case <-n.done:
@@ -145,7 +137,7 @@ func (n *Node) AwaitEnd(timeout time.Duration) error {
 	}
 }
 
-// AwaitRefusal waits until the process ends by itself with a failure, and returns what it logged after the first from bytes.
+// AwaitRefusal waits until the process fails by itself, and returns its log after the first from bytes.
 func (n *Node) AwaitRefusal(t testing.TB, from int64) string {
 	t.Helper()
 	err := n.AwaitEnd(Timeout)
@@ -157,7 +149,7 @@ func (n *Node) AwaitRefusal(t testing.TB, from int64) string {
 	return text
 }
 
-// PeakMemory returns the most resident memory that the running process has had, in bytes.
+// PeakMemory returns the running process's peak resident memory, in bytes.
 func (n *Node) PeakMemory(t testing.TB) int64 {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.cmd.Process.Pid))
@@ -169,7 +161,6 @@ func (n *Node) PeakMemory(t testing.TB) int64 {
 	return kib << 10
 }
 
-// LogSize returns how many bytes the node has logged so far.
 func (n *Node) LogSize() int64 {
 	info, err := os.Stat(n.log)
 	if err != nil {
@@ -178,7 +169,6 @@ func (n *Node) LogSize() int64 {
 	return info.Size()
 }
 
-// LogFrom returns what the node has logged after the first from bytes.
 func (n *Node) LogFrom(from int64) string {
 	raw, err := os.ReadFile(n.log)
 	if err != nil {
@@ -187,7 +177,6 @@ func (n *Node) LogFrom(from int64) string {
 	return string(raw[min(from, int64(len(raw))):])
 }
 
-// end kills the process if it is still running.
 func (n *Node) end() {
 	if n.Runs() {
 		_ = n.cmd.Process.Kill() // it may have ended just now

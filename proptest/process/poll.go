@@ -24,7 +24,7 @@ func Poll(check func() error) error {
 	}
 }
 
-// Eventually calls check until it returns nil, and fails the test after [Timeout]. Only the test's own goroutine may call it.
+// Eventually is [Poll] that fails the test. Only the test's own goroutine may call it.
 func Eventually(t testing.TB, check func() error) {
 	t.Helper()
 	if err := Poll(check); err != nil {
@@ -32,13 +32,12 @@ func Eventually(t testing.TB, check func() error) {
 	}
 }
 
-// Eventually polls check, and fails the cluster's test on a timeout.
 func (c *Cluster) Eventually(check func() error) {
 	c.T.Helper()
 	Eventually(c.T, check)
 }
 
-// Unless returns nil if ok is true, and otherwise an error with the formatted text. It turns a condition into a check for [Poll].
+// Unless turns a condition into a check for [Poll].
 func Unless(ok bool, format string, args ...any) error {
 	if ok {
 		return nil

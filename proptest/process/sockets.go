@@ -13,14 +13,12 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// Sockets sends API calls over websockets, and keeps one open to each server. All clients share it, so many calls are in flight on each
-// websocket. A response finds its call by the frame's id.
+// Sockets sends API calls over one websocket to each server, which all clients share.
 type Sockets struct {
 	mu   sync.Mutex
 	open map[string]*socket // by address of the API
 }
 
-// socket is a websocket with its calls in flight.
 type socket struct {
 	ws *websocket.Conn
 
@@ -52,7 +50,6 @@ func (s *Sockets) do(api API, w Request) (Response, error) {
 	}
 }
 
-// to returns the websocket to a server, and opens it if necessary.
 func (s *Sockets) to(api API) (*socket, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,7 +79,6 @@ func (a API) dial() (*websocket.Conn, error) {
 	return ws, err
 }
 
-// Close closes all websockets.
 func (s *Sockets) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -97,7 +93,6 @@ func (c *socket) broken() bool {
 	return c.waiting == nil
 }
 
-// send sends a call, and returns the channel on which its response will arrive.
 func (c *socket) send(frame map[string]any) (<-chan Response, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -111,7 +106,6 @@ func (c *socket) send(frame map[string]any) (<-chan Response, error) {
 	return answer, c.ws.WriteJSON(frame)
 }
 
-// read delivers responses to their calls until the connection breaks, and then fails the calls that still wait.
 func (c *socket) read() {
 	for {
 		var a struct {

@@ -6,17 +6,14 @@ import (
 	"testing"
 )
 
-// The signals that pause a process and let it continue.
 const (
 	Pause    = syscall.SIGSTOP
 	Continue = syscall.SIGCONT
 )
 
-// needLinux does nothing here. On other systems it skips the test.
 func needLinux(testing.TB) {}
 
-// Tie lets a process that has not started yet die with the thread that starts it. If a test ends by a panic or a timeout, no
-// cleanup runs.
+// Tie makes a process that has not started yet die with the thread that starts it, because no cleanup runs after a panic or a timeout.
 func Tie(c *exec.Cmd) { c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
 
 // Group gives a process that has not started yet a group of its own. kill kills it, and all that it has started.

@@ -8,10 +8,7 @@ import (
 	"testing"
 )
 
-// This file is a test client for the live seat map. The server sends a snapshot of all seats, and then deltas from one version to the
-// next.
-
-// LiveMap is what a websocket has received about the seats of an event. The zero value has received nothing.
+// LiveMap is what a websocket has received about the seats of an event.
 type LiveMap struct {
 	Epoch     string // versions can be compared only within one epoch
 	Version   uint64
@@ -21,7 +18,6 @@ type LiveMap struct {
 	Err       error  // why the subscription has ended
 }
 
-// Status returns the status of the seat with an index in the chart.
 func (m *LiveMap) Status(seat int) string {
 	return [...]string{"available", "held", "booked", "blocked"}[m.Seats[seat/4]>>(seat%4*2)&3]
 }
@@ -66,7 +62,6 @@ func (n *Node) Watch(t testing.TB, event string, since LiveMap) *Watcher {
 	return w
 }
 
-// Map returns a copy of the current map.
 func (w *Watcher) Map() LiveMap {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -83,13 +78,12 @@ type liveFrame struct {
 	Recovered, Stale, Fresh, Error any
 }
 
-// liveDelta lists the seats that have changed between two versions.
 type liveDelta struct {
 	From, To uint64
 	Seats    [][2]int // pairs of a seat's index and its new status
 }
 
-// Apply applies a text frame. It returns an error for a refusal, a gap, or a version that goes back within its epoch.
+// Apply returns an error for a refusal, a gap, or a version that goes back within its epoch.
 func (m *LiveMap) Apply(frame []byte) error {
 	var f liveFrame
 	if err := json.Unmarshal(frame, &f); err != nil {
@@ -128,7 +122,6 @@ func (m *LiveMap) applyDelta(d *liveDelta) error {
 	for _, change := range d.Seats {
 		seat, status := change[0], change[1]
 
-		// A byte holds four seats. Replace this seat's two bits.
 		at := &m.Seats[seat/4]
 		shift := seat % 4 * 2
 		*at = *at&^(3<<shift) | byte(status)<<shift

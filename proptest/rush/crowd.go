@@ -14,9 +14,6 @@ import (
 	"time"
 )
 
-// This file simulates the crowd that rushes a shop behind a gate (usher protect). Visitors arrive at a steady rate that is 20 times what
-// the shop can serve. A visitor whom the gate sends to the queue waits there, and browses once admitted.
-
 // A visit has this many requests, about a second apart. The visitor then goes idle.
 const (
 	visitRequests     = 10
@@ -25,7 +22,7 @@ const (
 )
 
 type crowd struct {
-	gate      string // its URL
+	gate      string
 	transport *http.Transport
 	line      chan *visitor // the visitors who wait, in order
 	failures  atomic.Int64
@@ -35,8 +32,8 @@ type visitor struct {
 	client  *http.Client
 	address string // for X-Forwarded-For, so that each visitor has a network of their own
 	ticket  string // set when the gate sends the visitor to the queue page
-	event   string // the waiting room's event, set together with ticket
-	token   string // the token of a guest (a buyer without an account), with which the queue page reads the position
+	event   string
+	token   string // a guest's token, with which the queue page reads the position
 }
 
 func newCrowd(gate string) *crowd {
@@ -48,7 +45,7 @@ func (c *crowd) newVisitor(n int) *visitor {
 	jar, _ := cookiejar.New(nil) // it cannot fail without options
 	v.client = &http.Client{Transport: c.transport, Jar: jar, Timeout: time.Minute}
 
-	// A redirect to the queue page carries the ticket in its fragment. Record the ticket, and do not load the page.
+	// A redirect to the queue page carries the ticket in its fragment.
 	v.client.CheckRedirect = func(next *http.Request, via []*http.Request) error {
 		v.ticket = strings.TrimPrefix(next.URL.Fragment, "ticket=")
 		v.event = next.URL.Query().Get("event")
@@ -60,7 +57,6 @@ func (c *crowd) newVisitor(n int) *visitor {
 	return v
 }
 
-// send makes a request as a visitor, and decodes the response into result unless that is nil.
 func (c *crowd) send(ctx context.Context, v *visitor, method, path, body string, result any) error {
 	request, err := http.NewRequestWithContext(ctx, method, c.gate+path, strings.NewReader(body))
 	if err != nil {
@@ -87,14 +83,12 @@ func (c *crowd) send(ctx context.Context, v *visitor, method, path, body string,
 	return json.Unmarshal(text, result)
 }
 
-// fail counts a visitor who has given up, and logs the first reason.
 func (c *crowd) fail(ctx context.Context, err error) {
 	if ctx.Err() == nil && c.failures.Add(1) == 1 {
 		log.Print(err)
 	}
 }
 
-// awaitGate waits for up to 20 s until the gate responds.
 func (c *crowd) awaitGate(ctx context.Context) (err error) {
 	for range 100 {
 		if err = c.send(ctx, c.newVisitor(0), "GET", "/", "", nil); err == nil {
@@ -105,7 +99,6 @@ func (c *crowd) awaitGate(ctx context.Context) (err error) {
 	return err
 }
 
-// arrive starts the visitors, at a steady rate.
 func (c *crowd) arrive(ctx context.Context) {
 	start := time.Now()
 	for n := 1; n <= visitors && ctx.Err() == nil; n++ {
@@ -114,7 +107,6 @@ func (c *crowd) arrive(ctx context.Context) {
 	}
 }
 
-// visit browses the shop, unless the gate sends the visitor to the queue.
 func (c *crowd) visit(ctx context.Context, v *visitor) {
 	for range visitRequests {
 		if err := c.send(ctx, v, "GET", "/", "", nil); err != nil {
@@ -146,7 +138,6 @@ func (c *crowd) followLine(ctx context.Context) {
 	}
 }
 
-// awaitTurn polls the visitor's position as the queue page does, until they no longer wait.
 func (c *crowd) awaitTurn(ctx context.Context, v *visitor) error {
 	const api = "/.usher/queue/v1"
 	var guest struct{ Token string }

@@ -1,9 +1,9 @@
-// Command rush measures the automatic pace of `usher protect`, a gate that puts a waiting room in front of a site. The pace is the
-// rate of admissions, which the gate adapts to the site's response times.
+// Command rush measures the automatic pace of `usher protect`: the rate of admissions, which the gate adapts to the site's
+// response times.
 //
-// The command starts the gate on loopback, in front of a shop that serves 50 requests a second, sends a crowd that wants 20 times as
-// many, and prints how the shop fares. It takes four minutes. It fails unless, once the pace has settled, 95 % of the responses are
-// fast and the shop is at least 60 % busy.
+// The command starts the gate on loopback, in front of a shop that serves 50 requests a second, and sends a crowd that wants 20
+// times as many. It takes four minutes. It fails unless, once the pace has settled, 95 % of the responses are fast and the shop
+// is at least 60 % busy.
 //
 //	go run ./proptest/rush ./usher
 package main
@@ -23,11 +23,11 @@ import (
 )
 
 const (
-	capacity = 50               // how many requests the shop serves a second
-	slow     = time.Second      // a response that takes less is fast
-	period   = 10 * time.Second // between two lines of the report
-	settling = 2 * time.Minute  // how long the pace may take to settle, before it is judged
-	duration = 4 * time.Minute  // of the whole measurement
+	capacity = 50          // requests a second
+	slow     = time.Second // a response that takes less is fast
+	period   = 10 * time.Second
+	settling = 2 * time.Minute // how long the pace may take to settle, before it is judged
+	duration = 4 * time.Minute
 )
 
 func main() {
@@ -52,7 +52,7 @@ func run(usher string) error {
 	address := free.Addr().String()
 	free.Close()
 
-	// Start the shop, and the gate in front of it, with limits so high that only the automatic pace matters.
+	// The gate's limits are so high that only the automatic pace matters.
 	shop := new(shop)
 	site := httptest.NewServer(shop)
 	defer site.Close()
@@ -78,7 +78,6 @@ func run(usher string) error {
 	return watch(shop, crowd)
 }
 
-// watch prints a line for each period, and judges the periods after the settling time.
 func watch(shop *shop, crowd *crowd) error {
 	var judged responses
 	for at := period; at <= duration; at += period {
@@ -98,7 +97,6 @@ func watch(shop *shop, crowd *crowd) error {
 	return nil
 }
 
-// responses counts the shop's responses, and how many of them were fast.
 type responses struct{ all, fast float64 }
 
 func (r responses) percentFast() float64                { return 100 * r.fast / max(r.all, 1) }

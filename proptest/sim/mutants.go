@@ -14,13 +14,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file tests the simulator itself. A mutant is a deliberate bug in Usher, and a run "kills" it by failing a check. A job is one run:
-// a seed, or a script with a seed. A script names the mutants that it must kill in comments that begin with "# Kills:".
-
 const mutantsFile = "testdata/mutants.diff"
 
-// killMutants checks that the simulator detects every mutant. If a script names a mutant, at least one run of that script must fail with
-// the mutant turned on. If no script names it, the run of at least one seed must fail.
+// killMutants checks that the simulator detects every mutant. A script names the mutants that it must kill in "# Kills:" comments.
 func (w *world) killMutants(ctx context.Context, jobs []job) error {
 	killed := 0
 	survived := 0
@@ -43,8 +39,8 @@ func (w *world) killMutants(ctx context.Context, jobs []job) error {
 	return nil
 }
 
-// trialsOf groups the jobs that must kill a mutant into trials, by name. In each trial, at least one job must kill it. Each script that
-// names the mutant is a trial. If no script does, all seeds together are the only trial.
+// trialsOf groups jobs into trials, in each of which at least one job must kill the mutant. Each script that names the mutant is
+// a trial. If none does, all seeds together are the only trial.
 func trialsOf(m mutation.Mutant, jobs []job) map[string][]job {
 	trials := map[string][]job{}
 	for _, j := range jobs {
@@ -58,7 +54,7 @@ func trialsOf(m mutation.Mutant, jobs []job) map[string][]job {
 	return trials
 }
 
-// addMutants compiles all mutants into the build, each behind a switch, and selects those that match the pattern.
+// addMutants compiles in all mutants, each behind a switch, and selects those that match the pattern.
 func (w *world) addMutants(root, pattern string, files map[string][]byte) error {
 	names, err := regexp.Compile(pattern)
 	if err != nil {
@@ -81,7 +77,6 @@ func (w *world) addMutants(root, pattern string, files map[string][]byte) error 
 	return err
 }
 
-// killedBy returns the mutants that a script names.
 func killedBy(script string) (names []string) {
 	for line := range strings.Lines(script) {
 		if name, ok := strings.CutPrefix(line, "# Kills:"); ok {
@@ -91,8 +86,8 @@ func killedBy(script string) (names []string) {
 	return names
 }
 
-// firstKill returns the index and the failure of the first job that fails a check with the mutant, and passes without it. The
-// failure is nil if there is no such job. A crash or a timeout does not count as a kill.
+// firstKill returns the first job that fails a check with the mutant and passes without it, or a nil failure. A crash or a
+// timeout is no kill.
 func (w *world) firstKill(ctx context.Context, m mutation.Mutant, jobs []job) (int, *plan.Failure) {
 	failures := make([]*plan.Failure, len(jobs))
 	inParallel(ctx, len(jobs), func(i int) bool {
@@ -104,7 +99,7 @@ func (w *world) firstKill(ctx context.Context, m mutation.Mutant, jobs []job) (i
 			return true
 		}
 		failures[i] = f
-		return false // one kill is enough, so start no more jobs
+		return false
 	})
 	for i, f := range failures {
 		if f != nil {

@@ -10,38 +10,33 @@ import (
 	"strings"
 )
 
-// This file makes Go deterministic for the simulator. It patches the runtime, and packages sync, net and syscall, so that scheduling,
-// time, randomness, the network and the disk all follow from a seed. The functions named sim… and Sim… that the patches call are in
-// testdata/overlay.
+// The overlay makes Go deterministic: scheduling, time, randomness, the network and the disk all follow from a seed. The
+// functions named sim… and Sim… that the patches call are in testdata/overlay.
 
-// patch changes a copy of a file of Go's standard library. Go itself stays as it is: the compiler reads the copies through its
-// flag -overlay. docs/internals/simulator.md says what to do when a patch no longer applies.
+// patch changes a copy of a file of Go's standard library. The compiler reads the copies through -overlay.
+// docs/internals/simulator.md says what to do when a patch no longer applies.
 type patch struct {
 	file     string // below GOROOT/src
 	in       string // the function, as declared up to its parameters; "" means the whole file
 	old, new string // old is a regular expression that must match. In new, $0 is the match
 }
 
-// first returns a patch that makes code the first statement of a function.
 func first(file, function, code string) patch {
 	return patch{file, function, `\A.*\{\n`, "${0}" + code + "\n"}
 }
 
-// declare returns a patch that appends a declaration to a file.
 func declare(file, code string) patch { return patch{file, "", `\z`, "\n" + code + "\n"} }
 
-// fileCall returns a patch that lets the simulated disk see a system call before it is made, and replace it. args is the source
-// text of SimFile's arguments: operation, descriptor, path, offset and length. result is the source text of what the function
-// returns if the call was replaced.
+// fileCall lets the simulated disk see a system call and replace it. args is the source text of SimFile's arguments, and result
+// that of what a replaced call returns.
 func fileCall(function, args, result string) patch {
 	return first(syscalls, function, fmt.Sprintf("if SimFile != nil { if replaced, err := SimFile(%s); replaced { return %s } }", args, result))
 }
 
 const syscalls = "syscall/zsyscall_linux_" + runtime.GOARCH + ".go"
 
-// patches lists all changes to the standard library. A bubble is the runtime's set of goroutines on virtual time, as in
-// testing/synctest: the whole simulation runs in one bubble. A process is a simulated one, a numbered set of goroutines within the
-// bubble.
+// patches lists all changes to the standard library. The whole simulation runs in one bubble, as in testing/synctest, and a
+// simulated process is a numbered set of its goroutines.
 var patches = []patch{
 	// One seeded run queue. Nothing is preempted, not even in a system call, except where a goroutine locks a mutex.
 	first("runtime/proc.go", "runqput", "if gp.bubble != nil { simReady.add(gp); return }"),
@@ -123,8 +118,8 @@ var patches = []patch{
 	fileCall("Flock", `"lock", fd, "", 0, 0`, "err"),
 }
 
-// overlay returns the content of all files that the simulator is built with in place of those on disk, by absolute path. src is
-// Go's source directory, and dir that of this package.
+// overlay returns the files that replace those on disk in the build, by absolute path. src is Go's source directory, and dir that
+// of this package.
 func overlay(src, dir string) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	added := map[string]string{ // with their sources in testdata/overlay
@@ -158,7 +153,7 @@ func overlay(src, dir string) (map[string][]byte, error) {
 	return files, nil
 }
 
-// apply returns the patched text. It relies on the layout that gofmt gives a function.
+// apply relies on the layout that gofmt gives a function.
 func (p patch) apply(text []byte) ([]byte, error) {
 	from := 0
 	to := len(text)

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file runs many simulations in parallel, and reports on them. A job is one run: a random plan from a seed, or a script. A failure
-// is reduced to a script with fewer faults. "Rare paths" are counters that a long search must raise, to show that it still tests them.
-
 const (
 	// longRun is the number of runs from which a search fails unless it has reached all of plan.RarePaths.
 	longRun = 200
@@ -23,11 +20,10 @@ const (
 	reduceLimit = 100
 )
 
-// search runs all jobs, and reports their failures and totals.
 func (w *world) search(ctx context.Context, jobs []job) error {
 	start := time.Now()
 
-	// Run the jobs. With -twice, each is run again under another pace of garbage collection, and must give the same trace.
+	// With -twice, each job runs again under another pace of garbage collection, and must give the same trace.
 	results := make([]plan.Result, len(jobs))
 	var printing sync.Mutex
 	inParallel(ctx, len(jobs), func(i int) bool {
@@ -49,7 +45,6 @@ func (w *world) search(ctx context.Context, jobs []job) error {
 		return nil
 	}
 
-	// Print the totals, and then each failure in full.
 	unreached := summarize(results, time.Duration(w.cpu.Load()), time.Since(start))
 	failed := 0
 	for i, r := range results {
@@ -69,7 +64,7 @@ func (w *world) search(ctx context.Context, jobs []job) error {
 	return nil
 }
 
-// isScript reports whether the job comes from a script. Any other job is named after its seed.
+// isScript relies on all other jobs being named after their seed.
 func (j job) isScript() bool { return j.name != fmt.Sprint(j.plan.Seed) }
 
 func (j job) String() string {
@@ -79,7 +74,6 @@ func (j job) String() string {
 	return "seed " + j.name
 }
 
-// replay returns the command that runs the job again.
 func (j job) replay() string {
 	flags := "-trace"
 	if j.isScript() {
@@ -130,7 +124,7 @@ func indent(text string) string {
 	return "    " + strings.ReplaceAll(strings.TrimRight(text, "\n"), "\n", "\n    ")
 }
 
-// report prints a failure. If reduced is set, it also finds and prints a script with fewer faults that fails the same check.
+// report prints a failure and, if reduced is set, a script with fewer faults that fails the same check.
 func (w *world) report(ctx context.Context, j job, f *plan.Failure, reduced bool) {
 	fmt.Printf("\nFAIL %v: %s\n%s\n", j, f.Check, indent(f.Message))
 	if len(f.History) > 0 {
@@ -152,9 +146,8 @@ func (w *world) report(ctx context.Context, j job, f *plan.Failure, reduced bool
 	}
 }
 
-// reduceFaults returns a plan with fewer faults that still fails. It tries to drop blocks of consecutive faults, from the last
-// block to the first, and halves the size of the blocks in each round. Dropping a fault changes the schedule after it, so each
-// smaller plan gets a second try with another seed.
+// reduceFaults drops ever smaller blocks of faults while the plan still fails. Dropping a fault changes the schedule after it, so
+// each smaller plan gets a second try with another seed.
 func reduceFaults(p plan.Plan, fails func(plan.Plan) bool) plan.Plan {
 	runs := 0
 	for size := (len(p.Faults) + 1) / 2; size > 0; size /= 2 {

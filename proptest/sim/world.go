@@ -21,29 +21,25 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file builds the program that runs one simulation, and starts it once for each plan. A plan holds a run's settings,
-// workloads and faults. A mutant is a deliberate bug that the simulator must detect.
-
 // runLimit ends a run in which a goroutine spins, or virtual time has stopped. A run takes a few seconds.
 const runLimit = 3 * time.Minute
 
 // crash is the Failure.Check of a run that has ended without a result.
 const crash = "crash"
 
-// world is the binary of internal/world, which runs one simulation. It is built with a patched Go runtime: see overlay.go.
+// world is the binary of internal/world, built with the patched runtime. It runs one simulation.
 type world struct {
 	binary  string
 	mutants []mutation.Mutant // built in, and off unless the environment names one
 	cpu     atomic.Int64      // of all runs so far, in nanoseconds
 }
 
-// buildWorld builds the program, with the mutants that match a pattern unless that is empty.
+// buildWorld includes no mutants if the pattern is empty.
 func buildWorld(ctx context.Context, mutantPattern string) (_ *world, err error) {
 	if runtime.GOOS != "linux" {
 		return nil, errors.New("the simulator needs Linux")
 	}
 
-	// Find Go's sources and the repository, and prepare the patched files.
 	out, err := exec.CommandContext(ctx, "go", "env", "GOROOT", "GOMOD").Output()
 	paths := strings.Split(string(out), "\n")
 	if err != nil || len(paths) < 2 || filepath.Base(paths[1]) != "go.mod" {
@@ -61,7 +57,6 @@ func buildWorld(ctx context.Context, mutantPattern string) (_ *world, err error)
 		}
 	}
 
-	// Compile into a temporary directory.
 	dir, err := os.MkdirTemp("", "usher-sim-")
 	if err != nil {
 		return nil, err
@@ -84,13 +79,13 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}
 	defer os.RemoveAll(dir)
-	// Restores write temporary files, and the simulated disk lists the directory that holds them. Give the run its own temporary
-	// directory, so that the listing shows no files of other programs.
+	// Restores write temporary files, and the simulated disk lists their directory, which must therefore show no files of other
+	// programs.
 	if err := os.Mkdir(filepath.Join(dir, "tmp"), 0o700); err != nil {
 		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}
 
-	// Run the binary with the plan on its standard input. At the time limit, SIGQUIT makes it print its goroutines' stacks.
+	// At the time limit, SIGQUIT makes the binary print its goroutines' stacks.
 	ctx, cancel := context.WithTimeout(ctx, runLimit)
 	defer cancel()
 	var stderr bytes.Buffer
@@ -141,7 +136,7 @@ func inParallel(ctx context.Context, n int, f func(i int) (more bool)) {
 		wg.Go(func() {
 			for i := takeIndex(); i < n && ctx.Err() == nil; i = takeIndex() {
 				if !f(i) {
-					next.Store(int64(n)) // leaves no index for any worker
+					next.Store(int64(n))
 				}
 			}
 		})

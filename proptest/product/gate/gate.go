@@ -24,7 +24,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-// Server is a process that serves HTTP until the test ends.
 type Server struct {
 	URL  string
 	PID  int
@@ -66,13 +65,11 @@ func Start(t testing.TB, address string, c *exec.Cmd) Server {
 	return s
 }
 
-// Protect starts usher protect.
 func Protect(t testing.TB, address string, flags ...string) Server {
 	t.Helper()
 	return Start(t, address, exec.Command(process.Binary(t), append([]string{"protect", "--listen", address}, flags...)...))
 }
 
-// Embedded returns the flags for a new embedded node, followed by more.
 func Embedded(t testing.TB, more ...string) []string {
 	return append([]string{"--data", t.TempDir(), "--node-listen", "127.0.0.1:0"}, more...)
 }
@@ -134,7 +131,6 @@ func greet(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// browser keeps cookies and follows redirects.
 type browser struct {
 	*http.Client
 	t      testing.TB
@@ -160,7 +156,7 @@ func (b *browser) at(name string) *browser {
 	return b
 }
 
-// with returns the same browser, with more headers. It takes their names and values.
+// with returns the same browser with more headers, given as names and values.
 func (b *browser) with(headers ...string) *browser {
 	other := *b
 	other.header = b.header.Clone()
@@ -170,7 +166,6 @@ func (b *browser) with(headers ...string) *browser {
 	return &other
 }
 
-// withoutCookies returns a browser that neither sends nor keeps any.
 func (b *browser) withoutCookies() *browser {
 	other := *b
 	other.Client = &http.Client{Transport: b.Transport, Timeout: b.Timeout}
@@ -207,14 +202,13 @@ func (b *browser) get(target string) page {
 	return b.send("GET", target, "")
 }
 
-// reaches fails the test unless a GET of target gets through the gate to the site.
 func (b *browser) reaches(target string) {
 	b.t.Helper()
 	equal(b.t, "the page", b.get(target).text, "GET "+target)
 }
 
-// waits fails the test unless a GET of target leads to the queue. It returns the browser's queue ticket, and the URL to which the queue
-// page sends it back.
+// waits expects a GET of target to lead to the queue. It returns the queue ticket, and the URL to which the queue page sends the
+// browser back.
 func (b *browser) waits(target string) (ticket, back string) {
 	b.t.Helper()
 	got := b.get(target)
@@ -225,7 +219,7 @@ func (b *browser) waits(target string) (ticket, back string) {
 	return ticket, strings.TrimPrefix(got.Request.URL.Query().Get("return_url"), b.origin)
 }
 
-// comesBack reloads back, the URL that waits has returned, until the browser is admitted. It must then arrive at target.
+// comesBack reloads back until the browser is admitted. It must then arrive at target.
 func (b *browser) comesBack(back, target string) {
 	b.t.Helper()
 	var got page

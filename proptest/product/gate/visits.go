@@ -18,7 +18,6 @@ type Front func(t *testing.T, flags ...string) (origin string)
 // Flags guard /buy, and admit one visitor at a time.
 var Flags = []string{"--guard", "/buy", "--except", "/static", "--except", "/buy?route=callback", "--done", "/buy/thanks", "--max-active", "1"}
 
-// CheckAll checks what must hold with every proxy.
 func CheckAll(t *testing.T, start Front) {
 	for name, run := range map[string]func(*testing.T, string){
 		"visits": checkVisits, "harmless": checkHarmless, "hosts": checkHosts, "streams": checkStreams,
@@ -28,7 +27,6 @@ func CheckAll(t *testing.T, start Front) {
 	t.Run("return", func(t *testing.T) { checkReturn(t, start(t, append([]string{"--idle", "1s"}, Flags...)...)) })
 }
 
-// Check runs usher protect check, and returns its report and whether it has passed.
 func Check(t *testing.T, args ...string) (report string, passed bool) {
 	out, err := exec.CommandContext(t.Context(), process.Binary(t), append([]string{"protect", "check"}, args...)...).CombinedOutput()
 	return strings.Join(strings.Fields(string(out)), " "), err == nil

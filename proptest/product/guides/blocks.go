@@ -5,7 +5,6 @@ import (
 	"strings"
 )
 
-// Block is a fenced block of a page.
 type Block struct {
 	Line     int    // the line number of the opening fence, from 1
 	Heading  string // the nearest heading above the block
@@ -19,7 +18,6 @@ var (
 	heading = regexp.MustCompile(`^#+ (.*)$`)
 )
 
-// Blocks returns the fenced blocks of a page, in order.
 func Blocks(page string) (all []Block) {
 	var current Block
 	inBlock := false

@@ -36,9 +36,8 @@ const (
 	Operations = "127.0.0.1:9090"
 )
 
-// Guide is a page that is being followed.
 type Guide struct {
-	Dir string // where the commands run
+	Dir string
 
 	t      *testing.T
 	page   string
@@ -50,8 +49,8 @@ type Guide struct {
 	read   int // how many bytes of out have been consumed
 }
 
-// Open reads a page, given by its path in the repository. Each address of this machine that the page names is replaced by a free one.
-// instead lists further replacements in pairs: a text in the page's commands, and what is typed in its place.
+// Open reads a page, given by its path in the repository, and replaces its loopback addresses by free ones. instead lists further
+// pairs: a text in the page's commands, and what is typed in its place.
 func Open(t *testing.T, page string, instead ...string) *Guide {
 	t.Helper()
 	root := process.Repository(t)
@@ -64,7 +63,6 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 		t.Fatalf("%s has no commands to follow", page)
 	}
 
-	// Replace the build by the binary that the tests already have, and the page's addresses by free ones.
 	g.typed = append(instead, "go build -o usher ./cmd/usher", "ln -s "+process.Binary(t)+" usher")
 	for _, shown := range append(regexp.MustCompile(`127\.0\.0\.1:\d+`).FindAllString(string(text), -1), API, Operations) {
 		if isNew := g.Address(shown) == shown; isNew { // the page may name an address several times
@@ -77,7 +75,6 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 	// A command that suggests another command adds --server unless the server is at its default address. The page shows no such flag.
 	g.shown = append([]string{" --server http://" + g.Address(API), ""}, g.shown...)
 
-	// Make the working directory look like a clone of the repository.
 	entries, err := os.ReadDir(root)
 	if err != nil {
 		t.Fatal(err)
@@ -93,11 +90,9 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 	return g
 }
 
-// Address returns the address that is used in place of one that the page names.
 func (g *Guide) Address(shown string) string { return strings.NewReplacer(g.typed...).Replace(shown) }
 
-// Follow takes all steps of the page, and returns what they printed. What they started in the background runs until the
-// test ends.
+// Follow takes all steps of the page. What they start in the background runs until the test ends.
 func (g *Guide) Follow() (printed string) {
 	g.t.Helper()
 	g.startShell()
@@ -135,7 +130,6 @@ func (g *Guide) startShell() {
 		"USHER_ADMIN_LISTEN="+g.Address(Operations), "USHER_ADMIN=http://"+g.Address(Operations),
 		"USHER_LOG_LEVEL=error") // warnings about this machine are not on the page
 
-	// Give the shell its own process group, so that kill also ends the commands that the shell starts.
 	kill := process.Group(c)
 	c.WaitDelay = process.Timeout
 	in, err := c.StdinPipe()
@@ -164,7 +158,6 @@ func (g *Guide) save(b *block) {
 	}
 }
 
-// run enters a block, compares what it prints with the page, and returns it.
 func (g *Guide) run(i int, b *block) string {
 	g.t.Helper()
 	script := filepath.Join(g.t.TempDir(), fmt.Sprint(i))
@@ -182,7 +175,7 @@ func (g *Guide) run(i int, b *block) string {
 		return out
 	}
 
-	// A command in the background may print later, so collect more output until it matches.
+	// A command in the background may print later.
 	process.Eventually(g.t, func() error {
 		if !b.prints.match(out) {
 			out += g.unread()
@@ -192,10 +185,9 @@ func (g *Guide) run(i int, b *block) string {
 	return out
 }
 
-// enter gives the shell a line, and returns what was printed until it was done, and its exit status.
 func (g *Guide) enter(line string) (out, status string) {
 	g.t.Helper()
-	const done = "\x00done " // a marker that the shell prints after the line, with its exit status
+	const done = "\x00done " // followed by the exit status
 	if _, err := fmt.Fprintf(g.shell, "%s\nprintf '\\0done %%d\\n' $?\n", line); err != nil {
 		g.t.Fatal(err)
 	}
@@ -209,7 +201,6 @@ func (g *Guide) enter(line string) (out, status string) {
 	return before + rest, status
 }
 
-// unread returns what was printed since the last call, as the page would show it.
 func (g *Guide) unread() string {
 	all := g.out.String()
 	fresh := all[g.read:]
@@ -217,9 +208,8 @@ func (g *Guide) unread() string {
 	return strings.NewReplacer(g.shown...).Replace(fresh)
 }
 
-// block is a fenced block of a page: commands, or a file.
 type block struct {
-	line   int // of the page
+	line   int
 	text   string
 	file   string  // the name to save it as, or empty for commands
 	prints *output // what the page shows below commands; nil if nothing
@@ -230,7 +220,6 @@ type output struct {
 	json bool
 }
 
-// match reports whether printed is what the page shows, in which "…" stands for anything.
 func (o *output) match(printed string) bool {
 	want := strings.TrimSpace(o.text)
 	printed = strings.TrimSpace(printed)
@@ -246,9 +235,8 @@ func (o *output) match(printed string) bool {
 
 var fileName = regexp.MustCompile("as `([^`]+)`:$")
 
-// parse returns the blocks of a page that a reader uses.
 func parse(page string) (all []block) {
-	afterCommands := false // the last block was commands
+	afterCommands := false
 	for _, b := range Blocks(page) {
 		name := fileName.FindStringSubmatch(b.Above)
 		isOutput := b.Language == "text" || b.Language == "json"

@@ -1,10 +1,10 @@
 // Package neighbors runs one organizer's sale on a real node, while a visitor without a key, a buyer and another organizer each
-// do their worst. It exports nothing.
+// do their worst.
 //
 //	TestNoisyNeighbors         the sale has no failed call, and the node stays up within 2 GiB
 //	BenchmarkNoisyNeighbors    the sale's p99 latency, alone, beside each of them, and beside all
 //
-// To run the benchmark:
+// Run the benchmark with:
 //
 //	go test -tags slow ./proptest/product/neighbors -run '^$' -bench . -benchtime 3x
 //

@@ -12,10 +12,6 @@ import (
 	"time"
 )
 
-// This file simulates TCP connections for the simulator. All times here are "true time", the simulator's virtual clock as Now returns it.
-// Each process has its own clock, which may drift from that. Only one goroutine runs at a time, so nothing needs a lock.
-
-// never is the time of a deadline or an arrival that does not come.
 const never = time.Duration(math.MaxInt64)
 
 // conn is one end of a simulated TCP connection. Bytes arrive in order after a delay, and wait while their link is blocked.
@@ -24,9 +20,9 @@ type conn struct {
 	peer    *conn
 	addr    net.Addr
 	inbox   []packet
-	unread  int // the total size of the packets in the inbox
+	unread  int
 	closed  bool
-	broken  bool // it was reset
+	broken  bool
 
 	readBy, writeBy time.Duration // the deadlines, in true time
 	reader, writer  *time.Timer   // each fires when a blocked call should check again
@@ -46,37 +42,32 @@ func newConn(p *Process, addr net.Addr) *conn {
 // atOnce is a true time that has always passed.
 const atOnce = 0
 
-// arm makes a timer fire at a true time. It sets the timer outside the caller's process, so that the process's drift does not apply.
+// arm makes a timer fire at a true time. It sets the timer outside the caller's process, whose drift must not apply.
 func arm(t *time.Timer, at time.Duration) {
 	if at != never {
 		outside(func() { t.Reset(at - Now()) })
 	}
 }
 
-// nextArrival returns when the next packet can be read.
 func (c *conn) nextArrival() time.Duration {
 	if len(c.inbox) == 0 {
 		return never
 	}
 	isReset := c.inbox[0].at <= atOnce
 	if !isReset && !c.peer.process.Host.reaches(c.process.Host) {
-		return never // the link is blocked
+		return never
 	}
 	return c.inbox[0].at
 }
 
-// hasSeenPeerClose reports whether the peer has closed the connection, and the end of its stream has arrived here.
 func (c *conn) hasSeenPeerClose() bool {
 	return c.peer.closed && Now() >= c.nextArrival() && c.inbox[0].err != nil
 }
 
-// isFull reports whether the peer must wait before it sends more.
 func (c *conn) isFull() bool { return c.unread >= config.SocketBuffer }
 
-// armReader wakes a blocked Read at its deadline or at the next arrival, whichever is first.
 func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
 
-// send queues data, or the end of the stream, at the peer.
 func (c *conn) send(data []byte, err error) {
 	to := c.peer
 	to.unread += len(data)
@@ -101,14 +92,12 @@ func (c *conn) Read(b []byte) (int, error) {
 	}
 }
 
-// take reads the packets that have arrived.
 func (c *conn) take(b []byte) (n int, err error) {
-	// Wake the peer's writer, which may be waiting for the room that this read makes.
+	// The peer's writer may be waiting for the room that this read makes.
 	if c.isFull() {
 		arm(c.peer.writer, atOnce)
 	}
 
-	// Copy data up to the first packet that is late or carries an error.
 	for n < len(b) && Now() >= c.nextArrival() && c.inbox[0].err == nil {
 		p := &c.inbox[0]
 		copied := copy(b[n:], p.data)

@@ -15,20 +15,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file simulates a disk by intercepting the system calls that change files. Only one goroutine runs at a time, so nothing
-// needs a lock. outside runs a function as the simulator rather than as a simulated process, so that its own system calls are not
-// intercepted. Now is the simulator's virtual time.
-
 const sectorSize = 512
 
-// Disk simulates a disk with a directory of real files, so that bbolt can map them. The files stand for the page cache. Disk sees each
-// system call that changes a file, and first saves the sectors that it overwrites. An fsync drops the saved sectors, and a power loss may
-// bring them back: see power.go.
+// Disk simulates a disk with a directory of real files, so that bbolt can map them. The files stand for the page cache. Before a
+// system call changes a file, Disk saves the sectors that it overwrites. An fsync drops the saved sectors, and a power loss may
+// bring them back.
 type Disk struct {
 	Dir      string
 	SyncTime time.Duration // about how long an fsync takes
 
-	// Injected faults set the remaining exported fields.
 	Delay      time.Duration // added to each fsync
 	HangsUntil time.Duration // no fsync ends before this time
 	FullUntil  time.Duration // each call that needs space fails before this time
@@ -53,7 +48,6 @@ type unsynced struct {
 	lost    map[int64]bool   // the sectors whose fsync has failed
 }
 
-// NewDisk creates an empty disk in the directory dir.
 func NewDisk(dir string, syncTime time.Duration) *Disk {
 	d := &Disk{Dir: dir, SyncTime: syncTime}
 	d.Wipe()
@@ -79,12 +73,9 @@ func (d *Disk) Inherited(path string) bool {
 	return u != nil && u.writer.Dead() && len(u.sectors) > 0
 }
 
-// onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call, and err is
-// then the call's result.
-//
-// The file is named by path or, if path is empty, by fd. n is the length of a write or an allocation. The meaning of off depends
-// on op: the flags for "open", the new size for "truncate", and otherwise the offset. A negative offset means the file's current
-// one.
+// onFileCall sees each system call that changes a file, and may replace it, with the result err. The file is path or, if that is
+// empty, fd. n is a length. off is the flags for "open", the new size for "truncate", and otherwise the offset, which is negative
+// for the current one.
 func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, err error) {
 	p := current()
 	d := p.Host.Disk
@@ -92,7 +83,7 @@ func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, er
 	switch {
 	case d == nil || opensWithoutChange:
 		return false, nil
-	case op == "lock": // locks always succeed, because a dead process never closes its files, and so would keep its locks
+	case op == "lock": // always succeeds, because a dead process never closes its files and would keep its locks
 		return true, nil
 	case op == "sync":
 		err = d.sync(fd)
@@ -110,16 +101,14 @@ func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, er
 
 func pathOf(fd int) string { return fmt.Sprint("/proc/self/fd/", fd) }
 
-// change records what a call is about to overwrite.
 func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bool, err error) {
 	switch {
 	case d.isFullFor(op, fd, path, off):
 		return true, syscall.ENOSPC
-	// The process asks, with fadvise, to drop the file from the page cache.
+	// fadvise drops the file from the page cache.
 	case op == "evict":
 		d.evict(fd)
 	case op == "unlink":
-		// Record the directory's listing, so that a power loss may bring the removed name back.
 		d.noteNames(filepath.Dir(path))
 	case op == "truncate" && path == "":
 		d.noteTruncation(pathOf(fd), off)
@@ -141,8 +130,7 @@ func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bo
 	return false, nil
 }
 
-// isFullFor reports whether a call fails for lack of space. Overwriting needs space too, as on a copy-on-write file system. Removing and
-// shrinking files need none.
+// isFullFor reports whether a call fails for lack of space. Overwriting needs space too, as on a copy-on-write file system.
 func (d *Disk) isFullFor(op string, fd int, path string, off int64) bool {
 	switch {
 	case Now() >= d.FullUntil && d.FillsAt == nil:
@@ -155,12 +143,10 @@ func (d *Disk) isFullFor(op string, fd int, path string, off int64) bool {
 		path, _ = os.Readlink(pathOf(fd))
 	}
 
-	// Describe the call, as in "write n1/data/LOCK", and let the hook FillsAt decide whether it fails.
 	_, name, onDisk := strings.Cut("/"+path, "/"+d.Dir+"/") // what precedes the disk's directory differs between runs
 	return onDisk && d.FillsAt(op+" "+filepath.Join(d.Dir, name))
 }
 
-// needsNoSpace reports whether a call succeeds even on a full disk.
 func needsNoSpace(op string, fd int, path string, off int64) bool {
 	switch op {
 	case "unlink", "evict":
@@ -196,11 +182,10 @@ func (d *Disk) evict(fd int) {
 	Counters["unwritten pages evicted"]++
 }
 
-// Unlinked returns paths to the files that the process has written after it removed their names.
+// Unlinked returns paths to the files that the process has written after removing their names.
 func (p *Process) Unlinked() []string { return p.unlinked }
 
-// noteUnlinked handles a file that the process has deleted but still writes to. It keeps the file open, so that a fault can still
-// corrupt it.
+// noteUnlinked keeps open a deleted file that the process still writes to, so that a fault can corrupt it.
 func (p *Process) noteUnlinked(fd int) {
 	kept, err := syscall.Dup(fd)
 	must(err)
@@ -214,7 +199,7 @@ func stat(fd int) (st syscall.Stat_t) {
 	return st
 }
 
-// noteWrite saves the durable content of the n bytes at off, before they are overwritten. With n of 0 it saves only the file's size.
+// noteWrite saves the durable content of the n bytes at off, and the file's size.
 func (d *Disk) noteWrite(fd int, off, n int64) {
 	st := stat(fd)
 	if st.Mode&syscall.S_IFMT != syscall.S_IFREG {
@@ -229,7 +214,7 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 		}
 	}
 
-	// Round the range out to whole sectors, and keep the oldest copy of each.
+	// Keep the oldest copy of each sector.
 	first := off / sectorSize * sectorSize
 	sectors := (off + n - first + sectorSize - 1) / sectorSize
 	old := make([]byte, sectors*sectorSize)
@@ -244,7 +229,6 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 	}
 }
 
-// noteSize saves a file's durable size, before the size changes.
 func (d *Disk) noteSize(fd int) { d.noteWrite(fd, 0, 0) }
 
 // readAt reads from a file, even if fd is only open for writing.
@@ -259,7 +243,6 @@ func readAt(fd int, b []byte, off int64) {
 	must(err)
 }
 
-// noteTruncation saves what a truncation to size is about to cut off.
 func (d *Disk) noteTruncation(path string, size int64) {
 	fd, err := syscall.Open(path, syscall.O_RDONLY, 0)
 	if err != nil {
@@ -294,10 +277,9 @@ func (d *Disk) sync(fd int) (err error) {
 	return err
 }
 
-// finishSync records the outcome of an fsync.
 func (d *Disk) finishSync(fd int) error {
 	st := stat(fd)
-	file := d.files[st.Ino] // nil if the file has no unsynced writes
+	file := d.files[st.Ino]
 	switch {
 	case d.SyncFails:
 		if file != nil {
@@ -307,7 +289,7 @@ func (d *Disk) finishSync(fd int) error {
 	case st.Mode&syscall.S_IFMT == syscall.S_IFDIR:
 		d.syncNames(pathOf(fd))
 	case file == nil:
-	case len(file.lost) == 0: // the whole file is now durable
+	case len(file.lost) == 0:
 		delete(d.files, st.Ino)
 	default:
 		file.syncAllButLost(st.Size)
@@ -315,7 +297,6 @@ func (d *Disk) finishSync(fd int) error {
 	return nil
 }
 
-// markLost records that the fsync of all unsynced sectors has failed.
 func (u *unsynced) markLost() {
 	for at := range u.sectors {
 		u.lost[at] = true

@@ -22,16 +22,15 @@ import (
 
 // rt holds the functions that the overlay adds to Go's runtime: see testdata/overlay in package sim.
 var rt struct {
-	run      func(seed uint64, f func()) // runs f on virtual time
-	now      func() int64                // returns the virtual time in unix nanoseconds
-	process  func() int32                // returns the calling goroutine's process
-	enter    func(process int32)         // moves the calling goroutine into a process
+	run      func(seed uint64, f func())
+	now      func() int64 // returns the virtual time in unix nanoseconds
+	process  func() int32
+	enter    func(process int32)
 	setState func(process int32, state uint8)
 	setDrift func(process int32, ppm int64)
 	install  func(hooks)
 }
 
-// hooks are the functions that the overlay makes Go call.
 type hooks struct {
 	onLock     func(held int32)
 	onPanic    func(any)
@@ -40,17 +39,15 @@ type hooks struct {
 	onFileCall func(op string, fd int, path string, off, n int64) (replaced bool, err error)
 }
 
-// noProcess is the process id of all goroutines outside any simulated process.
+// noProcess is the id of goroutines outside any simulated process.
 const noProcess = 0
 
-// The states of a process in the runtime.
 const (
 	running uint8 = iota
 	paused
 	dead
 )
 
-// Config configures a run.
 type Config struct {
 	Seed uint64
 	// One Mutex.Lock in YieldEvery lets other goroutines run first, and one in StallEvery sleeps for up to 128 ms, as on a busy
@@ -62,8 +59,7 @@ type Config struct {
 	OnPanic func(report string)
 }
 
-// Start is the true time at which every run starts. True time is the virtual clock of the simulation, without the drift of any
-// host.
+// Start is the true time at which every run starts. True time is the simulation's clock, without any host's drift.
 var Start = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var (
@@ -89,13 +85,11 @@ func Run(c Config, f func()) {
 // Now returns the true time since Start. In a process, package time has that process's clock, which may drift.
 func Now() time.Duration { return time.Duration(rt.now() - Start.UnixNano()) }
 
-// Between returns a random duration from a to b.
 func Between(a, b time.Duration) time.Duration { return a + rand.N(b-a+1) }
 
 // OneIn is true once in n calls, and never if n is 0.
 func OneIn(n int) bool { return n > 0 && rand.N(n) == 0 }
 
-// Host is a machine.
 type Host struct {
 	Name, IP string
 	Disk     *Disk         // nil: its processes write no files
@@ -122,7 +116,6 @@ func (h *Host) PowerOff() {
 	}
 }
 
-// PowerOn boots a host that is off.
 func (h *Host) PowerOn() {
 	h.off = false
 	h.booted = Now()
@@ -141,10 +134,9 @@ type Process struct {
 	state    uint8
 	started  time.Time
 	ended    chan struct{}
-	unlinked []string // paths to the files that it has written after removing their names
+	unlinked []string
 }
 
-// NewProcess returns a process that runs nothing yet.
 func (h *Host) NewProcess() *Process {
 	p := &Process{Host: h, id: int32(len(processes)), started: Start.Add(Now()), ended: make(chan struct{})}
 	processes = append(processes, p)
@@ -154,9 +146,9 @@ func (h *Host) NewProcess() *Process {
 
 func current() *Process { return processes[rt.process()] }
 
-// outside calls f as if outside any process. f must not block.
+// outside calls f as if outside any process, so that f's system calls are not intercepted. f must not block.
 func outside(f func()) {
-	defer rt.enter(rt.process()) // the argument is evaluated now, so this returns to the caller's process
+	defer rt.enter(rt.process())
 	rt.enter(noProcess)
 	f()
 }
@@ -164,17 +156,14 @@ func outside(f func()) {
 // Go starts a goroutine outside any process.
 func Go(f func()) { processes[noProcess].Go(f) }
 
-// Go starts a goroutine in the process.
 func (p *Process) Go(f func()) {
 	defer rt.enter(rt.process())
 	rt.enter(p.id)
 	go f()
 }
 
-// Dead reports whether the process was killed.
 func (p *Process) Dead() bool { return p.state == dead }
 
-// Ended returns a channel that is closed when the process is killed.
 func (p *Process) Ended() <-chan struct{} { return p.ended }
 
 // Kill ends the process as SIGKILL does. If the caller belongs to it, the caller runs on until it blocks.
@@ -189,7 +178,6 @@ func (p *Process) Kill() {
 // Pause stops the process as SIGSTOP does. Its clock goes on.
 func (p *Process) Pause() { p.setState(paused) }
 
-// Resume ends a Pause.
 func (p *Process) Resume() { p.setState(running) }
 
 func (p *Process) setState(state uint8) {
@@ -199,7 +187,6 @@ func (p *Process) setState(state uint8) {
 	}
 }
 
-// Wall returns the host's wall clock.
 func (p *Process) Wall() time.Time { return Start.Add(Now() + p.Host.Skew) }
 
 // Monotonic returns the time since the process started, by its clock. It must be called in the process.
@@ -212,9 +199,8 @@ func (p *Process) Boot() (string, time.Duration) {
 	return fmt.Sprint(p.Host.Name, "@", p.Host.booted), time.Minute + up + drift
 }
 
-// onLock is called before each Mutex.Lock, and stands in for preemption. held is the number of mutexes that the goroutine holds. A
-// goroutine that holds a mutex does not sleep: its process could be killed meanwhile, and all processes share the mutexes in global
-// variables.
+// onLock stands in for preemption before each Mutex.Lock. A goroutine that holds a mutex does not sleep: its process could be
+// killed meanwhile, and all processes share the mutexes in global variables.
 func onLock(held int32) {
 	if held == 0 && OneIn(config.StallEvery) {
 		time.Sleep(rand.N(time.Millisecond << rand.N(8)))
@@ -242,5 +228,4 @@ func must(err error) {
 	}
 }
 
-// Leave moves the calling goroutine out of its process.
 func Leave() { rt.enter(noProcess) }

@@ -12,11 +12,7 @@ import (
 	"time"
 )
 
-// This file simulates the network between hosts: listening, dialing, and faults that block or reset links. The simulator's patched Go
-// runtime sends net.Dial and net.Listen here, so no real socket is ever opened. conn.go has the connections themselves.
-
-// link is the one-way path to another host, with the way in which a fault blocks it: silently, or like a firewall that rejects new
-// connections.
+// link is the one-way path to another host, and how a fault blocks it: silently, or by rejecting new connections.
 type link struct {
 	to     *Host
 	reject bool
@@ -40,7 +36,6 @@ func (h *Host) Block(to *Host, reject bool) (heal func()) {
 	}
 }
 
-// reaches reports whether packets from h arrive at another host now.
 func (h *Host) reaches(to *Host) bool {
 	if h.off || to.off {
 		return false
@@ -48,18 +43,15 @@ func (h *Host) reaches(to *Host) bool {
 	return !h.drops(to) && !h.rejects(to)
 }
 
-// drops reports whether a fault silently blocks the link from h to another host.
 func (h *Host) drops(to *Host) bool { return h.blocks[link{to: to, reject: false}] != 0 }
 
-// rejects reports whether a firewall blocks the link from h to another host.
 func (h *Host) rejects(to *Host) bool { return h.blocks[link{to: to, reject: true}] != 0 }
 
-// latency returns the delay of one packet.
 func latency(from, to *Host) time.Duration {
 	return Between(100*time.Microsecond, 500*time.Microsecond+from.Latency+to.Latency)
 }
 
-// Reset resets the connections between h and another host. Both ends learn of it at once, and what was in flight is lost.
+// Reset resets the connections between two hosts at once. What was in flight is lost.
 func (h *Host) Reset(other *Host) {
 	for _, c := range conns {
 		if c.process.Host == h && c.peer.process.Host == other {
@@ -69,8 +61,7 @@ func (h *Host) Reset(other *Host) {
 	}
 }
 
-// rewire is called after links have changed. It forgets closed connections, and makes each blocked reader check when its next
-// packet arrives.
+// rewire must be called after links have changed, so that blocked readers check again.
 func rewire() {
 	conns = slices.DeleteFunc(conns, func(c *conn) bool { return c.closed && c.peer.closed })
 	for _, c := range conns {
@@ -87,7 +78,6 @@ func closeSockets(p *Process) {
 	}
 }
 
-// dropUndelivered drops the data that a host has sent and that has not arrived yet.
 func dropUndelivered(h *Host) {
 	for _, c := range conns {
 		if c.peer.process.Host == h {
@@ -108,7 +98,7 @@ type listener struct {
 	silent  bool // no machine has its address any more
 }
 
-// listen replaces net.Listen. The address must have an IP address and a port.
+// listen needs an IP address and a port.
 func listen(address string) (net.Listener, error) {
 	addr, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -153,7 +143,7 @@ func (l *listener) Close() error {
 	return nil
 }
 
-// dial replaces net.Dial. A SYN without a response is sent again each second.
+// dial sends an unanswered SYN again each second.
 func dial(ctx context.Context, address string) (net.Conn, error) {
 	from := current()
 	for wait := 200*time.Microsecond + rand.N(time.Millisecond+from.Host.Latency); ; wait = time.Second {
@@ -165,19 +155,18 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 
 		refused := &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 		l := listeners[address]
-		if l == nil { // nothing has ever listened at the address
+		if l == nil {
 			return nil, refused
 		}
 		switch to := l.process.Host; {
 		case from.Host.rejects(to):
 			return nil, refused
 		case l.silent || !from.Host.reaches(to) || !to.reaches(from.Host):
-			continue // the SYN gets no response
+			continue
 		case !l.isOpen() || len(l.backlog) == cap(l.backlog):
 			return nil, refused
 		}
 
-		// Connect the two ends, and hand one to the listener.
 		nextPort++
 		client, server := newConn(from, &net.TCPAddr{IP: net.ParseIP(from.Host.IP), Port: nextPort}), newConn(l.process, l.addr)
 		client.peer = server

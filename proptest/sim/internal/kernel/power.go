@@ -14,9 +14,7 @@ import (
 	"syscall"
 )
 
-// This file simulates a power loss. Until a directory is synced, its recent changes may be lost, and so may a file's unsynced sectors.
-// After the loss, the disk is rebuilt from one possible listing of each directory, with some sectors of each file reverted. The "attic"
-// keeps a hard link to each file, so that a deleted file can come back.
+// A power loss rebuilds the disk from one possible listing of each directory, with some unsynced sectors of each file reverted.
 
 // directory holds the listings that a power loss can leave a directory with, besides the current one. Each directory loses its changes
 // independently of the others. Within one directory, a change survives only if all earlier changes do.
@@ -25,7 +23,6 @@ type directory struct {
 	versions []listing // as of the last fsync, then some later ones
 }
 
-// listing is the content of a directory at one moment, sorted by name.
 type listing []entry
 
 type entry struct {
@@ -37,8 +34,7 @@ type entry struct {
 // attic returns the path of the extra hard link that each listed file gets, so that a power loss can undo its removal.
 func (d *Disk) attic(file inode) string { return fmt.Sprintf("%s.attic/%d", d.Dir, file) }
 
-// directory returns the record of the directory at path, or nil if it does not exist. A directory that was never synced may be empty
-// after a power loss.
+// directory returns nil if path does not exist. A directory that was never synced may be empty after a power loss.
 func (d *Disk) directory(path string) *directory {
 	var st syscall.Stat_t
 	if syscall.Stat(path, &st) != nil {
@@ -52,7 +48,6 @@ func (d *Disk) directory(path string) *directory {
 	return d.dirs[st.Ino]
 }
 
-// list returns a directory's current listing, and links each new file into the attic.
 func (d *Disk) list(dir *directory) (l listing) {
 	entries, _ := os.ReadDir(pathOf(dir.fd)) // a removed directory is empty
 	for _, e := range entries {
@@ -70,8 +65,8 @@ func (d *Disk) list(dir *directory) (l listing) {
 	return l
 }
 
-// noteNames is called before a name in the directory at path is removed or replaced. It records the present listing as one that a
-// power loss can leave, but only for one call in eight, which saves time.
+// noteNames records a listing that a power loss can leave, before a name is removed or replaced. To save time it does so for only
+// one call in eight.
 func (d *Disk) noteNames(path string) {
 	if !OneIn(8) {
 		return
@@ -81,7 +76,6 @@ func (d *Disk) noteNames(path string) {
 	}
 }
 
-// syncNames makes a directory's current listing the only one that a power loss can leave.
 func (d *Disk) syncNames(path string) {
 	dir := d.directory(path)
 	dir.versions = []listing{d.list(dir)}
@@ -101,7 +95,6 @@ func (d *Disk) losePower() {
 	}))
 }
 
-// forget drops all records of what was not synced.
 func (d *Disk) forget() {
 	for _, dir := range d.dirs {
 		must(syscall.Close(dir.fd))
@@ -115,7 +108,6 @@ func (d *Disk) forget() {
 
 // rebuild creates a version of a directory at the path to. name is its path in the trace.
 func (d *Disk) rebuild(dir *directory, to, name string) {
-	// Choose the listing of the last fsync, any recorded one, or the current one.
 	now := d.list(dir)
 	candidates := []listing{dir.versions[0], dir.versions[rand.N(len(dir.versions))], now}
 	version := candidates[rand.N(3)]
@@ -124,7 +116,6 @@ func (d *Disk) rebuild(dir *directory, to, name string) {
 		Trace("disk: %s is left with %q instead of %q", name, version.names(), now.names())
 	}
 
-	// Recreate the entries of that listing, and revert some unsynced sectors of each file.
 	must(os.Mkdir(to, 0o700))
 	for _, e := range version {
 		path := filepath.Join(to, e.name)
@@ -151,7 +142,7 @@ func (l listing) names() (all []string) {
 func (u *unsynced) revert(path, name string) {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	must(err)
-	// Draw how severe the loss is. Each unsynced change is then lost never (0), half of the time (1) or always (2).
+	// Each unsynced change is lost never (0), half of the time (1) or always (2).
 	size := stat(int(f.Fd())).Size
 	severity := rand.N(3)
 	drawLoss := func() bool { return rand.N(2) < severity }

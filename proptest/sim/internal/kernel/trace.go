@@ -10,13 +10,10 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// The trace is the log of a simulated run. Its lines and all network packets also go into one hash, so that two runs of a seed can be
-// shown to be identical.
+// The trace's lines and all network packets go into one hash, which shows whether two runs of a seed are identical.
 
 var (
-	// TraceTo gets every line of the trace, unless it is nil.
-	TraceTo io.Writer
-	// Counters says how often something has happened, by name.
+	TraceTo  io.Writer
 	Counters = map[string]int{}
 
 	hash = xxhash.New()
@@ -32,7 +29,6 @@ func Trace(format string, args ...any) string {
 	return line
 }
 
-// tracePacket adds a packet to the hash of the trace.
 func tracePacket(from, to *Process, data []byte) {
 	var head [16]byte
 	binary.LittleEndian.PutUint64(head[:], uint64(Now()))
@@ -42,5 +38,4 @@ func tracePacket(from, to *Process, data []byte) {
 	_, _ = hash.Write(data)
 }
 
-// TraceHash returns the hash of all lines of the trace and of all packets so far, with their times.
 func TraceHash() uint64 { return hash.Sum64() }

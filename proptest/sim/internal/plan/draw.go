@@ -10,10 +10,8 @@ import (
 	"time"
 )
 
-// This file lists the faults that the simulator can inject, and draws a random Plan from a seed. The order of the random draws must stay
-// as it is, or known seeds would no longer replay.
+// The order of the random draws must stay as it is, or known seeds would no longer replay.
 
-// Kind is a kind of fault.
 type Kind string
 
 // The kinds of faults. Unless its comment says otherwise, each lasts for Fault.For.
@@ -61,15 +59,12 @@ const (
 	CorruptObject Kind = "corrupt-object" // one bit changes in an object of the backup
 )
 
-// kindRule says how a kind of fault is drawn.
 type kindRule struct {
 	kind    Kind
 	weight  int    // how likely it is, relative to the other kinds; 0 if it is drawn apart from them
 	targets string // a regular expression that matches its valid targets
 }
 
-// These patterns match the targets of faults: a node such as n2, the leader or a follower of a group such as leader:1, all nodes,
-// or the gateway.
 const (
 	oneNode   = `n\d+|(leader|follower):\d+`
 	anyNodes  = oneNode + "|all"
@@ -92,7 +87,6 @@ func (k kindRule) accepts(target string) bool {
 	return regexp.MustCompile("^(" + k.targets + ")$").MatchString(target)
 }
 
-// Kinds returns all kinds of faults.
 func Kinds() (all []Kind) {
 	for _, k := range kinds {
 		all = append(all, k.kind)
@@ -102,12 +96,9 @@ func Kinds() (all []Kind) {
 
 func byTime(a, b Fault) int { return cmp.Compare(a.At, b.At) }
 
-// oneOf returns one of the values at random. Repeating a value makes it more likely.
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
-// Draw returns the plan of a seed: 3 to 5 nodes with 3 or 5 voters, 1 to 3 groups, the log store, sizes, latencies and faults.
-// Wall clocks jump by up to ten minutes, and monotonic clocks differ in speed by up to 9 %, just within what the leader lease
-// allows. Every plan has real claims, standing places, multi-event holds, payments, moves and refunds.
+// Draw returns the plan of a seed. Monotonic clocks differ in speed by up to 9 %, just within what the leader lease allows.
 func Draw(seed uint64) Plan {
 	r := rand.New(rand.NewPCG(seed, 0))
 	const ms = time.Millisecond
@@ -134,7 +125,6 @@ func Draw(seed uint64) Plan {
 		}
 	}
 
-	// Draw the faults and their times.
 	var at time.Duration
 	for range oneOf(r, 5, 10, 20) {
 		// A fault often follows another closely, so that it hits the recovery.
@@ -146,7 +136,6 @@ func Draw(seed uint64) Plan {
 	}
 	slices.SortStableFunc(p.Faults, byTime)
 
-	// A run with a backup may end in a disaster.
 	if p.Backup {
 		p.Disaster = oneOf(r, "", Rehearsal, MeetAtNodes)
 		if p.Gateway && r.IntN(2) == 0 { // few plans have both
@@ -162,8 +151,7 @@ func Draw(seed uint64) Plan {
 	return p
 }
 
-// drawNewAddresses adds faults in which nodes return at new addresses. Half of them begin together with another fault, which may be
-// one of these.
+// drawNewAddresses adds faults in which nodes return at new addresses. Half of them begin together with another fault.
 func (p *Plan) drawNewAddresses(r *rand.Rand) {
 	for range oneOf(r, 1, 2, 4) {
 		at := time.Duration(r.Int64N(int64(p.Length))).Round(time.Millisecond)
@@ -176,8 +164,7 @@ func (p *Plan) drawNewAddresses(r *rand.Rand) {
 	slices.SortStableFunc(p.Faults, byTime)
 }
 
-// drawFeatures turns on a random subset of the optional workloads. Most plans get a few, and so stay short. Some get most of them,
-// so that combinations of four or five features occur too.
+// drawFeatures gives most plans a few optional workloads, so that they stay short. Some get many, so that combinations occur too.
 func (p *Plan) drawFeatures(r *rand.Rand) {
 	share := oneOf(r, 0.15, 0.25, 0.35, 0.65)
 	features := p.features()
@@ -188,7 +175,6 @@ func (p *Plan) drawFeatures(r *rand.Rand) {
 	p.Eviction = p.Eviction && !p.EarlyFaults
 }
 
-// drawFault draws the duration and the target of a fault of kind k that begins at the time at.
 func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {
 	// Draw the scale first, from 0.4 to 12.8 s, so that short faults are frequent and long ones occur.
 	scaleMs := 400 << r.IntN(6)
@@ -200,7 +186,6 @@ func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {
 		f.For += 1500 * time.Millisecond // long enough for a snapshot or an election
 	}
 
-	// Draw a target among those that the kind accepts. Repeating a target makes it more likely.
 	node, leader := fmt.Sprint("n", 1+r.IntN(p.Nodes)), fmt.Sprint("leader:", r.IntN(p.Groups+1))
 	targets := []string{node, node, node, leader, leader, "leader:1", "all", ""}
 	if p.Gateway {

@@ -16,28 +16,24 @@ import (
 type Plan struct {
 	Seed uint64 // of the scheduler, the clients and all else that is random during the run
 
-	// These fields configure the cluster.
 	Nodes, Voters, Groups int
 	LogStore              string
 	SnapshotEntries       int // a group takes a snapshot after this many entries
-	TrailingLogs          int // the entries that the log keeps behind a snapshot
+	TrailingLogs          int
 	SegmentKiB            int // the size of one file of the log
 
-	// These fields describe the machines.
 	SyncTime, Latency      time.Duration // the duration of an fsync; the delay added to each packet
 	SocketKiB              int           // the buffer of each connection
 	DriftPPM               int           // the most by which a node's clock runs fast or slow
 	YieldEvery, StallEvery int           // one mutex lock in this many lets other goroutines run, or sleeps; 0 means never
 
-	// These fields describe the sale and its clients.
 	Length      time.Duration // of the sale
 	Buyers      int           // how many arrive per second
 	Timeout     time.Duration // of one attempt of a call
 	CloseDelay  time.Duration // between a node's failure and its owner's call of Close
 	EarlyFaults bool          // the faults' times count from the first boot, not from the start of the sale
 
-	// The remaining switches turn on optional workloads. The first six add a waiting room, a gateway, a continuous backup,
-	// webhooks, erasures of personal data, and mail. In the others, a series is a set of related events, each called a night.
+	// The remaining switches turn on optional workloads.
 	Room, Gateway, Backup, Webhooks, Erasure, Mail bool
 	// Pricing gives all events taxes, and a ticket type with a cap.
 	Pricing bool
@@ -45,19 +41,16 @@ type Plan struct {
 	Requests bool
 	// Exchanges adds a series of two nights, whose buyers exchange tickets for the other night.
 	Exchanges bool
-	// Ballot changes the workload Requests: the seats that are held for an admitted buyer stay on offer for half an hour, and are
-	// announced by mail.
+	// Ballot keeps the seats of the workload Requests on offer for half an hour, and announces them by mail.
 	Ballot bool
-	// Packages also sells a series of two nights as a package: the same seat on both nights, at one price. With Eviction, last
-	// season's packages are renewed.
+	// Packages also sells a series of two nights as a package. With Eviction, last season's packages are renewed.
 	Packages bool
-	// Spans adds a series of five nights that is also sold in spans of consecutive nights, like hotel stays. Buyers extend,
-	// shorten and shift their stays. A second series is sold by room type, and assigns its rooms.
+	// Spans adds a series that is also sold in spans, which buyers change, and a series that is sold by room type and assigns its
+	// rooms.
 	Spans bool
-	// Eviction adds past events, which each node moves from memory to disk at a different time, and late refunds for these events. It
-	// cannot be combined with EarlyFaults.
-	Eviction bool
-	// Cancellation adds an event that is cancelled during the sale.
+	// Eviction adds past events, which each node evicts at a different time, and late refunds for them. It cannot be combined
+	// with EarlyFaults.
+	Eviction     bool
 	Cancellation bool
 	// AddedRoom adds an event and a series that get a waiting room during the sale, each around one of the faults.
 	AddedRoom bool
@@ -93,7 +86,6 @@ const (
 	Rehearsal     = "rehearsal"       // the restore does not replace the old cluster
 )
 
-// Fault is one thing that goes wrong.
 type Fault struct {
 	At   time.Duration
 	Kind Kind
@@ -121,7 +113,6 @@ func (w Want) String() string {
 	return fmt.Sprint("want ", w.Counter, " >= ", w.N)
 }
 
-// Holds reports whether the counter's value is within the bound.
 func (w Want) Holds(value int) bool {
 	if w.AtMost {
 		return value <= w.N
@@ -129,7 +120,6 @@ func (w Want) Holds(value int) bool {
 	return value >= w.N
 }
 
-// Default returns the settings that a script does not mention.
 func Default() Plan {
 	return Plan{
 		Seed: 1, Nodes: 3, Voters: 3, Groups: 2, LogStore: "wal", SnapshotEntries: 8192, TrailingLogs: 4096, SegmentKiB: 256,
@@ -137,7 +127,6 @@ func Default() Plan {
 	}
 }
 
-// settings binds the names in a script to the fields.
 func (p *Plan) settings() *flag.FlagSet {
 	s := flag.NewFlagSet("", flag.ContinueOnError)
 	s.Uint64Var(&p.Seed, "seed", p.Seed, "")
@@ -165,7 +154,6 @@ func (p *Plan) settings() *flag.FlagSet {
 	return s
 }
 
-// features returns the switches of the optional workloads, by their names in a script.
 func (p *Plan) features() map[string]*bool {
 	return map[string]*bool{
 		"room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure, "mail": &p.Mail,
@@ -176,7 +164,7 @@ func (p *Plan) features() map[string]*bool {
 	}
 }
 
-// String returns the plan as a script. It leaves out the settings that have their defaults.
+// String returns the plan as a script, without the settings that have their defaults.
 func (p Plan) String() string {
 	var b strings.Builder
 	defaults := new(Default()).settings()
@@ -223,7 +211,6 @@ func Parse(script string) (Plan, error) {
 }
 
 func (p *Plan) parseFault(words []string) error {
-	// A fault without a target gets an empty one, so that all faults have six words.
 	if len(words) == 5 {
 		words = slices.Insert(words, 3, "")
 	}

@@ -2,7 +2,6 @@ package plan
 
 import "time"
 
-// Result is the outcome of a run.
 type Result struct {
 	TraceHash uint64 // of all calls, log lines and packets, with their times
 	Simulated time.Duration
@@ -10,14 +9,13 @@ type Result struct {
 	Failure   *Failure // nil if the run has passed
 }
 
-// Failure is the first check that has failed.
 type Failure struct {
-	Check   string // its name, such as "linearizability"
+	Check   string
 	Message string
 	History []string // the last faults, starts, stops, elections and warnings
 }
 
-// The names of the counters that measure a run. All other counters count rarely executed code paths: see RarePaths.
+// These counters measure a run. All others count rare paths: see RarePaths.
 const (
 	Calls        = "calls"
 	Faults       = "faults"
@@ -26,7 +24,6 @@ const (
 	Recovery     = "recovery in ms"      // from the end of the faults until every node sells every event
 )
 
-// Measures lists the counters above.
 var Measures = []string{Calls, Faults, Elections, LongestPause, Recovery}
 
 // RarePaths returns the counters that a long run must raise. If one stays at 0, the simulator no longer tests what it counts.

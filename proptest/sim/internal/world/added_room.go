@@ -16,16 +16,13 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This workload adds a waiting room to an event and to a series while their buyers claim and pay. Each buyer wants other seats, so
-// only a room can be the reason for a rejection. A claim that begins after the room is known must need an admission, and a hold from
-// before the room must stay usable. fail ends the run, and count records that a rare path was reached.
-//
-// script is the run's plan. Each call is retried at random nodes until it has a final response, and returns the times at which it
-// began and ended.
+// A waiting room is added to an event and to a series while their buyers claim and pay. A claim that begins after the room is
+// known must need an admission, and a hold from before must stay usable. Each buyer wants other seats, so only a room can cause a
+// rejection.
 
 const rushBuyers = 24
 
-// rush is a set of events ("nights") that get one waiting room together.
+// rush is a set of events that get one waiting room together.
 type rush struct {
 	nights  []*event
 	addIn   time.Duration // from the start of the sale
@@ -42,9 +39,8 @@ func createRushes() {
 	}
 }
 
-// withPlainPrices folds the fee into the prices, unless the plan has taxes or vouchers. A claim without fees or ticket types names
-// no version of the event's settings. So if a lagging node does not know the room yet, only the state machine's own check of the
-// admission can stop the claim.
+// withPlainPrices folds the fee into the prices. A claim without fees or ticket types names no version of the event's settings,
+// so at a lagging node only the state machine's own check of the admission can stop it.
 func withPlainPrices(spec *engine.EventSpec) {
 	if script.Pricing || script.Vouchers {
 		return
@@ -56,7 +52,6 @@ func withPlainPrices(spec *engine.EventSpec) {
 	}
 }
 
-// runRushes returns when the rooms are added, and their buyers have left.
 func runRushes() {
 	var wg sync.WaitGroup
 	for _, r := range rushes {
@@ -71,7 +66,6 @@ func runRushes() {
 	}
 }
 
-// add adds the room at the planned time, and checks that every night has it.
 func (r *rush) add() {
 	time.Sleep(r.addIn)
 	r.begun = true
@@ -98,7 +92,6 @@ func addRoom(nights []*event, room engine.WaitingRoom) callTimes {
 	return s
 }
 
-// checkHasRoom checks that an event has a room, and that its settings have changed exactly once since it was created.
 func checkHasRoom(ev engine.Event) {
 	if ev.WaitingRoom == nil || ev.SettingsVersion != 2 {
 		fail("added room", "%s has the room %+v in version %d of its settings", ev.EventID, ev.WaitingRoom, ev.SettingsVersion)
@@ -125,7 +118,7 @@ func (r *rush) shop(firstSeat int) {
 	switch {
 	case err == nil:
 		r.useEarlyHold(b, times)
-	// A rejection is correct only once the addition of the room has begun. The rejection also proves that the room exists.
+	// A rejection also proves that the room exists.
 	case r.begun && errors.Is(err, engine.ErrAdmissionRequired):
 		r.knownAt = min(r.knownAt, times.end) // even if the change is not acknowledged yet
 		r.queueAndClaim(request)
@@ -134,8 +127,8 @@ func (r *rush) shop(firstSeat int) {
 	}
 }
 
-// queueAndClaim repeats a rejected claim with an admission, as a new buyer with a new idempotency key. If the rejected claim had
-// in fact got a hold, this claim would lose and fail the run.
+// queueAndClaim claims again with an admission, as a new buyer. If the rejected claim had in fact got a hold, this one would lose
+// and fail the run.
 func (r *rush) queueAndClaim(request engine.HoldRequest) {
 	b := newBuyer()
 	request.AdmissionToken = admit(b.holder, oneOf(r.nights))
@@ -147,8 +140,7 @@ func (r *rush) queueAndClaim(request engine.HoldRequest) {
 	count("admitted by an added room")
 }
 
-// claimInBothRushes claims a seat in one event of each rush, without an admission. The two events may be in different Raft groups. The
-// claim must be rejected as soon as either event has its room.
+// claimInBothRushes claims a seat in one event of each rush, which must be rejected as soon as either has its room.
 func claimInBothRushes(seat int) {
 	b := newBuyer()
 	times, err := b.claimOwnSeats(claimOfNights([]*event{rushes[0].nights[0], oneOf(rushes[1].nights)}, seat))
@@ -159,21 +151,19 @@ func claimInBothRushes(seat int) {
 	case times.lastAttempt > times.start: // an earlier attempt timed out, and may still hold its seat in one group
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired, engine.ErrSeatsUnavailable)
 
-		// The final audit repeats the claim, to learn whether the abandoned attempt has won.
 		b.unsureClaim = times.start
 	default:
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired)
 	}
 }
 
-// useEarlyHold checks that a hold without an admission is from before the room, and that the room changes nothing for its buyer.
+// useEarlyHold checks that a hold without an admission is from before the room, and stays usable.
 func (r *rush) useEarlyHold(b *buyer, claimed callTimes) {
 	if claimed.start >= r.knownAt {
 		fail("added room", "%s's claim began at %v and needed no admission, but the room was known at %v", b.holder, claimed.start, r.knownAt)
 	}
 	<-r.added
 
-	// With the room in place, a retry of the claim must still return the same hold, and the buyer must be able to pay.
 	b.retryLate()
 	if b.pay() {
 		count("hold paid after a room was added")

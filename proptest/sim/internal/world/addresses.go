@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	addressesUsed int      // how many new addresses the nodes have taken
+	addressesUsed int
 	vacated       []string // the addresses that nodes have left, and that no other has taken
 )
 
@@ -23,7 +23,7 @@ func mayReaddress() bool {
 
 func anyMoved() bool { return slices.ContainsFunc(nodes, func(n *node) bool { return n.moved }) }
 
-// readdress stops a node, and lets it start after a while with another address for its peers. Its API keeps its address.
+// readdress restarts a node with another address for its peers. Its API keeps its address.
 func (n *node) readdress(f plan.Fault) {
 	if slices.ContainsFunc(members(), func(o *node) bool { return o != n && o.moved && o.keptDown > 0 }) {
 		count("two nodes moved at once")
@@ -47,7 +47,6 @@ func (n *node) readdress(f plan.Fault) {
 	n.keptDown--
 }
 
-// newAddress returns an address that a node has left, another port, or another IP address.
 func newAddress(n *node) string {
 	if len(vacated) > 0 && kernel.OneIn(3) {
 		count("address reused")

@@ -14,19 +14,16 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// audit compares the cluster and the services around it with what the simulated buyers were told. It begins when the faults have ended
-// and all buyers have left. eventually retries a check while background work catches up, and fails the run if it never passes.
-//
-// script is the run's plan. A buyer's parts list the seats and standing places that the buyer has in each event.
+// audit compares the cluster and the services around it with what the buyers were told, once the faults have ended and all buyers
+// have left.
 func audit() {
 	note("the audit begins")
 
 	// Settle the calls whose outcome a buyer could not know, and retry a few claims.
 	for _, b := range buyers {
 		switch {
-		// A call that timed out may have taken effect although its retry was rejected. The buyer has then left a function that undoes
-		// the call (resolve), or has marked its claim or its change of seats as unsure. Repeating an unsure call with the same
-		// idempotency key reveals the outcome.
+		// A call that timed out may have taken effect although its retry was rejected. Repeating it with the same idempotency key
+		// reveals the outcome.
 		case b.resolve != nil:
 			b.resolve()
 		case b.unsureClaim != 0:
@@ -39,7 +36,6 @@ func audit() {
 		b.retryConfirmations()
 	}
 
-	// Check each seat's history, each node's state, the money, and what shops can read.
 	checkLinearizability()
 	for _, n := range members() {
 		eventually("acknowledged writes", func() error { return inspect(n, checkState) })
@@ -50,7 +46,6 @@ func audit() {
 		eventually("feed", s.checkFeed)
 	}
 
-	// Check the optional workloads.
 	if script.Prepaid {
 		eventually("prepaid", func() error { return inspect(anyNode(), checkReceipts) })
 	}
@@ -128,7 +123,6 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 	return errors.Join(checkStock(ctx, e), checkRevocations(ctx, e), enginetest.Check(e))
 }
 
-// seatsIn returns the sorted ids of the seats that a hold or booking with these parts has in one event.
 func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 	for _, p := range parts {
 		if p.EventID == ev.id {
@@ -139,12 +133,12 @@ func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 	return ids
 }
 
-// expectedMap returns the status that each seat must have, and the number of standing places that buyers have, by status and area.
+// expectedMap returns each seat's status, and the buyers' standing places by status and area.
 func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.SeatStatus]map[string]int) {
 	want = slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
 	standing = map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}}
 
-	// Only requestEvent has a presale. Its seats from firstClubSeat on are kept for a club, and so are blocked unless a buyer has them.
+	// The seats of requestEvent's presale are blocked unless a buyer has them.
 	if ev == requestEvent {
 		for no := firstClubSeat; no < seatCount; no++ {
 			want[no] = engine.SeatBlocked
@@ -167,7 +161,7 @@ func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.Se
 	return want, standing
 }
 
-// compare checks a seat map against what the buyers have. The short holds on the lawn must have expired.
+// compare expects the short holds on the lawn to have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
 	want, standing := ev.expectedMap()
 	for no, status := range want {

@@ -12,17 +12,16 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// auditedAttempt is what became of one attempt of a call whose command carries an entry of the audit log.
+// auditedAttempt is what became of one attempt of an audited call.
 type auditedAttempt struct {
-	stored bool // a command that carried the entry has taken effect
-	status int  // that the entry was ended with; 0 if it was not
+	stored bool
+	status int // that the entry was ended with; 0 if it was not
 }
 
-// auditedAttempts has the attempts by the actions of their entries.
 var auditedAttempts = map[string]*auditedAttempt{}
 
-// audited wraps a call of the engine, so that each attempt has an entry in the audit log, as in package transport. Some attempts
-// never end their entry, as if their node had stopped, so that only a group's outbox has it.
+// audited gives each attempt of a call an entry in the audit log, as package transport does. Some attempts never end their entry,
+// as if their node had stopped, so that only a group's outbox has it.
 func audited[T any](f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	return func(ctx context.Context, e *engine.Engine) (T, error) {
 		action := fmt.Sprint("attempt ", len(auditedAttempts))

@@ -20,24 +20,17 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 )
 
-// This file tests the continuous backup in the simulator. Faults delete or corrupt its objects during the sale. Afterwards the audit
-// restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut through all groups.
-
-// restoredName is the name of the host on which the audit restores the backup.
 const restoredName = "restored"
 
-// bucket is the object store of the continuous backup.
 var bucket = new(storetest.Memory)
 
-// backupFaulted is set once a fault has hit an object of the backup.
 var backupFaulted bool
 
 // checkRestores restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut.
 func checkRestores() {
 	moments := chooseMoments()
 
-	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps, the periods that cannot be
-	// restored. inspect runs the function in a node's process, and eventually retries until the function succeeds.
+	// Flush the backup, and copy it. After a fault, its status must be truthful about gaps.
 	var store *storetest.Memory
 	var status engine.BackupStatus
 	eventually("backup", func() error {
@@ -52,14 +45,12 @@ func checkRestores() {
 		})
 	})
 
-	// Stop the cluster, and restore the latest moment, and then one earlier moment that the backup covers.
 	for _, n := range members() {
 		n.stayDown()
 	}
 	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest
 
-	// The restore and the backup's status each report the oldest moment that can be restored. Pick a moment after both. If a fault has
-	// hit the backup, also avoid the gaps in the status. Without a fault, every moment must be restorable.
+	// Pick a moment after the oldest that the restore and the status report. Only a fault excuses a gap.
 	isCovered := func(at time.Time) bool {
 		if backupFaulted && inGap(status, at) {
 			return false
@@ -73,15 +64,14 @@ func checkRestores() {
 		count("restore to a moment")
 	}
 
-	// If the plan has a disaster, go on to it: the backup is restored on one machine, and the old nodes come back. mayChange is false
-	// while a node may have corrupt files, or is being replaced.
+	// mayChange is false while a node may have corrupt files, or is being replaced.
 	if script.Disaster != "" && mayChange(nil) {
 		checkDisaster(store)
 	}
 }
 
-// chooseMoments returns some moments since the start of the sale, in a random order. It returns none if the plan makes wall clocks jump.
-// A restore finds a moment by the wall clock of the node that wrote the backup, so it could then stop at the wrong point.
+// chooseMoments returns some moments of the sale in a random order. It returns none if wall clocks jump, because a restore finds
+// a moment by the wall clock of the node that wrote the backup.
 func chooseMoments() (moments []time.Time) {
 	const maxMoments = 8
 	saleStart := saleEnd - script.Length
@@ -96,7 +86,7 @@ func chooseMoments() (moments []time.Time) {
 	return moments
 }
 
-// damageBackup deletes or corrupts one object of the backup. It picks a folder first, since nearly all objects are log segments.
+// damageBackup picks a directory first, since nearly all objects are log segments.
 func damageBackup(f plan.Fault) {
 	dirs := []string{"log/", "log/", "base/", "checkpoints/", "erasures/", ""}
 	names := bucket.Names(dirs[rand.N(len(dirs))])
@@ -125,7 +115,6 @@ func checkBackupAlarm(line string) {
 	}
 }
 
-// startBucket makes the object store slow and unreliable.
 func startBucket() {
 	bucket.SetFault(func(context.Context, storetest.Op, string) error {
 		time.Sleep(kernel.Between(time.Millisecond, 50*time.Millisecond))
@@ -140,7 +129,7 @@ func inGap(status engine.BackupStatus, at time.Time) bool {
 	return slices.ContainsFunc(status.Gaps, func(g engine.BackupGap) bool { return !at.Before(g.From) && at.Before(g.To) })
 }
 
-// checkPromises checks that the backup can restore the latest moment, and each of these moments that its status claims to cover.
+// checkPromises checks that the backup can restore each moment that its status claims to cover.
 func checkPromises(ctx context.Context, store *storetest.Memory, status engine.BackupStatus, moments []time.Time) error {
 	for _, at := range append(moments, time.Time{}) { // the zero time asks for the latest moment
 		if inGap(status, at) {
@@ -154,7 +143,6 @@ func checkPromises(ctx context.Context, store *storetest.Memory, status engine.B
 	return nil
 }
 
-// restoreDisk creates the data directory of a node that is down.
 func (n *node) restoreDisk(from engine.BackupSource, o engine.RestoreOptions) (report *engine.RestoreReport) {
 	n.process = n.NewProcess()
 	n.engine = nil
@@ -173,7 +161,8 @@ func (n *node) restoreDisk(from engine.BackupSource, o engine.RestoreOptions) (r
 	return report
 }
 
-// restore opens a restored node, and waits until it passes a check. It cannot reach the provider, so its payments stay as they are.
+// restore opens a restored node, and waits until it passes a check. The node cannot reach the provider, so its payments stay as
+// they are.
 func restore(from engine.BackupSource, check func(context.Context, *engine.Engine) error) *engine.RestoreReport {
 	outages[plan.ProviderDown]++
 	n := &node{Host: &kernel.Host{Name: restoredName, Disk: kernel.NewDisk(restoredName, script.SyncTime)}}
@@ -194,7 +183,6 @@ func restore(from engine.BackupSource, check func(context.Context, *engine.Engin
 	return report
 }
 
-// checkCut checks a cluster that was restored to a moment of the sale.
 func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error {
 	// Creating a map draws from the run's seed. Both are created here, before any call, so that known seeds replay as they are.
 	booked := map[string][]string{} // the seats of the restored bookings, by event
@@ -208,12 +196,11 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
 }
 
-// checkCutSeats checks that each seat map shows exactly the seats of the restored bookings. A multi-event booking is thus there in all
-// its events or in none. The function fills booked, which must be empty.
+// checkCutSeats checks that each seat map shows exactly the seats of the restored bookings, so that a multi-event booking is in
+// all its events or in none. booked must be empty.
 func checkCutSeats(ctx context.Context, e *engine.Engine, moment time.Duration, booked map[string][]string) error {
 	var created []*event
 
-	// Collect the booked seats from the bookings.
 	for _, ev := range events {
 		if _, err := e.Event(ctx, ev.id); errors.Is(err, engine.ErrUnknownEvent) { // the cut may be from before the sale
 			continue
@@ -231,7 +218,6 @@ func checkCutSeats(ctx context.Context, e *engine.Engine, moment time.Duration, 
 		}
 	}
 
-	// The seat maps must show exactly those seats as booked.
 	for _, ev := range created {
 		m, err := ev.seatMap(ctx, e)
 		if err != nil {
@@ -246,11 +232,10 @@ func checkCutSeats(ctx context.Context, e *engine.Engine, moment time.Duration, 
 	return nil
 }
 
-// checkCutBookings checks two rules. First, the restore has no booking that began after its moment. Second, if it has a booking, it also
-// has every booking of that event which was finished before that one began. b.booked holds the times at which a buyer's call of Book
-// began and ended. The function fills missing, which must be empty.
+// checkCutBookings checks that the restore has no booking that began after its moment, and that with a booking it has all of that
+// event that ended before the booking began. missing must be empty.
 func checkCutBookings(ctx context.Context, e *engine.Engine, moment time.Duration, missing map[string]*buyer) error {
-	var kept []*buyer // the buyers whose bookings the restore has
+	var kept []*buyer
 	for _, b := range customers() {
 		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
 		case err == nil:

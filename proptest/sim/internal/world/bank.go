@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file is the simulator's payment provider, and the final check that no money was lost or kept without a booking. outages
-// counts the injected faults that keep a service down, and count records that a rare path was reached.
-
 // provider is the sandbox payment provider behind a network: it is slow, is sometimes down, and loses responses. A request takes
 // effect even if its node dies meanwhile.
 type provider struct {
@@ -28,7 +25,6 @@ type provider struct {
 
 var bank = &provider{payment.NewSandbox(0), map[string]bool{}}
 
-// providers returns a node's payment methods.
 func providers() map[string]payment.Provider {
 	all := map[string]payment.Provider{"bank": bank}
 	if script.Prepaid {
@@ -41,7 +37,7 @@ func providers() map[string]payment.Provider {
 
 var errLost = errors.New("the connection to the provider was lost")
 
-// remote makes a call to the provider across the unreliable network. The call runs outside the node's process.
+// remote calls the provider outside the node's process.
 func remote(ctx context.Context, f func(context.Context) (payment.Payment, error)) (payment.Payment, error) {
 	var p payment.Payment
 	done := make(chan error, 1)
@@ -88,9 +84,8 @@ func (b *provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	return remote(ctx, func(ctx context.Context) (payment.Payment, error) { return b.Provider.Refund(ctx, c) })
 }
 
-// checkMoney checks the money that the provider has kept. For each booking, the amount must equal both the booking's ledger and the cost
-// of its tickets. Of a payment that belongs to no booking, nothing may be kept. It first adds up what the provider has kept, and then
-// crosses off each booking's payments.
+// checkMoney checks that what the provider has kept for each booking equals its ledger and the cost of its tickets, and that
+// nothing is kept without a booking.
 func checkMoney() error {
 	kept := map[string]int64{} // by payment id
 	for _, key := range slices.Sorted(maps.Keys(bank.charges)) {

@@ -29,21 +29,20 @@ const (
 	// recoveryLimit is how long after the last fault every node must sell every event again. It allows for the timeouts of
 	// calls and writes that began during the fault.
 	recoveryLimit = 15 * time.Second
-	// purgeTime is extra time to recover, for plans with erasures. A starting node removes erased data from its files before it is
-	// ready. That takes a second, some fsyncs for each group, and up to 5 s of waiting for the backup.
+	// purgeTime is extra time to recover for plans with erasures. Before it is ready, a starting node purges erased data, which
+	// takes a second, some fsyncs for each group, and up to 5 s of waiting for the backup.
 	purgeTime = 10 * time.Second
 	// settleLimit is how long clients, operators and background work may then take to finish. It allows for the longest backoffs,
 	// which are those of payments and webhooks.
-	settleLimit = 5 * time.Minute
-	// historyLines is how much of the history a failure shows.
+	settleLimit  = 5 * time.Minute
 	historyLines = 30
 )
 
 var (
 	trace = flag.Bool("trace", false, "write the trace to standard error, and after a failure the stacks of all goroutines")
 
-	script  plan.Plan     // the run's settings, workloads and faults
-	history []string      // the notable lines of the trace, which a failure shows
+	script  plan.Plan
+	history []string
 	saleEnd time.Duration // when the last buyer arrives; 0 until the sale has begun
 )
 
@@ -65,12 +64,10 @@ func main() {
 	}, run)
 }
 
-// run is the whole simulation. It never returns.
 func run() {
 	var faults, clients sync.WaitGroup
 	stuck := time.AfterFunc(script.Length+settleLimit, failStuck)
 
-	// Start the cluster, and create the events.
 	beforeHoliday = script.Eviction // that workload first sells events with the nodes' clocks set some days back
 	startServices()
 	startCluster()
@@ -90,7 +87,7 @@ func run() {
 	faults.Wait()
 	note("the faults have ended")
 
-	// The cluster must recover, and the clients must finish. Then check everything.
+	// The cluster must recover, and the clients must finish.
 	stuck.Reset(script.Length + settleLimit)
 	checkRecovery()
 	clients.Wait()
@@ -104,7 +101,6 @@ func run() {
 	finish(nil)
 }
 
-// startServices starts what the plan has besides the cluster.
 func startServices() {
 	startBucket()
 	if script.Webhooks {
@@ -115,7 +111,6 @@ func startServices() {
 	}
 }
 
-// startClients starts the workloads of the plan.
 func startClients(clients *sync.WaitGroup) {
 	start := func(planned bool, workload func()) {
 		if planned {
@@ -160,7 +155,7 @@ func fail(check, format string, args ...any) {
 	finish(&plan.Failure{Check: check, Message: fmt.Sprintf(format, args...), History: history[max(0, len(history)-historyLines):]})
 }
 
-// finish writes the result and exits. It does so outside any process, where no fault can interrupt it.
+// finish exits outside any process, where no fault can interrupt it.
 func finish(f *plan.Failure) {
 	result := plan.Result{TraceHash: kernel.TraceHash(), Simulated: kernel.Now(), Counters: kernel.Counters, Failure: f}
 	kernel.Leave()
@@ -177,10 +172,10 @@ func must(err error) {
 	}
 }
 
-// waiting holds a description of each wait that has begun. The description of a wait that has ended is empty.
+// waiting describes each wait that has begun, and has "" for those that have ended.
 var waiting []*string
 
-// wait registers a wait for the report of failStuck. The caller keeps the description up to date, and empties it in the end.
+// wait registers a wait for the report of failStuck. The caller empties the description in the end.
 func wait(what string) *string {
 	waiting = append(waiting, &what)
 	return &what
@@ -196,7 +191,6 @@ func failStuck() {
 	fail("liveness", "still waiting for:\n%s", strings.Join(open, "\n"))
 }
 
-// until waits for a condition of the simulator's own state.
 func until(what string, done func() bool) {
 	w := wait(what)
 	for !done() {
