@@ -18,8 +18,7 @@ import (
 // without them.
 var ErrOldCopy = errors.New("usher: this data directory is an old copy")
 
-// resolve returns the address of a node. It prefers the address at which the node last responded, then the address in the
-// directory, and then the address that the node had when the cluster was bootstrapped.
+// resolve prefers the address at which a node last responded to the one in the directory, and that to the one from bootstrap.
 func (n *Node) resolve(id string) (string, error) {
 	if id == n.cfg.NodeID {
 		return n.port.Self().Addr, nil
@@ -38,7 +37,6 @@ func (n *Node) resolve(id string) (string, error) {
 	return "", fmt.Errorf("%w: %s has no known address", directory.ErrUnknownNode, id)
 }
 
-// knownAddresses returns each address in the configuration, the directory and the address book once.
 func (n *Node) knownAddresses() []string {
 	all := slices.Concat(n.cfg.Cluster.Join, n.port.Hints())
 	all = slices.AppendSeq(all, maps.Values(n.registeredAddresses()))
@@ -47,7 +45,6 @@ func (n *Node) knownAddresses() []string {
 	return slices.Compact(all)
 }
 
-// registeredAddresses returns the addresses of the other members in this replica of the directory, by id.
 func (n *Node) registeredAddresses() map[string]string {
 	addrs := map[string]string{}
 	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { // an error: the node stops
@@ -61,7 +58,7 @@ func (n *Node) registeredAddresses() map[string]string {
 	return addrs
 }
 
-// learnAddresses updates the address book with the responses of one round. It stops this node if one says that it is an old copy.
+// learnAddresses updates the address book, and stops this node if a member says that it is an old copy.
 func (n *Node) learnAddresses(answers []bootstrap.Answer) {
 	members := slices.DeleteFunc(slices.Clone(answers), func(a bootstrap.Answer) bool {
 		return a.Cluster != n.clusterID() || a.Self.NodeID == n.cfg.NodeID || n.allow(a.Self.NodeID, a.Self.Incarnation) != nil
@@ -84,7 +81,6 @@ func (n *Node) learnAddresses(answers []bootstrap.Answer) {
 	}
 }
 
-// progress returns how far the node's logs have got.
 func (n *Node) progress() (p bootstrap.Progress) {
 	for _, g := range n.groups {
 		committed := g.raft.CommitIndex()
@@ -101,7 +97,7 @@ type addressFile struct {
 	Addrs map[string]string `json:"addresses"` // by node id
 }
 
-// loadAddresses fills the address book from the data directory. The node can do without a file that is corrupt.
+// loadAddresses tolerates a corrupt file, because the node can do without it.
 func (n *Node) loadAddresses() {
 	if n.cfg.InMemory {
 		return
@@ -116,7 +112,7 @@ func (n *Node) loadAddresses() {
 	n.port.Restore(stored.Addrs)
 }
 
-// storeAddresses writes the address book, unless it equals stored. It returns what the file has afterwards.
+// storeAddresses returns what the file has afterwards.
 func (n *Node) storeAddresses(stored map[string]string) map[string]string {
 	addrs := n.port.LastAddrs()
 	if n.cfg.InMemory || maps.Equal(addrs, stored) {

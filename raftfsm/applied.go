@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file waits until a replica has applied an entry, and decides when a starting replica is ready. A Group is this node's
-// replica of one Raft group. It is ready once it has applied everything that was committed when it started.
-
 // appliedCheck is how often WaitApplied asks Raft where the newest snapshot ends. A snapshot from the leader may contain the awaited
 // entry, but Raft does not tell the state machine the snapshot's index.
 const appliedCheck = 50 * time.Millisecond
@@ -24,14 +21,12 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		return nil
 	}
 
-	// Have the leader report the commit at once, and subscribe to the state machine's progress.
 	g.askForCommit(index)
 	watch, unwatch := g.fsm.Watch()
 	defer unwatch()
 	poll := time.NewTicker(appliedCheck)
 	defer poll.Stop()
 
-	// Check again whenever an entry is applied, or a snapshot may have been installed.
 	for {
 		nextApplied := watch() // before the check, so that no change in between is missed
 		if g.Applied() >= index {
@@ -43,7 +38,7 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		select {
 		case <-nextApplied:
 		case <-poll.C:
-			// Reading the snapshot's index from Raft is costly, so only the first waiter in each period does it, for all waiters.
+			// Reading the snapshot's index from Raft is costly, so one waiter in each period does it for all.
 			period := time.Now().UnixNano() / int64(appliedCheck)
 			if firstInPeriod := g.lastSnapshotCheck.Swap(period) != period; firstInPeriod {
 				g.appliedBySnapshot()
@@ -63,7 +58,6 @@ func (g *Group) askForCommit(index uint64) {
 	}
 }
 
-// appliedBySnapshot raises Applied to the last entry of the newest snapshot.
 func (g *Group) appliedBySnapshot() {
 	g.fsm.RaiseApplied(g.snapshotIndex())
 }
@@ -71,17 +65,17 @@ func (g *Group) appliedBySnapshot() {
 // readIndexTimeout is the timeout for the leader's index, which may need a new log entry.
 const readIndexTimeout = 5 * time.Second
 
-// awaitCommitted waits until the replica has applied everything that is committed now. Raft does not tell a new replica
-// how much that is: its heartbeats carry no commit index, and a leader that could not reach a node for a while may wait
-// up to ten more seconds before it retries. So the replica asks the leader, which has to prove that it still leads.
+// awaitCommitted waits until the replica has applied everything that is committed now. It asks the leader how much that is,
+// because Raft's heartbeats carry no commit index, and a leader that could not reach a node for a while may wait up to ten more
+// seconds before it retries.
 func (g *Group) awaitCommitted() error {
 	ctx, cancel := context.WithTimeout(g.node.life, readIndexTimeout)
 	defer cancel()
 	index, err := g.leaderIndex(ctx)
 	if err != nil {
-		// A leader whose state machine has panicked is halted, and cannot give an index. It has acknowledged nothing since the panic,
-		// so a starting replica waits for the entry that panicked instead. With a fixed binary, this replica may apply that entry.
-		// Without this fallback a non-voter, which cannot take over, would never become ready.
+		// A leader whose state machine has panicked cannot give an index, but has acknowledged nothing since. So a starting
+		// replica waits for the entry that panicked, which a fixed binary may apply. Otherwise a non-voter, which cannot take
+		// over, would never become ready.
 		halt := g.leaderPanic(ctx)
 		if halt == nil || g.hasStarted() {
 			return err
@@ -89,13 +83,13 @@ func (g *Group) awaitCommitted() error {
 		index = halt.Index
 	}
 	if index == 0 {
-		return outcome.ErrStarting // there is no entry to wait for yet, and the caller tries again
+		return outcome.ErrStarting // no entry to wait for yet; the caller retries
 	}
 	g.appliedBySnapshot()
 	return g.WaitApplied(g.ctx, index)
 }
 
-// leaderPanic returns the panic at which another node's replica has halted, if that one leads the group, and otherwise nil.
+// leaderPanic returns nil unless another node leads the group and has halted at a panic.
 func (g *Group) leaderPanic(ctx context.Context) *PanicStatus {
 	leader := g.Leader()
 	if leader == "" || leader == g.node.cfg.NodeID {
@@ -110,13 +104,12 @@ func (g *Group) leaderPanic(ctx context.Context) *PanicStatus {
 
 // becomeReady is called once, when everything that was committed at the start has been applied.
 func (g *Group) becomeReady() {
-	// Note which checkouts (payments for holds, numbered in order) began before now, and so are inherited from the log.
 	g.inherited = math.MaxUint32 // if the state cannot be read, every checkout counts as inherited
 	if g.no != directoryGroup {
 		_ = g.View(func(s *shard.State) { g.inherited = s.Checkouts() }) // an error: the replica has halted, so no checkout begins here
 	}
 
-	// From now on entries carry the cluster's present time, which may correct the time that this replica loaded from disk.
+	// From now on entries carry the cluster's present time, which may correct the time loaded from disk.
 	g.clock.EndReplay()
 	// A caller who sees the replica ready may wait for its background jobs to finish, so the jobs start first.
 	g.leadership.Set(g.leaderTerm())
@@ -133,8 +126,7 @@ func (g *Group) Inherited() (checkout uint32, ready bool) {
 	return g.inherited, true
 }
 
-// leaderIndex returns an index that covers everything committed so far, from a leader that has proved that it still leads. Unlike
-// Node.ReadIndex, it works before the node's other groups are open.
+// leaderIndex is a linearizable Node.ReadIndex that works before the node's other groups are open.
 func (g *Group) leaderIndex(ctx context.Context) (uint64, error) {
 	const linearizable = true
 	if g.IsLeader() {

@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file keeps ended events out of memory. A replica regularly evicts them to a file, its archive, and keeps only a small
-// summary of each, its head. An evicted event is loaded again when somebody reads or changes it.
-
 const (
 	// archiveAfter is the default of Config.ArchiveAfter: by then refunds are rare, and whoever reads an old event can
 	// wait for the disk.
@@ -22,11 +19,9 @@ const (
 	// loadHandlers limits the loads for other nodes that are handled at once. They are slow, so they must not share the limit of
 	// other calls.
 	loadHandlers = 256
-	// loadTimeout is how long a node waits for its leader to load an event.
-	loadTimeout = 5 * time.Second
+	loadTimeout  = 5 * time.Second
 )
 
-// newMachine returns an empty state machine for the group. It evicts ended events from memory to a file in dir, its archive.
 func (g *Group) newMachine(dir string) machine.Machine {
 	m := machine.New(g.no, g.node.cfg.Groups)
 	if g.node.cfg.InMemory {
@@ -40,7 +35,8 @@ func (g *Group) newMachine(dir string) machine.Machine {
 	return m
 }
 
-// startArchiving starts the job that evicts ended events from memory. Every replica runs it, once it has replayed its log.
+// startArchiving starts the job that evicts ended events to a file, the archive, and keeps only a summary of each, its head.
+// Every replica runs it once it has replayed its log.
 func (g *Group) startArchiving() {
 	if g.node.cfg.ArchiveAfter >= 0 {
 		g.jobs.Go(func() { g.archiveEnded() })
@@ -48,8 +44,6 @@ func (g *Group) startArchiving() {
 	}
 }
 
-// archiveEnded is the job that evicts the events whose sale ended more than Config.ArchiveAfter ago, and equally old bookings of
-// the events whose sale has no end.
 func (g *Group) archiveEnded() time.Duration {
 	switch n, err := g.fsm.ArchiveEnded(g.clock.Now()); {
 	case err != nil:
@@ -57,7 +51,7 @@ func (g *Group) archiveEnded() time.Duration {
 	case n > 0:
 		g.node.cfg.Logger.Debug("usher: evicted ended events from memory", "group", g.no, "events", n)
 	}
-	return jobs.Never // asks for no run before the next regular one
+	return jobs.Never
 }
 
 // Pin loads an evicted event without holding the group's lock, and keeps the event in memory until release is called. Call it
@@ -65,7 +59,7 @@ func (g *Group) archiveEnded() time.Duration {
 // meanwhile. For an event in memory, Pin costs a few nanoseconds.
 func (g *Group) Pin(event uint32) (release func()) { return g.fsm.Pin(event) }
 
-// PinRoom loads an evicted waiting room without holding the group's lock, and keeps the room in memory until release is called.
+// PinRoom is Pin for a waiting room.
 func (g *Group) PinRoom(room uint32) (release func()) { return g.fsm.PinRoom(room) }
 
 // Preload loads an evicted event for reads that follow at once. The event stays in memory until a few other events have been
@@ -75,7 +69,6 @@ func (g *Group) Preload(event uint32) {
 	release()
 }
 
-// loadCall is the body of callLoad.
 type loadCall struct {
 	Group int    `json:"group"`
 	Event uint32 `json:"event"`
@@ -101,7 +94,6 @@ func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
 	}
 }
 
-// serveLoad handles another node's PreloadAtLeader.
 func (n *Node) serveLoad(_ context.Context, _ string, c loadCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err == nil {

@@ -10,15 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file decides which nodes can lead a group, and rebalances leadership automatically. It belongs to the planner, a job that
-// the leader of the directory (group 0) runs in rounds. A view is what the planner knows in one round: the cluster's members, and
-// the status that each has reported. A node is draining when an operator has asked it to give up its work.
-
-// spread transfers leadership away from nodes that should not lead, because they are draining or short of disk space. If even is
-// true, it also balances the number of groups that each node leads; once the cluster has events, it makes only one such move per
-// call. It reports whether any leadership moved.
+// spread transfers leadership away from nodes that are draining or short of disk space. If even is true, it also balances the
+// number of groups that each node leads, by only one move per call once the cluster has events.
 func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
-	// Leave out the groups whose last transfer failed recently.
 	leads := p.leads(v)
 	for g, at := range p.moveFailed {
 		if time.Since(at) < leadRetry {
@@ -26,7 +20,6 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 		}
 	}
 
-	// Make one transfer after another, until none is needed. NextLead suggests a group and its new leader.
 	const duringSales = false // spares the groups that have an event on sale
 	for ctx.Err() == nil {
 		g, to, ok := directory.NextLead(v.zones(), leads, duringSales)
@@ -34,8 +27,6 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 			return moved
 		}
 
-		// The move is necessary if the present leader is not among the nodes that are able to lead. Any other move only improves
-		// the balance.
 		mustMove := !slices.Contains(leads[g].Able, leads[g].Leader)
 		if !mustMove && !even {
 			return moved
@@ -62,9 +53,8 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 	return moved
 }
 
-// uptime is what the planner knows of how long a node has been up without interruption.
 type uptime struct {
-	started int64     // the start time that the node last reported, which changes when it restarts
+	started int64     // as the node last reported it; changes when it restarts
 	since   time.Time // since when the planner has found it ready in each round
 	ready   time.Time // when the planner last found it ready
 }
@@ -90,8 +80,7 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 	return allStable
 }
 
-// updateUptime records a node's status of this round, which is nil if the node is unreachable, and returns the node's uptime. The
-// uptime starts over if the node is unreachable, is not ready, or has restarted.
+// updateUptime takes a nil status for an unreachable node.
 func (p *planner) updateUptime(id string, status *NodeStatus, now time.Time) uptime {
 	up, known := p.up[id]
 	if !known {
@@ -111,8 +100,6 @@ func (p *planner) updateUptime(id string, status *NodeStatus, now time.Time) upt
 	return up
 }
 
-// leads returns, for each group, its leader, the voters that are able to lead it, and whether it is selling, which means that one
-// of its events is on sale.
 func (n *Node) leads(v *view) []directory.GroupLead {
 	out := make([]directory.GroupLead, v.groups)
 	for g := range out {
@@ -124,12 +111,12 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 		lead.Leader = leader
 		lead.Selling = n.cfg.Cluster != nil && n.isSelling(g)
 
-		// Find the voters that could lead. A voter that is short of disk space is only a last resort.
+		// A voter that is short of disk space is only a last resort.
 		var lowOnDisk []string
 		for _, id := range leaderStatus.Voters {
 			why, _ := v.whyNotLead(id, g)
 			switch {
-			case why != "": // this voter cannot lead
+			case why != "":
 			case v.diskWarning(id) != "":
 				lowOnDisk = append(lowOnDisk, id)
 			default:
@@ -139,7 +126,7 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 
 		// Leadership does not normally move during a sale. Clearing Selling lifts that protection.
 		if len(lead.Able) == 0 {
-			lead.Able = lowOnDisk // all are short of disk space, but one has to lead
+			lead.Able = lowOnDisk
 		} else if slices.Contains(lowOnDisk, leader) {
 			lead.Selling = false // a short pause in sales is better than a leader whose disk fills up
 		}
@@ -164,7 +151,7 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	case member.ReadReplica:
 		return "it is a read replica", false
 	case leader == id:
-		return "", false // it leads already
+		return "", false
 	case status == nil:
 		return "it is unreachable", true // after its restart, the backoff between dials can last 3 s more
 	case !status.Ready:
@@ -173,7 +160,6 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 		return fmt.Sprintf("nothing is known of group %d", g), false
 	}
 
-	// The node itself is fit. Its replica of the group must be healthy and up to date too.
 	switch replica := &status.Groups[g]; {
 	case replica.Problem != "":
 		return replica.Problem, false
@@ -185,7 +171,6 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	return "", false
 }
 
-// diskWarning returns the disk problem that a node reports, or "" if it reports none.
 func (v *view) diskWarning(id string) string {
 	if s := v.statuses[id]; s != nil && s.Disk != nil {
 		return s.Disk.Problem
@@ -193,7 +178,6 @@ func (v *view) diskWarning(id string) string {
 	return ""
 }
 
-// zones maps the id of each member to its zone.
 func (v *view) zones() map[string]string {
 	out := make(map[string]string)
 	for _, m := range v.members {
@@ -202,10 +186,9 @@ func (v *view) zones() map[string]string {
 	return out
 }
 
-// moveLeadTimeout limits a transfer, including the time until this node sees the new leader.
+// moveLeadTimeout includes the time until this node sees the new leader.
 const moveLeadTimeout = 5 * time.Second
 
-// moveLead makes another node lead a group, and waits until this node sees it as the leader.
 func (n *Node) moveLead(ctx context.Context, group int, to string) error {
 	ctx, cancel := context.WithTimeout(ctx, moveLeadTimeout)
 	defer cancel()

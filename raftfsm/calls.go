@@ -9,31 +9,27 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file has the helpers for calls between nodes. A call is a request with a numeric kind, which selects its handler on the
-// other node, and one response.
-
 // The kinds of calls between nodes. A number is never used for another kind. Package peer uses 0.
 const (
 	// 1 and 2 are forward.CallBatch and forward.CallReadIndex.
 	// 16 and 17 are bootstrap.CallWho and bootstrap.CallJoin.
 	callSkip       = 40
-	callBackup     = 31 // the progress of the continuous backup; see shipping.go
+	callBackup     = 31
 	callStatus     = 18
 	callTransfer   = 19
 	callDigest     = 20
 	callQuarantine = 21
 	callPause      = 22
-	callHealth     = 23 // a health check; see health.go
+	callHealth     = 23
 	// 24 and 42 are the topics of AskLeader.
 	callFailover = 25
-	callLoad     = 41 // see PreloadAtLeader
+	callLoad     = 41
 )
 
-// membersOnly is the argument of peer.Calls.Handle that rejects calls from nodes outside the cluster.
 const membersOnly = false
 
-// ask calls a node with a request and decodes its response, both as JSON. With a nil request the body is empty; with a
-// nil response the reply is discarded. Commands and indexes are frequent, so they do not use JSON.
+// ask calls a node with JSON. A nil request is an empty body, and a nil response discards the reply. Commands and indexes are
+// frequent, so they do not use JSON.
 func (n *Node) ask(ctx context.Context, id string, kind uint8, request, response any) error {
 	var body []byte
 	var err error
@@ -53,8 +49,6 @@ func (n *Node) ask(ctx context.Context, id string, kind uint8, request, response
 	return nil
 }
 
-// jsonHandler makes a peer.Handler for calls that ask sends: it decodes the request for h and encodes h's response. A
-// nil response is sent as an empty body.
 func jsonHandler[Q any](h func(ctx context.Context, from string, request Q) (any, error)) peer.Handler {
 	return func(ctx context.Context, from string, body []byte) ([]byte, error) {
 		var request Q
@@ -69,7 +63,6 @@ func jsonHandler[Q any](h func(ctx context.Context, from string, request Q) (any
 	}
 }
 
-// groupByNumber returns the group with the number that another node sent, or an error if there is no such group.
 func (n *Node) groupByNumber(no int) (*Group, error) {
 	if no < 0 || no >= len(n.groups) {
 		return nil, fmt.Errorf("usher: there is no group %d: the groups are numbered 0 to %d", no, len(n.groups)-1)
@@ -86,7 +79,6 @@ const (
 	TopicShopHealth Topic = 42
 )
 
-// leaderCall is the body of AskLeader: a request for state that only a group's leader has, because it is not replicated.
 type leaderCall struct {
 	Group    int             `json:"group"`
 	Question json.RawMessage `json:"question"`

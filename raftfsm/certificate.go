@@ -4,13 +4,11 @@ import (
 	"time"
 )
 
-// This file rates how soon a node's peer certificate expires. That is the TLS certificate which the node shows to other nodes.
-
-// Certificate is the validity of a node's peer certificate, as reported by that node.
+// Certificate is the validity of the TLS certificate that a node shows to other nodes, as reported by that node.
 type Certificate struct {
 	NotAfter   time.Time `json:"not_after"`
-	CANotAfter time.Time `json:"ca_not_after"` // when the issuing CA expires; after that, a new certificate from the same CA does not help
-	// State is the state according to the earlier of the two expiry times, as of the request.
+	CANotAfter time.Time `json:"ca_not_after"` // after this, a new certificate from the same CA does not help
+	// State follows the earlier of the two expiry times, as of the request.
 	State CertificateState `json:"state"`
 }
 
@@ -30,7 +28,6 @@ const (
 	renewNow  = 2 * 24 * time.Hour
 )
 
-// certificateState returns the state at now of a certificate that expires at end.
 func certificateState(end, now time.Time) CertificateState {
 	switch left := end.Sub(now); {
 	case left <= 0:

@@ -15,21 +15,17 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file detects replicas that have diverged: a group's leader regularly compares the digests (hashes) of their states. The
-// leader logs a Checksum command, every replica notes its digest when it applies that entry, and the leader then collects the
-// digests. A replica that differs from the majority is quarantined: it halts, and its data directory is marked as unusable.
+// Divergence check: a group's leader regularly logs a Checksum command, every replica notes the digest of its state when it
+// applies that entry, and the leader collects the digests. A replica that differs from the majority is halted and quarantined.
 
 const (
 	checksumEvery = time.Minute
-	// A replica that does not respond, or has not applied the entry yet, is asked for its digest up to digestRounds times, with
-	// digestBackoff between the attempts.
 	digestRounds  = 8
 	digestBackoff = 500 * time.Millisecond
-	// tellRounds is how many times a node tries to tell a replica that it has diverged.
-	tellRounds = 3
+	tellRounds    = 3
 )
 
-// handleChecksums starts the comparisons and responds to those of other nodes. All groups must be open.
+// handleChecksums requires all groups to be open.
 func (n *Node) handleChecksums() {
 	n.calls.Handle(callDigest, membersOnly, jsonHandler(n.serveDigest))
 	n.calls.Handle(callQuarantine, membersOnly, jsonHandler(n.serveQuarantine))
@@ -38,23 +34,22 @@ func (n *Node) handleChecksums() {
 	}
 }
 
-// checksums is the leader's job that compares all replicas every Config.ChecksumEvery. term runs the jobs of one term of
-// leadership, and its context ends with that term. A comparison in progress is not cancelled then, because a diverged replica must
-// still be told.
+// checksums is the leader's job for one term. A comparison in progress outlasts the term, because a diverged replica must still
+// be told.
 func (g *Group) checksums(term *jobs.Runner) {
 	every := g.node.cfg.ChecksumEvery
 	if every < 0 {
 		return
 	}
-	// Each group compares at its own offset within the interval, so that a node's groups do not all compare at once. The times do
-	// not depend on when the term began, so short terms get their turn too.
+	// The offset keeps a node's groups from all comparing at once. The times do not depend on when the term began, so short terms
+	// get their turn too.
 	offset := every * time.Duration(g.no) / time.Duration(g.node.cfg.Groups+1)
 	untilNextTurn := func() time.Duration {
 		sinceLastTurn := (term.Now() + every - offset) % every
 		return every - sinceLastTurn
 	}
 
-	var compared uint64 // the log index of this term's last comparison
+	var compared uint64
 	for term.Sleep(term.Context(), untilNextTurn()) {
 		if !g.shouldCompare(compared) {
 			continue
@@ -69,23 +64,22 @@ func (g *Group) checksums(term *jobs.Runner) {
 	}
 }
 
-// shouldCompare reports whether a comparison is possible and useful now. compared is the log index of the last comparison.
+// shouldCompare takes the log index of this term's last comparison.
 func (g *Group) shouldCompare(compared uint64) bool {
 	switch {
 	case !g.IsLeader() || !g.ready.Load():
-		return false // only a leader that has replayed its log compares
+		return false
 	case g.Applied() == compared:
-		return false // nothing has changed since the last comparison
+		return false
 	case g.Halted():
-		return false // this replica applies no entry, so it would note no digest
+		return false // it would note no digest
 	}
 	return len(g.servers().all()) > 1
 }
 
-// compare compares all replicas at a new log entry and halts those that have diverged. It returns the entry's
-// index. After an error the caller should try again later.
+// compare compares all replicas at a new log entry, whose index it returns, and halts those that have diverged. After an error
+// the caller should retry later.
 func (g *Group) compare(ctx context.Context) (uint64, error) {
-	// Make every replica note its digest at the same entry.
 	replicas := g.servers()
 	if _, err := g.proposeOwn(ctx, &shard.Checksum{}); err != nil {
 		if errors.Is(err, outcome.ErrNotLeader) {
@@ -94,13 +88,11 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 
-	// Notes keeps the digests that this replica has computed at recent Checksum entries.
 	own, ok := g.fsm.Notes.Newest()
 	if !ok {
 		return 0, errors.New("this replica has recorded no digest")
 	}
 
-	// Collect the digests, and halt the replicas that are wrong. judge takes the digest of a majority of the voters as the right one.
 	all := replicas.all()
 	digests := g.askDigests(ctx, own.Index, all)
 	digests[g.node.cfg.NodeID] = own.Digest
@@ -111,7 +103,6 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	return own.Index, g.haltDiverged(ctx, own.Index, decision, digests)
 }
 
-// missing returns the ids in all for which there is no digest.
 func missing(all []string, digests map[string]machine.Digest) (out []string) {
 	for _, id := range all {
 		if _, ok := digests[id]; !ok {
@@ -121,8 +112,7 @@ func missing(all []string, digests map[string]machine.Digest) (out []string) {
 	return out
 }
 
-// askDigests asks all other replicas for their digest at an entry. The result leaves out replicas that do not respond
-// or have no digest of that entry.
+// askDigests leaves out replicas that do not respond or have no digest of the entry.
 func (g *Group) askDigests(ctx context.Context, index uint64, all []string) map[string]machine.Digest {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -143,8 +133,6 @@ func (g *Group) askDigests(ctx context.Context, index uint64, all []string) map[
 	return out
 }
 
-// askDigest asks one replica for its digest at an entry, and retries while the replica is behind or unreachable. It returns false
-// if it gets no digest.
 func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine.Digest, bool) {
 	for round := range digestRounds {
 		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
@@ -165,7 +153,6 @@ func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine
 	return 0, false
 }
 
-// digestOf makes one call for a replica's digest at an entry.
 func (g *Group) digestOf(ctx context.Context, id string, index uint64) (response digestResponse, err error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -173,8 +160,7 @@ func (g *Group) digestOf(ctx context.Context, id string, index uint64) (response
 	return response, err
 }
 
-// haltDiverged halts the replicas that v lists as wrong: the replicas that differ from the majority or, if voters differ and there
-// is no majority, all that responded. If this replica is wrong it halts first, because its responses may be wrong from here on.
+// haltDiverged halts the replicas in v.wrong. If this replica is among them it halts first, because its responses may be wrong.
 func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, digests map[string]machine.Digest) error {
 	if len(v.wrong) == 0 {
 		return nil
@@ -192,7 +178,6 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, diges
 		g.halt(divergedError(index, digests[g.node.cfg.NodeID], majority))
 	}
 
-	// Tell the other diverged replicas, all at once.
 	errs := make([]error, len(v.wrong))
 	var wg sync.WaitGroup
 	for i, id := range v.wrong {
@@ -211,7 +196,6 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, diges
 	return errors.Join(errs...)
 }
 
-// tellDiverged tells another node that its replica has diverged. It makes up to tellRounds attempts.
 func (g *Group) tellDiverged(ctx context.Context, id string, q quarantineCall) (err error) {
 	for round := range tellRounds {
 		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
@@ -227,20 +211,17 @@ func (g *Group) tellDiverged(ctx context.Context, id string, q quarantineCall) (
 	return fmt.Errorf("node %q could not be told that it has diverged: %w", id, err)
 }
 
-// digestCall asks for a replica's digest at an entry.
 type digestCall struct {
 	Group int    `json:"group"`
 	Index uint64 `json:"index"`
 }
 
-// digestResponse answers a digestCall. Digest is valid only if Known is true. Applied is the last entry in the replica's state.
 type digestResponse struct {
 	Digest  machine.Digest `json:"digest"`
 	Known   bool           `json:"known"`
 	Applied uint64         `json:"applied"`
 }
 
-// quarantineCall tells a replica that its digest at an entry is not what the others have.
 type quarantineCall struct {
 	Group    int             `json:"group"`
 	Index    uint64          `json:"index"`
@@ -248,7 +229,6 @@ type quarantineCall struct {
 	Majority *machine.Digest `json:"majority,omitempty"` // nil: there is no majority
 }
 
-// serveDigest responds with this replica's digest at the requested entry.
 func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
@@ -263,8 +243,8 @@ func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, erro
 	return response, nil
 }
 
-// serveQuarantine halts this replica if another node says that it has diverged. It does not trust the caller: it halts only if its
-// own digest at that entry is the digest that the caller names, and differs from the majority's.
+// serveQuarantine does not trust the caller: it halts only if this replica's digest at the entry is the one that the caller
+// names, and differs from the majority's.
 func (n *Node) serveQuarantine(_ context.Context, from string, c quarantineCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {

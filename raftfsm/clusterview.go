@@ -10,15 +10,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file builds the cluster overview that operators see. One node asks every member for its status, and combines the responses
-// with the plan in the directory (group 0), which lists the members and the intended voters of each group.
-
 // ClusterView is the cluster as one node sees it, after it has asked all others.
 type ClusterView struct {
 	Cluster directory.ID128
 	Version uint32
-	Voters  int    // how many voters each group should have
-	SeenBy  string // id of the node that made this view
+	Voters  int // how many voters each group should have
+	SeenBy  string
 	Nodes   []NodeView
 	Groups  []GroupView
 	Problem string // a problem of the whole cluster, such as nodes of another cluster among its addresses; "" if there is none
@@ -34,10 +31,10 @@ type NodeView struct {
 	Zone        string
 	ReadReplica bool
 	Version     uint32
-	Leads       int       // how many groups it leads
-	Votes       int       // how many groups it votes in
+	Leads       int
+	Votes       int
 	Since       time.Time // when it joined
-	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable or has none.
+	// Certificate is nil if the node is unreachable or has none.
 	Certificate *Certificate
 	// Copied from NodeStatus; absent when the node is unreachable.
 	Warnings []string
@@ -58,13 +55,12 @@ type GroupView struct {
 	Lag     map[string]uint64
 	Selling bool // an event of the group is on sale
 	Quorum  bool // a majority of the voters follows the leader
-	// Panics maps the id of each node whose replica has halted because of a panic to that panic. It is nil if there is none.
+	// Panics has the panic of each replica that has halted at one, by node id. It is nil if there is none.
 	Panics map[string]*PanicStatus
 }
 
 // ClusterStatus asks every node for its status and returns the combined view.
 func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
-	// Read the members and the planned voters from the directory.
 	out := &ClusterView{SeenBy: n.cfg.NodeID}
 	var members []*directory.Member
 	var wanted [][]string
@@ -86,7 +82,6 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 		}
 	}
 
-	// Ask all members, and arrange their responses by node and by group.
 	statuses := n.askAll(ctx, members)
 	for _, m := range members {
 		out.Nodes = append(out.Nodes, viewNode(m, statuses[m.NodeID]))
@@ -106,8 +101,8 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	return out, nil
 }
 
-// fixedMembers returns the members for a node whose directory lists none. A node with a fixed list of voters returns those voters.
-// A node of a cluster, which has not received the directory yet, returns only itself.
+// fixedMembers returns the members when the directory lists none: the fixed list of voters, or only this node if it belongs to a
+// cluster and has not received the directory yet.
 func (n *Node) fixedMembers() (all []*directory.Member) {
 	ids := n.Group(directoryGroup).voterIDs()
 	if n.cfg.Cluster != nil || len(ids) == 0 {
@@ -121,7 +116,6 @@ func (n *Node) fixedMembers() (all []*directory.Member) {
 
 func sorted(s []string) []string { return slices.Sorted(slices.Values(s)) }
 
-// askAll returns the status of all reachable nodes, by id.
 func (n *Node) askAll(ctx context.Context, members []*directory.Member) map[string]*NodeStatus {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -142,7 +136,7 @@ func (n *Node) askAll(ctx context.Context, members []*directory.Member) map[stri
 	return out
 }
 
-// viewNode combines a member's record in the directory with its status, which is nil if the member did not respond.
+// viewNode takes a nil status for a member that did not respond.
 func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 	v := NodeView{
 		NodeID: m.NodeID, State: m.State.String(), Addr: m.Addr, API: m.API, Zone: m.Zone,
@@ -167,7 +161,7 @@ func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 	return v
 }
 
-// viewGroup combines what the nodes report about a group. If several claim to lead it, the highest term counts.
+// viewGroup trusts the highest term if several nodes claim to lead.
 func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 	group := GroupView{Group: g, Lag: map[string]uint64{}}
 	if id, replica := reportedLeader(statuses, g); replica != nil {
@@ -178,7 +172,6 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 		group.Commit = replica.Commit
 	}
 
-	// Go through the replicas for their lag and panics, and count the voters that follow the leader.
 	followers := 0
 	for id, status := range statuses {
 		if g >= len(status.Groups) {
@@ -200,7 +193,6 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 	return group
 }
 
-// countLeadsAndVotes fills in Leads and Votes of every node.
 func (v *ClusterView) countLeadsAndVotes() {
 	for g := range v.Groups {
 		for i := range v.Nodes {

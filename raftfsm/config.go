@@ -20,24 +20,17 @@ import (
 
 // Config configures a Node.
 type Config struct {
-	// The node and its storage.
-
-	// Dir is the node's data directory.
 	Dir string
-	// InMemory keeps everything in memory instead of in Dir: when the node closes, all is lost. It is for tests, including those
-	// in a bubble of testing/synctest, and only for a node without peers.
+	// InMemory keeps everything in memory instead of in Dir. It is for tests, including those under testing/synctest, and only
+	// for a node without peers.
 	InMemory bool
-	// Lock is the lock on Dir if the caller has already taken it with LockDir. The node releases it, even when it
-	// fails to open. With nil the node takes the lock itself.
+	// Lock is the lock on Dir from LockDir, or nil if the node should take it. The node releases it, even when it fails to open.
 	Lock *disk.DirLock
 	// NodeID is the node's permanent id. A node whose data was wiped comes back under another id.
 	NodeID string
-	// Groups is the number of shard groups, which hold the events. Group 0, with the cluster's metadata, is not counted.
-	Groups int
-	// LogStore is the kind of store for the logs.
+	// Groups is the number of shard groups. Group 0 is not counted.
+	Groups   int
 	LogStore store.Kind
-
-	// The other nodes.
 
 	// Voters are the ids of the nodes that vote, the same list on every node. It is used only when Dir is new, and
 	// only for nodes that never change; otherwise set Cluster. A single voter needs no listener.
@@ -49,19 +42,17 @@ type Config struct {
 	MustExist bool
 	// Listener accepts the connections of the other nodes; nil when there are none. The node closes it.
 	Listener net.Listener
-	// Resolve returns the present address of a node, for dialling.
+	// Resolve returns the present address of a node.
 	Resolve func(nodeID string) (addr string, err error)
 
-	// Callbacks that tell the application of changes.
-
-	// OnSeatsChanged is called after entries were applied, with the events of a group that they touched. nil events means
-	// all: a snapshot was installed. The group's state machine goroutine calls it, so it must not block.
+	// OnSeatsChanged is called with the events that applied entries touched, or with nil, meaning all, after a snapshot was
+	// installed. It runs on the state machine's goroutine and must not block.
 	OnSeatsChanged func(group int, events []uint32)
-	// OnSettingsChanged is called with the events of a group that were created, or whose settings have changed. nil events means that
-	// any event may have changed. Like OnSeatsChanged, it must not block.
+	// OnSettingsChanged is called with the events that were created or whose settings have changed, or with nil if any may have.
+	// It must not block.
 	OnSettingsChanged func(group int, events []uint32)
-	// OnEvicted is called regularly with all events of a group that were evicted from memory to disk. It must not block. If it is nil,
-	// OnSettingsChanged is called instead.
+	// OnEvicted is called regularly with all of a group's evicted events. It must not block. If it is nil, OnSettingsChanged is
+	// called instead.
 	OnEvicted func(group int, events []uint32)
 	// OnCheckoutsChanged is called when a group's checkouts or its feed may have changed: shard.State.ChangeCount has grown, or the
 	// whole state was replaced. It must not block.
@@ -69,8 +60,6 @@ type Config struct {
 	// OnSuspend, if not nil, is called when Ready begins to fail because another cluster takes precedence. From then on
 	// nothing may be served from memory.
 	OnSuspend func()
-
-	// Limits and collaborators.
 
 	// MaxPending limits the requests that wait in a group.
 	MaxPending int
@@ -86,8 +75,6 @@ type Config struct {
 	// Jobs times the background work; nil means real time.
 	Jobs *jobs.Scheduler
 
-	// Timing and housekeeping.
-
 	// Heartbeat is raft's HeartbeatTimeout and ElectionTimeout. 0 means 1 s, or 100 ms for a node that is alone.
 	// It must be equal on all nodes.
 	Heartbeat time.Duration
@@ -100,27 +87,26 @@ type Config struct {
 	// ChecksumEvery is how often the leader of a group compares its replicas, if anything was applied since. 0
 	// means 1 min; negative means never.
 	ChecksumEvery time.Duration
-	// CommitLimit is how long a leader may fail to commit anything before it hands over its leadership. If that fails, the node
+	// CommitLimit is how long a leader may fail to commit anything before it hands over leadership. If that fails, the node
 	// stops; the sole voter of a group first waits another half of CommitLimit. 0 means 20 s.
 	CommitLimit time.Duration
 	// DiskReserve is how many bytes should be free for the data directory. A node with less warns, and leads no group that
 	// another node can lead. 0 means 512 MiB, or a tenth of the file system if that is less. Negative means that nothing
 	// happens before a write fails.
 	DiskReserve int64
-	// ArchiveAfter is how long after the end of its sale an event stays in memory. Then it is read from disk when somebody
-	// asks for it. 0 means 30 days, negative means forever. If the sale has no end, it counts for each booking from its last change.
+	// ArchiveAfter is how long an event stays in memory after the end of its sale. If the sale has no end, it counts for each
+	// booking from its last change. 0 means 30 days, negative means forever.
 	ArchiveAfter time.Duration
 	// EraseWithin is how long personal data that was removed from a booking may stay in the node's files. 0 means 24 hours.
 	EraseWithin time.Duration
 	// spreadAfter is how long all nodes must have been up before the planner spreads leadership evenly. 0 means 30 s;
 	// tests set less.
 	spreadAfter time.Duration
-	// wrapLog, if not nil, lets tests inject faults into the log of each group.
-	wrapLog func(raft.LogStore) raft.LogStore
+	wrapLog     func(raft.LogStore) raft.LogStore
 	Tuning
 }
 
-// Tuning holds the settings that only tests change, so that a short run reaches what takes a real node hours. Its zero value is
+// Tuning holds the settings that only tests change, so that a short run reaches what takes a real node hours. The zero value is
 // for production.
 type Tuning struct {
 	// TrailingLogs is how many entries the log keeps behind a snapshot. SnapshotEntries is how many new entries cause a snapshot,
@@ -137,7 +123,6 @@ type Tuning struct {
 	OnApplied func(group int, index uint64, m machine.Machine)
 }
 
-// fill validates the configuration, and replaces zero values with their defaults.
 func (c *Config) fill() error {
 	if err := c.validate(); err != nil {
 		return err
@@ -149,7 +134,6 @@ func (c *Config) fill() error {
 	return nil
 }
 
-// validate returns an error if settings are missing or contradict each other.
 func (c *Config) validate() error {
 	hasDir := c.Dir != ""
 	hasDirOrPeers := hasDir || !c.isAlone()
@@ -172,7 +156,6 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// fillStorage supplies the default log store. It turns off the checks of free space for an in-memory node, which has no disk.
 func (c *Config) fillStorage() {
 	c.LogStore = cmp.Or(c.LogStore, store.WAL)
 	if c.InMemory {
@@ -181,7 +164,6 @@ func (c *Config) fillStorage() {
 	}
 }
 
-// fillCollaborators supplies the collaborators that the caller left out.
 func (c *Config) fillCollaborators() {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -201,7 +183,6 @@ func (c *Config) fillCollaborators() {
 	}
 }
 
-// fillLimits supplies the default limits and intervals.
 func (c *Config) fillLimits() {
 	c.MaxPending = cmp.Or(c.MaxPending, 1<<16)
 	c.ChecksumEvery = cmp.Or(c.ChecksumEvery, checksumEvery)
@@ -216,10 +197,9 @@ func (c *Config) fillLimits() {
 	}
 }
 
-// fillHeartbeat supplies the default heartbeat, which depends on where the other voters are.
 func (c *Config) fillHeartbeat() {
 	if c.SameProcess {
-		c.votesHeld = time.Nanosecond // as short as possible, because 0 would mean Heartbeat
+		c.votesHeld = time.Nanosecond // 0 would mean Heartbeat
 	}
 	if c.Heartbeat != 0 {
 		return

@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file decides which replicas of a group are wrong, given the digests (hashes) of their states at one log entry, which
-// checksum.go collects. A wrong replica is halted, so that it serves nothing, and then quarantined, so that it cannot start again.
-
-// The results of a comparison.
 const (
 	checksumEqual    = "equal"
 	checksumAlone    = "alone"     // no other replica has a digest to compare with
@@ -26,16 +22,14 @@ const (
 
 var checksumResults = []string{checksumEqual, checksumAlone, checksumDiverged, checksumSplit, checksumUnclear, checksumFailed}
 
-// verdict is the result of a comparison.
 type verdict struct {
 	result string
 	right  machine.Digest // the majority's digest, if result is checksumDiverged
 	wrong  []string       // ids of the replicas that must halt, sorted
 }
 
-// judge compares the digests of replicas at one entry. The correct digest is the one that a majority of all voters has,
-// counting voters that did not respond, because only a majority decides what is committed. When voters differ and there
-// is no such majority, all replicas that responded must halt.
+// judge takes as correct the digest of a majority of all voters, counting those that did not respond, because only a majority
+// decides what is committed. If voters differ and there is no such majority, all replicas that responded must halt.
 func judge(voters []string, digests map[string]machine.Digest) verdict {
 	everyone := slices.Sorted(maps.Keys(digests))
 	votes := make(map[machine.Digest]int)
@@ -51,7 +45,6 @@ func judge(voters []string, digests map[string]machine.Digest) verdict {
 		return verdict{result: checksumEqual}
 	}
 
-	// The digests differ. If one has a majority, every replica with another digest is wrong.
 	for digest, count := range votes {
 		if count > len(voters)/2 {
 			wrong := slices.DeleteFunc(everyone, func(id string) bool { return digests[id] == digest })
@@ -59,7 +52,6 @@ func judge(voters []string, digests map[string]machine.Digest) verdict {
 		}
 	}
 
-	// No digest has a majority. That is a reason to halt only if the voters differ among themselves.
 	if len(votes) < 2 {
 		return verdict{result: checksumUnclear}
 	}
@@ -74,7 +66,6 @@ func allEqual(digests map[string]machine.Digest) bool {
 	return len(seen) == 1
 }
 
-// divergedError returns the error that a diverged replica returns from then on.
 func divergedError(index uint64, own machine.Digest, majority *machine.Digest) error {
 	if majority == nil {
 		return fmt.Errorf("%w: %w: at entry %d this replica has digest %s, and no majority agrees on one", outcome.ErrHalted, outcome.ErrDiverged, index, own)
@@ -82,8 +73,8 @@ func divergedError(index uint64, own machine.Digest, majority *machine.Digest) e
 	return fmt.Errorf("%w: %w: at entry %d this replica has digest %s, the majority has %s", outcome.ErrHalted, outcome.ErrDiverged, index, own, *majority)
 }
 
-// halt stops this replica from serving clients and other replicas, at once. The node itself goes on. It returns false
-// if the replica had already halted.
+// halt stops this replica from serving clients and other replicas at once, while the node goes on. It returns false if the
+// replica had already halted.
 func (g *Group) halt(err error) bool {
 	if !g.fsm.HaltQuietly(err) {
 		return false

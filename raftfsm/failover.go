@@ -6,11 +6,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/failover"
 )
 
-// This file connects a node to package failover. When a group's leader dies or falls silent, a watcher on each follower notices,
-// polls the other nodes, and stands for election without waiting for Raft's timeout.
-
-// startFailover starts a failover.Watcher for each group, which replaces a lost leader sooner than Raft's timeouts would. It also
-// handles the polls of other nodes' watchers.
 func (n *Node) startFailover() {
 	watchers := make([]*failover.Watcher, len(n.groups))
 	for no, g := range n.groups {
@@ -25,7 +20,6 @@ func (n *Node) startFailover() {
 	}))
 }
 
-// newWatcher returns the failover.Watcher of this replica.
 func (g *Group) newWatcher() *failover.Watcher {
 	n := g.node
 	return &failover.Watcher{

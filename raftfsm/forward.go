@@ -20,9 +20,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file routes commands and read-index requests to a group's leader, and handles those that other nodes forward here. A read
-// index is a log index that the leader hands out: a replica that has applied it is fresh enough to serve a read.
-
 // Propose runs a request through a group's log: here if this node leads the group, and otherwise by one hop to the leader. With a
 // nil error, r.Result holds the state machine's decision, which may be a refusal. Errors come from consensus, such as ErrNotLeader
 // if the leader is unknown or no longer leads.
@@ -32,7 +29,6 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return g.Propose(ctx, r)
 	}
 
-	// This node does not lead. Refuse the request if it cannot be forwarded.
 	if p := g.Panic(); p != nil { // the leader has probably panicked too, and this replica could not read the result back
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
@@ -46,7 +42,6 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return nil
 	}
 
-	// If the command's event has been evicted to disk, have it loaded before the command reaches the log.
 	if event, ok := g.fsm.EvictedEventOf(r.Cmd); ok {
 		g.Preload(event) // this replica applies the command too
 		n.PreloadAtLeader(ctx, group, event)
@@ -57,7 +52,6 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 	return n.forwards.Propose(ctx, leader, group, r)
 }
 
-// forwardTraced forwards the command of a sampled call.
 func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *propose.Request) error {
 	_, span := n.cfg.Tracer.Start(ctx, "forward", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.leader", leader)))
 	err := n.forwards.ProposeTraced(ctx, leader, group, r, new(span.SpanContext()))
@@ -85,8 +79,8 @@ func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 	n.forwards.ProposeMany(leader, group, b, forward.Deadline(ctx))
 }
 
-// Floor returns the highest log index that another node has reported for a group, in a response to this node. Callers may already have
-// seen the result of that entry. So until the local replica has applied it, a local read could show them older state.
+// Floor returns the highest log index that another node has reported to this node for a group. Callers may have seen that entry's
+// result, so until the local replica has applied it, a local read could show them older state.
 func (n *Node) Floor(group int) uint64 { return n.forwards.Floor(group) }
 
 // ReadIndex returns an index of a group's log. A replica that has applied it shows everything that any replica has shown before the
@@ -107,24 +101,22 @@ func (n *Node) ReadIndex(ctx context.Context, group int, linearizable bool) (uin
 	return n.forwards.ReadIndex(ctx, leader, group, linearizable)
 }
 
-// readIndex computes the result of Node.ReadIndex on the group's leader.
 func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error) {
 	if err := g.fsm.HaltedErr(); err != nil {
 		return 0, err
 	}
 
-	// A read that is not linearizable needs no proof of leadership. The leader only has to know all that its predecessors committed.
+	// Without linearizability, the leader only has to know all that its predecessors committed.
 	if !linearizable && g.appliedInOwnTerm() {
 		return g.lastCommitted(), nil
 	}
 
-	// A leader that is certain that it still leads and has the newest state needs no further proof.
 	index := g.lastCommitted()
 	if g.Current() {
 		return index, nil
 	}
 
-	// Otherwise commit a no-op entry, which proves the leadership. Once it is applied, so is everything committed before it.
+	// A no-op entry proves the leadership. Once it is applied, so is everything committed before it.
 	r := propose.NewRequest()
 	r.Cmd = &shard.Tick{}
 	defer r.Free()
@@ -134,21 +126,19 @@ func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error
 	return g.Applied(), nil
 }
 
-// lastCommitted returns the index of the last command that this replica knows to be committed. Its own state may
-// not have that command yet, but other replicas may already have applied and shown it.
+// lastCommitted returns the index of the last command known to be committed. This replica may not have applied it yet, while
+// others have already shown it.
 func (g *Group) lastCommitted() uint64 {
 	// pending is 0 if every committed command is applied. It is read first, so that Applied covers a command applied in between.
 	pending := g.notApplied(g.raft.CommitIndex())
 	return max(pending, g.Applied())
 }
 
-// appliedInOwnTerm reports whether the leader has applied a command of its own term, and so everything committed in
-// earlier terms. A newly elected leader may be behind what its predecessor acknowledged. The entry that raft itself
-// adds at an election does not reach the state machine and does not count.
+// appliedInOwnTerm reports whether the leader has applied a command of its own term, and so everything that its predecessors
+// acknowledged. The entry that raft adds at an election does not reach the state machine and does not count.
 func (g *Group) appliedInOwnTerm() bool { return g.fsm.AppliedTerm() == g.Term() }
 
-// serveReadIndex responds to another node's ReadIndex. That node is about to wait for the entry, so its replica is told that the
-// entry is committed.
+// serveReadIndex also announces the commit, because the caller is about to wait for the entry.
 func (n *Node) serveReadIndex(ctx context.Context, from string, body []byte) ([]byte, error) {
 	group, linearizable, err := forward.ReadIndexRequest(body)
 	if err != nil {
@@ -170,7 +160,6 @@ func (n *Node) serveReadIndex(ctx context.Context, from string, body []byte) ([]
 // time for each group.
 const forwardHandlers = 1024
 
-// handleForwards registers the handlers for commands and read-index requests that other nodes forward.
 func (n *Node) handleForwards() {
 	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward(forward.ReadBatch))
 	n.calls.HandleMany(forward.CallTracedBatch, forwardHandlers, n.serveForward(forward.ReadTracedBatch))
@@ -178,8 +167,7 @@ func (n *Node) handleForwards() {
 	n.calls.HandleMany(callLoad, loadHandlers, jsonHandler(n.serveLoad))
 }
 
-// localLeader returns this node's replica of a group for a forwarded call. It fails if this replica does not lead,
-// because nothing is forwarded twice.
+// localLeader fails if this replica does not lead, because nothing is forwarded twice.
 func (n *Node) localLeader(group int) (*Group, error) {
 	if group >= n.Groups() {
 		return nil, fmt.Errorf("%w: group %d", peer.ErrUnknownGroup, group)
@@ -194,7 +182,6 @@ func (n *Node) localLeader(group int) (*Group, error) {
 	return g, nil
 }
 
-// serveForward returns a handler that proposes all commands of a batch together, and responds when all are decided.
 func (n *Node) serveForward(read func(body []byte) (*forward.Batch, error)) peer.Handler {
 	return func(ctx context.Context, _ string, body []byte) ([]byte, error) {
 		arrivedAt := time.Now()

@@ -33,82 +33,70 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file opens, reads and closes a Group, which is this node's replica of one Raft group. Group 0 is the directory, with the
-// cluster's metadata. The others are shard groups, which hold events and their seats. A Group connects hashicorp/raft to its
-// stores, its transport, its state machine (fsm), and the proposer that batches commands into log entries.
-
 const (
-	// trailingLogs is how many entries stay in the log behind a snapshot, so that a follower that was briefly away
-	// catches up from the log. It is generous, because installing a snapshot has bugs of its own (hashicorp/raft
-	// #697).
+	// trailingLogs lets a follower that was briefly away catch up from the log. It is generous, because installing a snapshot has
+	// bugs of its own (hashicorp/raft #697).
 	trailingLogs = 4096
-	// A snapshot is made when the log has grown by more than snapshotEntries or snapshotBytes. After a large snapshot,
-	// snapshotThreshold raises the number of entries.
+	// Growth of the log by either amount causes a snapshot. See also snapshotThreshold.
 	snapshotEntries = 16384
 	snapshotBytes   = 256 << 20
-	// snapshotInterval is how often raft compares the log with snapshotEntries, plus a random time of up to as much again.
+	// Raft checks snapshotEntries every snapshotInterval, plus a random time of up to as much again.
 	snapshotInterval = 30 * time.Second
 	// logCache is how many entries are kept in memory for followers that are nearly caught up.
 	logCache = 32
 
-	// A failed write of the group's time, or of a snapshot, is reported as a problem until the next write has a result. If no write
-	// follows, the report ends after these periods. The group's time is written every second, and raft retries a snapshot after 30 to 60
-	// s.
+	// A failed write is reported as a problem until the next write has a result, or at most for these periods. The group's time
+	// is written every second, and raft retries a snapshot after 30 to 60 s.
 	timeFailureStays     = 5 * time.Second
 	snapshotFailureStays = 5 * time.Minute
 )
 
 // Group is this node's replica of one group.
 type Group struct {
-	no      int // the group's number
+	no      int
 	node    *Node
 	opened  time.Time
 	metrics *groupMetrics
 
-	// These fields hold the replicated state and its time.
 	fsm      *machine.FSM
-	clock    *clock.Logical // the group's time, which continues across restarts
-	keeper   *clock.Keeper  // saves the group's time to disk; nil with Config.InMemory
-	recovery *recovery      // handles panics of the state machine; nil for the directory
-	skipping sync.Mutex     // held while an operator skips a command that has panicked
+	clock    *clock.Logical
+	keeper   *clock.Keeper // nil with Config.InMemory
+	recovery *recovery     // nil for the directory
+	skipping sync.Mutex    // held while an operator skips a command
 
-	// These fields are the storage. Each log wraps the one before it.
+	// Each log wraps the one before it.
 	stores            *store.Stores
-	sealedLog         *store.SealedLog  // verifies the checksum of each entry
-	watchedLog        *store.WatchedLog // detects a hung or failed disk
-	aheadLog          *store.AheadLog   // lets a leader replicate an entry during its own fsync
+	sealedLog         *store.SealedLog
+	watchedLog        *store.WatchedLog
+	aheadLog          *store.AheadLog
 	snapshots         raft.SnapshotStore
-	snapshotResult    atomic.Pointer[error] // the result of writing the last snapshot
-	installedUpTo     atomic.Uint64         // the last entry of the newest snapshot received from a leader
-	lastSnapshotCheck atomic.Int64          // the polling period in which WaitApplied last checked for a new snapshot
+	snapshotResult    atomic.Pointer[error]
+	installedUpTo     atomic.Uint64 // the last entry of the newest snapshot received from a leader
+	lastSnapshotCheck atomic.Int64
 
-	// These fields run consensus.
 	trans    *raftnet.Transport
 	raft     *raft.Raft
 	proposer *propose.Proposer
-	shutdown func() raft.Future // calls raft.Shutdown once and shares its future, because later futures would not wait
+	shutdown func() raft.Future // shares the first future, because later ones would not wait
 	abandon  chan struct{}      // closed by stop, to end every wait for a future of raft
 
-	// These fields describe the replica's progress and role.
-	ready       atomic.Bool   // it has applied everything that was committed when it started, and passBarrier has succeeded
-	pastBarrier atomic.Bool   // caches the success of CheckBarrier
-	inherited   uint32        // the number of the last checkout (payment for a hold) begun before ready was set
-	settled     atomic.Bool   // this replica leads, and the group's voters match the directory's plan
-	lag         atomic.Uint64 // committed entries that are not applied yet
+	ready       atomic.Bool // has applied all that was committed at its start, and passed the barrier
+	pastBarrier atomic.Bool // caches the success of CheckBarrier
+	inherited   uint32      // see Inherited
+	settled     atomic.Bool // this replica leads, and the group's voters match the directory's plan
+	lag         atomic.Uint64
 
-	// These fields belong to the housekeeping goroutine, maintain.
-	leadership    jobs.Leadership // starts and cancels the jobs that only a leader runs
-	wasLeader     bool            // whether the replica led at the last tick
+	// These fields belong to the goroutine of maintain.
+	leadership    jobs.Leadership
+	wasLeader     bool
 	leaderChanges leaderChanges
 
-	// These fields track the background work.
 	jobs   *jobs.Runner
 	ctx    context.Context // ends with stop
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 }
 
-// openGroup opens the stores, lets raft replay them, and starts the group's goroutines.
 func openGroup(n *Node, no int) (*Group, error) {
 	g := &Group{no: no, node: n, metrics: n.cfg.Metrics.group(no), opened: time.Now(), abandon: make(chan struct{})}
 	g.ctx, g.cancel = context.WithCancel(context.Background())
@@ -118,13 +106,11 @@ func openGroup(n *Node, no int) (*Group, error) {
 		return nil, fmt.Errorf("group %d: %w", no, err)
 	}
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
-		// A sole voter stands for election at once, without waiting for the timeout. If the timeout has already elected it, standing
-		// again begins a new term, which would interrupt the commands in flight. So this must happen before anything is proposed.
+		// A sole voter need not wait for the timeout. It must stand before anything is proposed: if the timeout has already
+		// elected it, the new term would interrupt the commands in flight.
 		g.trans.Stand()
 	}
 
-	// Start the background work. Only a shard group has timers, such as the expiry of holds.
-	// If the node fails, the replica withdraws from its group.
 	context.AfterFunc(n.faulted, g.withdraw)
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
 	if no != directoryGroup {
@@ -142,7 +128,6 @@ func openGroup(n *Node, no int) (*Group, error) {
 	return g, nil
 }
 
-// open builds the replica from the bottom up: stores, clock, state machine, transport, raft and proposer.
 func (g *Group) open(dir string) error {
 	cfg := &g.node.cfg
 	snaps, err := g.openStores(dir)
@@ -151,7 +136,6 @@ func (g *Group) open(dir string) error {
 	}
 	g.snapshots = snaps
 
-	// Wrap the log store in the layers that verify entries, watch the disk, and let replication overlap with fsync.
 	log := g.stores.Log
 	if cfg.wrapLog != nil {
 		log = cfg.wrapLog(log)
@@ -160,13 +144,13 @@ func (g *Group) open(dir string) error {
 		log = store.NewGapLog(log, files.Newest) // lets the log continue after a snapshot from the leader
 	}
 
-	// Both callbacks for faults stop the node: g.fail does only that, and g.fence first cuts off a replica whose data is corrupt.
+	// Both callbacks stop the node, but g.fence first cuts off the corrupt replica.
 	g.sealedLog = store.NewSealedLog(log, command.CheckEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
-	var running atomic.Pointer[raft.Raft] // nil until raft has started; for the callbacks that are created before it
+	var running atomic.Pointer[raft.Raft] // nil until raft has started
 	g.aheadLog = store.NewAheadLog(g.watchedLog, func() bool { return raftnet.LeadsOthers(running.Load()) })
 
-	// Check that no acknowledged entry is lost or corrupt, and resume the group's clock from its saved time.
+	// Check that no acknowledged entry is lost or corrupt, and resume the clock.
 	timePath := filepath.Join(dir, clock.FileName)
 	if cfg.InMemory {
 		g.clock = clock.NewLogical(cfg.Clock, 0)
@@ -180,7 +164,6 @@ func (g *Group) open(dir string) error {
 		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock))
 	}
 
-	// Create the state machine. It hands the results of this node's commands to the proposer, through results.
 	results := machine.NewResultTable(g.node.origin)
 	fsmConfig := g.fsmConfig(dir, results)
 	fsmConfig.Recovery, err = g.openRecovery(dir, snaps)
@@ -189,7 +172,6 @@ func (g *Group) open(dir string) error {
 	}
 	g.fsm = machine.NewFSM(fsmConfig)
 
-	// Create the transport that carries raft's messages to the other replicas.
 	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.failInstalls)
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: command.CheckEntry,
@@ -204,7 +186,7 @@ func (g *Group) open(dir string) error {
 		},
 	})
 
-	// Start raft. While this replica leads and its disk is healthy, the log may keep entries for followers that are catching up.
+	// A leader with a healthy disk may keep entries for followers that are catching up.
 	mayKeep := func() bool {
 		r := running.Load()
 		return r != nil && r.State() == raft.Leader && g.node.disk.Status().Problem == ""
@@ -218,10 +200,8 @@ func (g *Group) open(dir string) error {
 	g.fsm.RaiseApplied(g.snapshotIndex())
 	g.sealedLog.Started()
 
-	// Connect the replica to the process's vector clock (Config.Causes), by which a backup orders the entries of different groups.
 	g.followCauses()
 
-	// Start saving the group's time, and start accepting commands.
 	if !cfg.InMemory {
 		g.keeper = clock.NewKeeper(timePath, cfg.Clock, g.clock, g.raft.AppliedIndex, g.timeNotWritten)
 	}
@@ -232,7 +212,6 @@ func (g *Group) open(dir string) error {
 	return nil
 }
 
-// openStores opens the log, Raft's term and vote, and the snapshots.
 func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	cfg := &g.node.cfg
 	if cfg.InMemory {
@@ -253,7 +232,6 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	})
 }
 
-// fsmConfig returns the configuration of the state machine. The node's callbacks get the group's number as an extra argument.
 func (g *Group) fsmConfig(dir string, results *machine.ResultTable) machine.FSMConfig {
 	cfg := &g.node.cfg
 	fsmConfig := machine.FSMConfig{Group: g.no, Clock: g.clock, Results: results, Machine: g.newMachine(dir), OnHalt: g.fail, OnSnapshot: g.metrics.snapshot}
@@ -275,8 +253,7 @@ func (g *Group) fsmConfig(dir string, results *machine.ResultTable) machine.FSMC
 	return fsmConfig
 }
 
-// checkLength returns ErrDamaged if acknowledged entries are lost: those between the newest snapshot and the log, or those up to the
-// last entry known to be applied.
+// checkLength returns ErrDamaged if acknowledged entries are lost, between the newest snapshot and the log or at the log's end.
 func (g *Group) checkLength(timePath string) error {
 	first, firstErr := g.sealedLog.FirstIndex()
 	last, lastErr := g.sealedLog.LastIndex()
@@ -285,12 +262,11 @@ func (g *Group) checkLength(timePath string) error {
 		return err
 	}
 
-	// The log must continue where the newest snapshot ends.
 	if first > snapshot+1 {
 		return disk.Damaged(g.stores.LogPath, fmt.Errorf("the log begins at entry %d, but no snapshot goes beyond entry %d", first, snapshot))
 	}
 
-	// The time file records the last applied entry. The log or the snapshot must reach that far.
+	// The time file records the last applied entry.
 	timeFile, err := clock.ReadFile(timePath)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, disk.ErrDamaged) {
 		return nil // a power loss may tear the file, and the last applied entry is then unknown
@@ -304,7 +280,6 @@ func (g *Group) checkLength(timePath string) error {
 	return nil
 }
 
-// startRaft configures and starts raft. For a new group it first stores the initial list of voters.
 func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	cfg := &g.node.cfg
 	raftConfig := raft.DefaultConfig()
@@ -312,8 +287,7 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	raftConfig.ShutdownOnRemove = false // a removed node learns it from the directory
 	raftConfig.HeartbeatTimeout = cfg.Heartbeat
 	raftConfig.ElectionTimeout = cfg.Heartbeat
-	// A leader steps down when it has not heard from a majority for this long. Raft's default, half the heartbeat,
-	// passes too easily on a machine whose cores are all busy.
+	// Raft's default, half the heartbeat, makes a leader step down too easily when all cores are busy.
 	raftConfig.LeaderLeaseTimeout = cfg.Heartbeat
 	raftConfig.CommitTimeout = min(raftConfig.CommitTimeout, cfg.Heartbeat/10)
 	raftConfig.SnapshotThreshold = cfg.SnapshotEntries
@@ -338,7 +312,6 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	return nil
 }
 
-// bootstrapIfNew stores the initial list of voters, if the group has none yet and this node knows its first members.
 func (g *Group) bootstrapIfNew(raftConfig *raft.Config, stable raft.StableStore, snaps raft.SnapshotStore) error {
 	hasState, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
 	if err != nil {
@@ -346,10 +319,10 @@ func (g *Group) bootstrapIfNew(raftConfig *raft.Config, stable raft.StableStore,
 	}
 	initial := g.voters()
 	if len(initial.Servers) == 0 {
-		return nil // this node joined later, and the group's leader adds it
+		return nil
 	}
 
-	// Existing state normally means that the group was bootstrapped, but a crash may have interrupted that.
+	// A crash may have interrupted the bootstrap.
 	if hasState {
 		finished, err := g.wasBootstrapped(snaps)
 		if err != nil {
@@ -362,9 +335,8 @@ func (g *Group) bootstrapIfNew(raftConfig *raft.Config, stable raft.StableStore,
 	return raft.BootstrapCluster(raftConfig, g.aheadLog, stable, snaps, g.trans, initial)
 }
 
-// wasBootstrapped returns false if a crash ended raft.BootstrapCluster after it had stored term 1, and before it had
-// stored who votes: the term is 1, but there is no entry and no snapshot. It then removes the term, so that BootstrapCluster can be
-// called again. That is safe, because nobody votes in term 1.
+// wasBootstrapped returns false if a crash ended raft.BootstrapCluster after it had stored term 1 and before it had stored the
+// voters. It then removes the term, so that BootstrapCluster can run again. That is safe, because nobody votes in term 1.
 func (g *Group) wasBootstrapped(snaps raft.SnapshotStore) (bool, error) {
 	currentTerm := []byte(store.TermKey)
 	term, err := g.stores.Stable.GetUint64(currentTerm)
@@ -391,8 +363,7 @@ func asDamaged(err error) error {
 	return fmt.Errorf("%w: %w", disk.ErrDamaged, err)
 }
 
-// voters returns the configuration with which a new group begins. It is empty for a node that joined: the group's
-// leader adds that node.
+// voters returns the configuration of a new group. It is empty for a node that joined later, which the group's leader adds.
 func (g *Group) voters() (initial raft.Configuration) {
 	cfg := &g.node.cfg
 	if cfg.Cluster == nil {
@@ -417,7 +388,6 @@ func (g *Group) voters() (initial raft.Configuration) {
 	return initial
 }
 
-// raftLogger returns a logger for hashicorp's libraries. Its name is that of the group, followed by suffix.
 func (g *Group) raftLogger(suffix string) hclog.Logger {
 	return telemetry.RaftLogger(g.node.cfg.Logger, fmt.Sprintf("group.%d%s", g.no, suffix))
 }
@@ -433,8 +403,8 @@ func (g *Group) timeNotWritten(err error) {
 	}
 }
 
-// unlessDiskFull drops the error of the last write of time.json if the disk is full. The full disk has been
-// reported already, and the file written a moment ago is good enough.
+// unlessDiskFull drops the error of the last write of time.json on a full disk: that has been reported, and the previous file is
+// good enough.
 func unlessDiskFull(err error) error {
 	if disk.WhyFull(err) != "" {
 		return nil
@@ -483,7 +453,7 @@ func (g *Group) ProposeMany(b *propose.Batch) {
 // nothing was queued, and the caller can then use ProposeMany.
 func (g *Group) ProposeHolds(h *propose.Holds) bool { return g.proposer.ProposeHolds(h) }
 
-// FailHolds fails all requests of b with err. It is for claims that were queued with ProposeHolds, and have failed there with err.
+// FailHolds fails all requests of b with err, for claims that have failed with err after ProposeHolds.
 func (g *Group) FailHolds(b *propose.Batch, err error) {
 	b.Failed = g.node.cfg.Metrics.forwards.CountUnknown
 	b.Fail(b.Requests, err)
@@ -524,8 +494,7 @@ func (g *Group) AuditOutbox() (outbox audit.Outbox, err error) {
 	return outbox, err
 }
 
-// HasRevocation reports whether this replica of a shard group has applied the revocation in the command c, such as that of an API key.
-// It returns false if the replica has halted.
+// HasRevocation reports whether this replica of a shard group has applied the revocation c. It returns false if the replica has halted.
 func (g *Group) HasRevocation(c command.Command) (has bool) {
 	_ = g.fsm.View(func(m machine.Machine) { has = m.(*machine.Seats).HasRevocation(c) })
 	return has
@@ -556,7 +525,7 @@ func (g *Group) Snapshot() error {
 	return err
 }
 
-// close must be called after stop. It waits for the group's goroutines, and closes the stores.
+// close must be called after stop.
 func (g *Group) close() error {
 	g.node.cfg.Metrics.replicas.remove(g)
 	err := g.shutdown().Error()

@@ -13,15 +13,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file has the health checks between the nodes of a cluster. Every second a node calls all others, to learn whether they are
-// reachable, when their certificates expire, and which groups they lead. A healthWatcher logs the changes.
-
 const (
 	healthEvery   = time.Second
-	healthTimeout = 2 * time.Second // limits one round of health checks
+	healthTimeout = 2 * time.Second
 )
 
-// watchNodes checks the health of all nodes every healthEvery, stores the result for ClusterHealth, and logs changes.
 func (n *Node) watchNodes() {
 	w := newHealthWatcher(n.cfg.Logger)
 	started := time.Now()
@@ -38,8 +34,7 @@ func (n *Node) watchNodes() {
 	}
 }
 
-// serveHealth handles another node's health check. It tells a removed caller that it was removed, because the caller's own replica
-// of the directory may never get that entry.
+// serveHealth tells a removed caller so, because the caller's replica of the directory may never get that entry.
 func (n *Node) serveHealth(_ context.Context, from string, _ []byte) ([]byte, error) {
 	if m := n.member(from); m != nil && m.State == directory.MemberRemoved {
 		return nil, directory.ErrNodeRemoved
@@ -47,7 +42,6 @@ func (n *Node) serveHealth(_ context.Context, from string, _ []byte) ([]byte, er
 	return json.Marshal(healthReport{Certificate: n.certificate(), Leads: n.ledGroups()})
 }
 
-// ledGroups returns the groups that this node leads.
 func (n *Node) ledGroups() (groups []int) {
 	for _, g := range n.groups {
 		if g.IsLeader() {
@@ -57,10 +51,9 @@ func (n *Node) ledGroups() (groups []int) {
 	return groups
 }
 
-// clusterHealth is what a node knows of its cluster's nodes. It is safe for concurrent use.
 type clusterHealth struct {
 	mu  sync.Mutex
-	all []NodeHealth // by id, this node included
+	all []NodeHealth
 }
 
 // ClusterHealth returns the health of all nodes of the cluster as this node last saw it, itself included, sorted by id. It
@@ -76,8 +69,8 @@ func (n *Node) ClusterHealth() []NodeHealth {
 	return all
 }
 
-// askHealth checks the health of all members in parallel, and returns the responses by node id, including this node's own. It also
-// calls peers that the directory does not list, but only to learn whether this node has been removed.
+// askHealth returns the responses of all members, including this node. It calls peers that the directory does not list only to
+// learn whether this node has been removed.
 func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
@@ -92,7 +85,7 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 		wg.Go(func() {
 			var response healthResponse
 			response.Err = n.ask(ctx, id, callHealth, nil, &response.Report)
-			if errors.Is(response.Err, directory.ErrNodeRemoved) { // the peer has refused the call or the connection
+			if errors.Is(response.Err, directory.ErrNodeRemoved) {
 				n.stopRemoved()
 			}
 			if !slices.Contains(members, id) {
@@ -110,12 +103,11 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 	return out
 }
 
-// leaderlessAfter is how long a group may be without a leader before it is reported. It is longer than any
-// election.
+// leaderlessAfter is longer than any election.
 const leaderlessAfter = 10 * time.Second
 
-// leaderless returns the groups that this node does not lead, and in which it has heard from no leader for leaderlessAfter. The
-// time before started, when the node began to serve its peers, does not count: opening the groups can take longer.
+// leaderless returns the groups in which this node has heard from no leader for leaderlessAfter. Time before started does not
+// count, because opening the groups can take longer than that.
 func (n *Node) leaderless(started, now time.Time) (groups []int) {
 	if now.Sub(started) <= leaderlessAfter {
 		return nil
@@ -128,7 +120,6 @@ func (n *Node) leaderless(started, now time.Time) (groups []int) {
 	return groups
 }
 
-// certificate returns the certificate that this node shows to others; nil without TLS.
 func (n *Node) certificate() *Certificate {
 	if n.port == nil || n.port.Security() == nil {
 		return nil

@@ -9,52 +9,44 @@ import (
 	"time"
 )
 
-// This file tracks the other nodes of a cluster: whether they are reachable, and when their certificates expire. A
-// healthWatcher logs each change once.
-
 const (
 	// confirmRounds is how many rounds in a row must agree before something is logged. A machine that slept, or has
 	// just started, reaches no other node at first.
 	confirmRounds = 3
-	// remindAfter is how long the watcher waits before it logs the same certificates again.
-	remindAfter = 24 * time.Hour
+	remindAfter   = 24 * time.Hour
 )
 
 // NodeHealth is the health of a node of the cluster, as this node sees it.
 type NodeHealth struct {
 	NodeID  string    `json:"node_id"`
-	Answers bool      `json:"answers"`           // whether the node is reachable
+	Answers bool      `json:"answers"`
 	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
 	Problem string    `json:"problem,omitempty"` // why it is unreachable
-	// Certificate is what the node last reported about its own certificate; nil if it has none.
+	// Certificate is as the node last reported it, or nil if it has none.
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
-// healthReport is a node's response to a health check.
 type healthReport struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
-	Leads       []int        `json:"leads,omitempty"` // the groups that the node leads
+	Leads       []int        `json:"leads,omitempty"`
 }
 
-// healthResponse is the result of a health check.
 type healthResponse struct {
 	Report healthReport
 	Err    error // non-nil if the node is unreachable
 }
 
-// healthWatcher logs changes in the health of the cluster: each one once, and not once for each group and connection.
-// Only one goroutine may use it.
+// healthWatcher logs each change in the cluster's health once, not once for each group and connection. Only one goroutine may use it.
 type healthWatcher struct {
 	log              *slog.Logger
-	rounds           int                         // how many rounds of health checks have been recorded
-	nodes            map[string]*watchedNode     // by node id
+	rounds           int
+	nodes            map[string]*watchedNode
 	leaderlessRounds int                         // rounds in a row in which some group had no leader
 	lossLogged       bool                        // the loss of a leader has been logged, and its return has not
 	certStates       map[string]CertificateState // of expiring certificates in the last round, by owner
-	certsLoggedAt    time.Time                   // when expiring certificates were last logged
+	certsLoggedAt    time.Time
 }
 
-// watchedNode is what the healthWatcher remembers of one node.
 type watchedNode struct {
 	NodeHealth
 	missed int // rounds in a row without a response
@@ -64,18 +56,15 @@ func newHealthWatcher(log *slog.Logger) *healthWatcher {
 	return &healthWatcher{log: log, nodes: map[string]*watchedNode{}}
 }
 
-// Update takes the results of one round, in which all nodes were asked, and the groups whose leader this node does not know. It
-// returns the health of all nodes, sorted by id.
+// Update records one round, in which all nodes were asked, and returns their health sorted by id.
 func (w *healthWatcher) Update(now time.Time, responses map[string]healthResponse, leaderless []int) []NodeHealth {
 	var all []NodeHealth
 
-	// Forget the nodes that are no longer in the cluster.
 	maps.DeleteFunc(w.nodes, func(id string, _ *watchedNode) bool {
 		_, asked := responses[id]
 		return !asked
 	})
 
-	// Record each response.
 	w.rounds++
 	for _, id := range slices.Sorted(maps.Keys(responses)) {
 		n := w.nodes[id]
@@ -87,8 +76,7 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 		all = append(all, n.NodeHealth)
 	}
 
-	// While this node's replica installs a snapshot, it hears from no leader even if there is one. So do not count a group as leaderless
-	// if any node says that it leads the group.
+	// A replica that installs a snapshot hears from no leader even if there is one, so believe any node that says it leads.
 	for _, response := range responses {
 		isLedByNode := func(group int) bool { return slices.Contains(response.Report.Leads, group) }
 		leaderless = slices.DeleteFunc(slices.Clone(leaderless), isLedByNode)
@@ -101,8 +89,8 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 	return all
 }
 
-// isConfirmed reports whether every node either responds or has been silent for confirmRounds. It returns false in the first rounds
-// after a start, which may reach only some of the nodes.
+// isConfirmed reports whether every node either responds or has been silent for confirmRounds. It is false in the first rounds,
+// which may reach only some nodes.
 func (w *healthWatcher) isConfirmed() bool {
 	for _, n := range w.nodes {
 		if n.missed > 0 && n.missed < confirmRounds {
@@ -112,7 +100,6 @@ func (w *healthWatcher) isConfirmed() bool {
 	return w.rounds >= confirmRounds
 }
 
-// updateNode records one node's response, and logs when the node becomes unreachable or reachable again.
 func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, response healthResponse) {
 	if response.Err != nil {
 		n.missed++
@@ -134,11 +121,9 @@ func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, response healt
 	n.Certificate = response.Report.Certificate
 }
 
-// stamp formats a time for a log attribute. The node's logger suppresses repeated messages (telemetry.Throttle). With a time among its
-// attributes, each occurrence counts as a new fault, and is logged.
+// stamp formats a time for a log attribute, which keeps telemetry.Throttle from suppressing a new occurrence as a repeat.
 func stamp(now time.Time) string { return now.UTC().Format(time.RFC3339) }
 
-// logLeaderless logs when groups have lost their leader, and when all have one again.
 func (w *healthWatcher) logLeaderless(now time.Time, leaderless []int) {
 	w.leaderlessRounds++
 	if len(leaderless) == 0 {
@@ -154,13 +139,10 @@ func (w *healthWatcher) logLeaderless(now time.Time, leaderless []int) {
 	}
 }
 
-// certificateSeverity orders the states of a certificate.
 var certificateSeverity = map[CertificateState]int{CertificateGood: 0, CertificateSoon: 1, CertificateNow: 2, CertificateExpired: 3}
 
-// logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
-// remindAfter.
+// logCertificates logs at once when a certificate becomes more urgent, and otherwise every remindAfter.
 func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
-	// Collect the certificates and CAs that need renewal, and note whether any has become more urgent since the last round.
 	certStates := map[string]CertificateState{}
 	worst := CertificateGood
 	worsened := false
@@ -189,7 +171,6 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 	}
 	w.certsLoggedAt = now
 
-	// Log the whole list once, at the level of its most urgent certificate.
 	log := w.log.With("ends", strings.Join(list, ", "))
 	switch worst {
 	case CertificateSoon:
@@ -201,13 +182,11 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 	}
 }
 
-// certificateExpiry is the end of a node's certificate, or of its CA.
 type certificateExpiry struct {
-	owner string // names the node or the CA, for the log
+	owner string
 	end   time.Time
 }
 
-// expiriesOf lists when the certificates of the nodes, and their CAs, expire.
 func expiriesOf(nodes []NodeHealth) (all []certificateExpiry) {
 	for _, n := range nodes {
 		if c := n.Certificate; c != nil {

@@ -17,18 +17,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file decides who leads a group outside of ordinary elections: it transfers leadership to another node, and starts the first
-// elections of nodes that share a process. The leader lease is the time in which a leader may answer from memory, because the
-// voters have promised not to elect another.
-
-// transferCall asks a group's leader to transfer its leadership to the node To.
 type transferCall struct {
 	Group int
 	To    string
 }
 
-// Transfer moves the leadership of a group to another node. to is that node's id; if it is "", any voter that is up to date may take
-// over. Transfer may be called on any node.
+// Transfer moves the leadership of a group to the node to or, if to is "", to any voter that is up to date. It may be called on
+// any node.
 func (n *Node) Transfer(ctx context.Context, group int, to string) error {
 	g, err := n.groupByNumber(group)
 	if err != nil {
@@ -52,8 +47,7 @@ func (n *Node) serveTransfer(ctx context.Context, _ string, t transferCall) (any
 	return nil, g.transfer(ctx, t.To)
 }
 
-// transfer hands over this replica's leadership. to is the successor's id, or "" for any voter that is up to date. It returns within
-// four heartbeat timeouts, even if raft is blocked.
+// transfer is Transfer on the leader. It returns within four heartbeat timeouts, even if raft is blocked.
 func (g *Group) transfer(ctx context.Context, to string) error {
 	if !g.IsLeader() {
 		return fmt.Errorf("group %d: %w", g.no, outcome.ErrNotLeader)
@@ -73,7 +67,7 @@ func (g *Group) transfer(ctx context.Context, to string) error {
 	return nil
 }
 
-// findSuccessor returns the first other voter that can take over at once; if onlyNode is set, it considers no other. Writes go on
+// findSuccessor returns the first other voter that can take over at once, considering only onlyNode if that is set. Writes go on
 // meanwhile, whereas raft would refuse them while it waits for a target that is silent or behind.
 func (g *Group) findSuccessor(ctx context.Context, onlyNode string) (string, error) {
 	voters := slices.DeleteFunc(g.voterIDs(), func(id string) bool {
@@ -84,10 +78,9 @@ func (g *Group) findSuccessor(ctx context.Context, onlyNode string) (string, err
 		return "", errors.New("there is no such voter")
 	}
 
-	// Wait for all candidates at once, and take the first that is ready.
 	ctx, cancel := context.WithTimeout(ctx, g.node.cfg.Heartbeat)
 	defer cancel()
-	found := make(chan string, len(voters)) // receives each voter's id, or "" if that voter cannot take over
+	found := make(chan string, len(voters)) // "" for a voter that cannot take over
 	for _, id := range voters {
 		go func() {
 			if !g.awaitFollower(ctx, id) {
@@ -108,7 +101,6 @@ func (g *Group) findSuccessor(ctx context.Context, onlyNode string) (string, err
 	return "", fmt.Errorf("%w: it does not respond, or is not up to date", outcome.ErrNoQuorum)
 }
 
-// followerPoll is how often awaitFollower asks for the status.
 const followerPoll = 20 * time.Millisecond
 
 // awaitFollower waits until a node has caught up with this leader, and its raft has just handled a message. It returns false
@@ -133,17 +125,17 @@ func (g *Group) awaitFollower(ctx context.Context, id string) bool {
 	return false
 }
 
-// handOver lets raft transfer the leadership. It first suspends the leader lease, with SuspendEvidence: in a transfer, the new leader
-// and its voters do not wait for the timeout on which the lease relies.
+// handOver suspends the leader lease, because in a transfer the new leader and its voters do not wait for the timeout on which
+// the lease relies.
 func (g *Group) handOver(to string) error {
 	done := make(chan error, 1)
-	go func() { // this goroutine may be left behind, because raft never responds if it is blocked
+	go func() { // may be left behind, because a blocked raft never responds
 		resumeLease := g.proposer.SuspendEvidence()
 		transfer := g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
 		err := future.Until(transfer, g.abandon).Error()
 		resumeLease()
 		if err != nil {
-			// After a failed transfer, raft refuses all writes until it has called the target again. End the backoff for that node.
+			// After a failed transfer, raft refuses all writes until it has called the target again.
 			g.trans.RetryNow(raft.ServerID(to))
 		}
 		done <- err
@@ -161,8 +153,7 @@ func (g *Group) handOver(to string) error {
 	}
 }
 
-// transferAllLeads hands over the groups that this node leads before the node closes, so that nobody waits for an
-// election timeout.
+// transferAllLeads runs before the node closes, so that nobody waits for an election timeout.
 func (n *Node) transferAllLeads() error {
 	if n.cfg.Cluster == nil {
 		return nil
@@ -183,13 +174,11 @@ func (n *Node) transferAllLeads() error {
 	return errors.Join(failed...)
 }
 
-// sameProcessHeartbeat is how long nodes of one process may stall, with their machine or disk, before an
-// election starts. An election would not help, because they all stall.
+// sameProcessHeartbeat is long because nodes of one process stall together, so an election would not help.
 const sameProcessHeartbeat = 3 * time.Second
 
-// ElectLeaders makes one of the nodes, which were opened with Config.SameProcess, start an election in each group at once,
-// so that nobody waits for the first timeout. It chooses the node with the most advanced log, because voters
-// reject any other. If that fails, the timeout starts an election.
+// ElectLeaders starts an election in each group of nodes opened with Config.SameProcess, so that nobody waits for the first
+// timeout, which remains the fallback. The node with the most advanced log stands, because voters reject any other.
 func ElectLeaders(nodes []*Node) {
 	var wg sync.WaitGroup
 	for group := range nodes[0].Groups() {
@@ -203,14 +192,12 @@ func ElectLeaders(nodes []*Node) {
 			}
 		}
 
-		// Another node asks the chosen one to stand for election.
 		from := nodes[(best+1)%len(nodes)].Group(group)
 		wg.Go(func() { from.trans.AskToStand(raft.ServerAddress(nodes[best].ID())) })
 	}
 	wg.Wait()
 }
 
-// logIsNewerThan reports whether this replica's log is more advanced than the other's, by the rule that voters use.
 func (g *Group) logIsNewerThan(other *Group) bool {
 	return raftnet.LastEntry(g.raft).Compare(raftnet.LastEntry(other.raft)) > 0
 }

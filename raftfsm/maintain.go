@@ -13,43 +13,35 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
-// This file has the two housekeeping goroutines of a replica. maintain reacts to changes of leader and takes snapshots.
-// watchCommits is a watchdog for a leader that has stopped committing entries.
-
 const (
-	// maintainEvery is the interval of the housekeeping, and the backoff after a failed attempt to become ready.
+	// maintainEvery is also the backoff after a failed attempt to become ready.
 	maintainEvery = 250 * time.Millisecond
-	// snapshotRetry is the backoff after a failed snapshot.
 	snapshotRetry = 30 * time.Second
 
-	// Large snapshots are taken less often. Up to a size of snapshotUnit, a snapshot is taken every snapshotEntries entries. After a
-	// snapshot of twice that size, twice as many entries must follow, and so on up to maxSnapshotPace times as many. So about a kilobyte
-	// of snapshot is written per entry, and a starting node replays at most 262,144 entries, or snapshotBytes of log.
+	// The number of entries between snapshots is snapshotEntries for each snapshotUnit of the last snapshot's size, up to
+	// maxSnapshotPace times. So about a kilobyte of snapshot is written per entry, and a starting node replays at most 262,144
+	// entries, or snapshotBytes of log.
 	snapshotUnit    = 16 << 20
 	maxSnapshotPace = 16
-	// paceEvery is how often that number is recomputed. It is shorter than snapshotInterval.
+	// paceEvery is shorter than snapshotInterval.
 	paceEvery = 10 * time.Second
 )
 
-// maintain follows the replica's state, at each change of leader and every maintainEvery. It makes the replica ready,
-// starts and cancels the leader's jobs, and takes a snapshot when the log has grown.
 func (g *Group) maintain() {
 	roleChanged := g.observeRole()
-	defer g.leadership.Set(0) // term 0 means that the replica does not lead, and cancels the leader's jobs
+	defer g.leadership.Set(0) // cancels the leader's jobs
 
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
 	pacedAt := time.Now()
 	var work slowWork
 	for {
-		// React to what may have changed.
 		g.followLeader()
-		g.followInstall() // a snapshot from the leader may have been installed
+		g.followInstall()
 
 		g.catchUpIfNeeded(&work)
 		g.snapshotIfNeeded(&work)
 
-		// Sleep until background work ends, the leader changes, or the next tick.
 		select {
 		case <-g.ctx.Done():
 			return
@@ -75,7 +67,6 @@ func (g *Group) maintain() {
 	}
 }
 
-// observeRole returns a channel on which raft reports each change of the leader, and of this replica's role.
 func (g *Group) observeRole() <-chan raft.Observation {
 	const blocking = false
 	changed := make(chan raft.Observation, 1)
@@ -89,27 +80,24 @@ func (g *Group) observeRole() <-chan raft.Observation {
 	return changed
 }
 
-// slowWork tracks the two tasks that maintain runs in the background: catching up with the leader, and taking a snapshot.
 type slowWork struct {
-	catchUpDone      <-chan error // delivers the result of catching up; nil while no attempt runs
-	catchUpJustEnded bool         // an attempt ended in the previous round of maintain
-	snapshotDone     <-chan error // delivers the result of the snapshot; nil while none is being taken
-	nextSnapshotAt   time.Time    // the earliest time of the next snapshot
+	catchUpDone      <-chan error // nil while no attempt runs
+	catchUpJustEnded bool
+	snapshotDone     <-chan error // nil while no snapshot is being taken
+	nextSnapshotAt   time.Time
 }
 
-// catchUpIfNeeded makes a replica that is not ready yet begin to wait for everything that its leader has committed.
 func (g *Group) catchUpIfNeeded(work *slowWork) {
 	switch {
 	case work.catchUpJustEnded:
 		work.catchUpJustEnded = false // leave out one round, as a backoff
-	case g.ready.Load(): // the replica has caught up
-	case work.catchUpDone != nil: // an attempt is running
+	case g.ready.Load():
+	case work.catchUpDone != nil:
 	case g.Leader() != "":
 		work.catchUpDone = g.inBackground(g.catchUp)
 	}
 }
 
-// catchUp takes the steps after which the replica is ready.
 func (g *Group) catchUp() error {
 	if err := g.awaitCommitted(); err != nil {
 		return err
@@ -117,7 +105,6 @@ func (g *Group) catchUp() error {
 	return g.passBarrier()
 }
 
-// snapshotIfNeeded begins a snapshot if the log has grown by more than snapshotBytes.
 func (g *Group) snapshotIfNeeded(work *slowWork) {
 	if work.snapshotDone != nil {
 		return
@@ -127,12 +114,11 @@ func (g *Group) snapshotIfNeeded(work *slowWork) {
 	}
 }
 
-// paceSnapshots makes snapshots rarer as they become larger. This does not delay the purge of erased personal data, which takes
-// its own snapshot.
+// paceSnapshots makes snapshots rarer as they grow. The purge of erased personal data takes its own snapshot, so it is not delayed.
 func (g *Group) paceSnapshots() {
 	snapshots, err := g.snapshots.List()
 	if err != nil || len(snapshots) == 0 {
-		return // after an error the pace stays as it is
+		return
 	}
 	c := g.raft.ReloadableConfig()
 	if threshold := snapshotThreshold(g.node.cfg.SnapshotEntries, snapshots[0].Size); threshold != c.SnapshotThreshold {
@@ -141,19 +127,16 @@ func (g *Group) paceSnapshots() {
 	}
 }
 
-// snapshotThreshold returns how many entries must follow a snapshot of size bytes before the next snapshot is taken.
 func snapshotThreshold(least uint64, size int64) uint64 {
 	return least * uint64(min(max(size/snapshotUnit, 1), maxSnapshotPace))
 }
 
-// inBackground calls f on a goroutine that close waits for, and returns a channel for its result.
 func (g *Group) inBackground(f func() error) <-chan error {
 	result := make(chan error, 1)
 	g.wg.Go(func() { result <- f() })
 	return result
 }
 
-// followLeader updates what depends on which node leads.
 func (g *Group) followLeader() {
 	if g.ready.Load() {
 		g.leadership.Set(g.leaderTerm())
@@ -165,7 +148,7 @@ func (g *Group) followLeader() {
 	}
 	g.updateLag()
 
-	// The proposer, which batches commands into entries, needs the round-trip time to tell whether the network is its bottleneck.
+	// The proposer needs the round-trip time to tell whether the network is its bottleneck.
 	g.proposer.SetNetworkDelay(g.trans.NetworkDelay(raftnet.Voters(g.raft)))
 }
 
@@ -190,23 +173,18 @@ func (g *Group) updateLeaderMetric(leads bool) {
 	}
 }
 
-// snapshotIndex returns the last entry of the newest snapshot that this replica made or restored, 0 if there is
-// none.
+// snapshotIndex returns the last entry of the newest snapshot made or restored, or 0.
 func (g *Group) snapshotIndex() uint64 {
 	index, _ := strconv.ParseUint(g.raft.Stats()["last_snapshot_index"], 10, 64) // raft has formatted it
 	return index
 }
 
 const (
-	// commitLimit is how long a leader may fail to commit anything. It is longer than the limit for a slow disk,
-	// and than any election.
-	commitLimit = 20 * time.Second
-	// commitChecks is how many times the watchdog checks within its limit.
+	// commitLimit is longer than the limit for a slow disk, and than any election.
+	commitLimit  = 20 * time.Second
 	commitChecks = 20
 )
 
-// watchCommits runs the watchdog for a leader that commits nothing. The watchdog first tries to hand over the
-// leadership, and then stops the node.
 func (g *Group) watchCommits() {
 	limit := g.node.cfg.CommitLimit
 	watchdog := propose.Watchdog{Limit: limit, Step: limit / commitChecks}

@@ -36,13 +36,11 @@ type ClusterConfig struct {
 
 const (
 	registerEvery = 2 * time.Second
-	// replaceAfter is the default of ReplaceAfter: long enough for a machine to reboot.
+	// replaceAfter is long enough for a machine to reboot.
 	replaceAfter = 10 * time.Minute
 )
 
-// startMembership starts what a node of a cluster does besides running its groups.
 func (n *Node) startMembership() {
-	// Answer the other nodes, and the nodes that want to join.
 	n.loadAddresses()
 	n.mux.SetAllow(n.allow)
 	n.calls.Handle(callPause, membersOnly, jsonHandler(n.servePause))
@@ -51,8 +49,6 @@ func (n *Node) startMembership() {
 	n.calls.Handle(callHealth, membersOnly, n.serveHealth)
 	n.port.SetCluster(n.cfg.Cluster.Joined)
 
-	// Start the background work: check the nodes' health, keep this node's entry current, look for moved nodes and other clusters,
-	// and adjust the groups' voters. The directory's leader also plans those voters.
 	n.wg.Go(n.watchNodes)
 	n.wg.Go(n.register)
 	n.wg.Go(n.warnAtBarrier)
@@ -62,7 +58,7 @@ func (n *Node) startMembership() {
 	n.jobs.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
 }
 
-// member returns a node's entry in this replica of the directory; nil if there is none, or the replica has halted.
+// member returns nil if this replica of the directory has no such node, or has halted.
 func (n *Node) member(id string) (m *directory.Member) {
 	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { m = d.Member(id) })
 	return m
@@ -80,7 +76,7 @@ func (n *Node) MemberIDs() (ids []string) {
 	return ids
 }
 
-// catchUpDirectory waits until this replica of the directory has everything that was committed before the call.
+// catchUpDirectory waits for everything that was committed before the call.
 func (n *Node) catchUpDirectory(ctx context.Context) error {
 	const linearizable = true
 	index, err := n.ReadIndex(ctx, directoryGroup, linearizable)
@@ -90,8 +86,7 @@ func (n *Node) catchUpDirectory(ctx context.Context) error {
 	return n.Group(directoryGroup).WaitApplied(ctx, index)
 }
 
-// allow refuses connections of removed nodes, and of nodes whose data directory is not the one registered for their id.
-// incarnation identifies the caller's data directory.
+// allow refuses removed nodes, and nodes whose data directory (incarnation) is not the one registered for their id.
 func (n *Node) allow(node string, incarnation [16]byte) error {
 	switch m := n.member(node); {
 	case m == nil: // the node knows the cluster's id, so another node has admitted it
@@ -103,7 +98,6 @@ func (n *Node) allow(node string, incarnation [16]byte) error {
 	return nil
 }
 
-// addMember adds a node that asks to join to the directory.
 func (n *Node) addMember(ctx context.Context, m directory.Member) (bootstrap.Joined, error) {
 	if err := n.putMember(ctx, m); err != nil {
 		return bootstrap.Joined{}, err
@@ -121,7 +115,6 @@ func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
 	return n.proposeIdempotent(ctx, directoryGroup, c)
 }
 
-// proposeIdempotent is ProposeDirectory for any group.
 func (n *Node) proposeIdempotent(ctx context.Context, group int, c command.Command) error {
 	for {
 		r := propose.NewRequest()
@@ -141,8 +134,7 @@ func (n *Node) proposeIdempotent(ctx context.Context, group int, c command.Comma
 	}
 }
 
-// register keeps this node's entry in the directory up to date. It stops the node if the cluster has removed it, has
-// another data directory under its id, or needs a newer release.
+// register keeps this node's entry in the directory up to date, and stops the node if the cluster rejects it.
 func (n *Node) register() {
 	ctx := n.life
 	for clock.Sleep(ctx, n.registerInterval()) {
@@ -163,7 +155,6 @@ func (n *Node) register() {
 	}
 }
 
-// registerInterval returns the interval before the next check. It is short until the node is in the directory and past the barrier.
 func (n *Node) registerInterval() time.Duration {
 	if n.member(n.cfg.NodeID) == nil || n.Group(directoryGroup).CheckBarrier() != nil {
 		return barrierPoll
@@ -171,8 +162,7 @@ func (n *Node) registerInterval() time.Duration {
 	return registerEvery
 }
 
-// registerOnce compares this node with its entry in the directory, and proposes the entry if it is missing or out of date. Once the
-// entry is right, it raises the cluster's version if all members allow that.
+// registerOnce proposes this node's entry if it is missing or out of date, and otherwise tries to raise the cluster's version.
 func (n *Node) registerOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -191,8 +181,8 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		return fmt.Errorf("%w: the cluster is at version %d, but this binary supports only up to version %d: upgrade it", directory.ErrOldProgram, version, ClusterVersion)
 	}
 
-	// Handle a node without a usable entry. The directory of a new cluster has no cluster id until its leader has recorded the initial
-	// members. Only those members have the list, joined.Founders, so a node that joined later just waits.
+	// A new directory has no cluster id until its leader has recorded the initial members. Only they have joined.Founders, so a
+	// node that joined later waits.
 	joined := &n.cfg.Cluster.Joined
 	switch {
 	case cluster.IsZero() && len(joined.Founders) > 0:
@@ -201,14 +191,13 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		}
 		return n.ProposeDirectory(ctx, &directory.CreateCluster{Cluster: joined.Cluster, Voters: uint16(joined.Voters), Members: joined.Founders})
 	case cluster.IsZero():
-		return nil // this replica of the directory is still empty
+		return nil
 	case entry == nil:
 		return n.putMember(ctx, self)
 	case entry.State == directory.MemberRemoved:
 		return directory.ErrNodeRemoved
 	}
 
-	// The node has an entry. Replace it only if something has changed.
 	registered := *entry
 	// The cluster sets these fields, so they are not compared.
 	registered.State = self.State

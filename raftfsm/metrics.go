@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/internal/forward"
 )
 
-// This file defines the Prometheus metrics that the Raft groups update as they work. The help texts in NewMetrics say what each
-// measures.
-
 // Metrics are the Prometheus metrics of all groups of a process, labelled by group.
 type Metrics struct {
 	commands, entries, refusals, bytes, failures *prometheus.CounterVec
@@ -70,17 +67,15 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 	return m, nil
 }
 
-// groupMetrics are the metrics of one group.
 type groupMetrics struct {
 	commands, entries, refusals, bytes, failures prometheus.Counter
 	changes, earlyElections, installs            prometheus.Counter
 	loadsUnlocked, loadsLocked                   prometheus.Counter
 	commit, store, size, snapshots               prometheus.Observer
 	leads, snapshotBytes                         prometheus.Gauge
-	checksums                                    map[string]prometheus.Counter // by result
+	checksums                                    map[string]prometheus.Counter
 }
 
-// group returns the metrics that are labelled with one group's number.
 func (m *Metrics) group(no int) *groupMetrics {
 	label := strconv.Itoa(no)
 	g := &groupMetrics{
@@ -115,11 +110,8 @@ func (g *groupMetrics) snapshot(d time.Duration, bytes int64) {
 	g.snapshotBytes.Set(float64(bytes))
 }
 
-// Refused counts claims that the proposer refused from memory, without a log entry. The proposer, which batches commands into
-// entries, reports through Refused, Entry and Answered.
 func (g *groupMetrics) Refused(n int) { g.refusals.Add(float64(n)) }
 
-// Entry counts a proposed log entry.
 func (g *groupMetrics) Entry(bytes, commands int) {
 	g.entries.Inc()
 	g.commands.Add(float64(commands))
@@ -127,7 +119,6 @@ func (g *groupMetrics) Entry(bytes, commands int) {
 	g.size.Observe(float64(bytes))
 }
 
-// Answered records how long an entry took to commit, or that it failed.
 func (g *groupMetrics) Answered(d time.Duration, err error) {
 	if err != nil {
 		g.failures.Inc()
@@ -136,11 +127,8 @@ func (g *groupMetrics) Answered(d time.Duration, err error) {
 	g.commit.Observe(d.Seconds())
 }
 
-// stored records how long a write to the log took.
 func (g *groupMetrics) stored(d time.Duration, _, _ int) { g.store.Observe(d.Seconds()) }
 
-// parsed counts a load of an ended event's data, which had been evicted to disk. pinned means that the load ran without the
-// group's lock.
 func (g *groupMetrics) parsed(pinned bool) {
 	if pinned {
 		g.loadsUnlocked.Inc()

@@ -14,17 +14,17 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// replicaCollector collects metrics that are read from the replicas on each scrape, by group. If a process has
-// several replicas of a group, it reports the largest lag, the newest term, and the leader's count of voters.
+// replicaCollector reads the replicas on each scrape. If a process has several replicas of a group, it reports the largest lag,
+// the newest term, and the leader's count of voters.
 type replicaCollector struct {
 	lag, term, voters, votersWanted, halted, checkouts *prometheus.Desc
 	certificate, certificates                          *prometheus.Desc // of this node; of all nodes
-	free, total, reserve, lowOnDisk                    *prometheus.Desc // of the data directory
+	free, total, reserve, lowOnDisk                    *prometheus.Desc
 	panicked                                           *prometheus.Desc
 	rooms                                              roomMetrics
 
 	mu     sync.Mutex
-	groups []*Group // the open ones
+	groups []*Group
 }
 
 func newReplicaCollector() *replicaCollector {
@@ -61,7 +61,6 @@ func (f *replicaCollector) remove(g *Group) {
 	f.groups = slices.DeleteFunc(f.groups, func(x *Group) bool { return x == g })
 }
 
-// Describe implements prometheus.Collector.
 func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{f.lag, f.term, f.voters, f.votersWanted, f.halted, f.panicked, f.certificate, f.certificates, f.checkouts, f.free, f.total, f.reserve, f.lowOnDisk} {
 		out <- d
@@ -69,10 +68,8 @@ func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
 	f.rooms.describe(out)
 }
 
-// notReported is the value of a count that this process cannot report, for example because it does not lead the group.
 const notReported = -1
 
-// replicaSummary combines the replicas of one group.
 type replicaSummary struct {
 	lag, term, halted uint64
 	voters, checkouts int // notReported unless a replica of this process leads
@@ -81,13 +78,12 @@ type replicaSummary struct {
 	panicked          *machine.Panic
 }
 
-// Collect implements prometheus.Collector. It reads nothing that could wait for a disk.
+// Collect reads nothing that could wait for a disk.
 func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	f.mu.Lock()
 	groups := slices.Clone(f.groups)
 	f.mu.Unlock()
 
-	// Combine the replicas of each group.
 	seen := make(map[int]*replicaSummary)
 	for _, g := range groups {
 		summary := seen[g.no]
@@ -112,10 +108,8 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// gaugeFunc reports one value of a gauge to Prometheus.
 type gaugeFunc func(d *prometheus.Desc, v float64, labels ...string)
 
-// collectGroup reports the gauges of one group. label is the group's number.
 func (f *replicaCollector) collectGroup(gauge gaugeFunc, label string, summary *replicaSummary) {
 	gauge(f.lag, float64(summary.lag), label)
 	gauge(f.term, float64(summary.term), label)
@@ -132,7 +126,6 @@ func (f *replicaCollector) collectGroup(gauge gaugeFunc, label string, summary *
 	}
 }
 
-// collectDisk reports the space in a node's data directory.
 func (f *replicaCollector) collectDisk(gauge gaugeFunc, n *Node) {
 	space := n.disk.Status()
 	gauge(f.free, float64(space.Free))
@@ -145,7 +138,7 @@ func (f *replicaCollector) collectDisk(gauge gaugeFunc, n *Node) {
 	gauge(f.lowOnDisk, lowOnDisk)
 }
 
-// collectCertificates reports when the peer certificates of all nodes expire. groups must not be empty.
+// collectCertificates requires at least one group.
 func (f *replicaCollector) collectCertificates(gauge gaugeFunc, groups []*Group) {
 	for _, n := range groups[0].node.ClusterHealth() {
 		if n.Certificate != nil {
@@ -153,7 +146,6 @@ func (f *replicaCollector) collectCertificates(gauge gaugeFunc, groups []*Group)
 		}
 	}
 
-	// This node's own certificate also has a gauge of its own, which is reported once.
 	for _, g := range groups {
 		if c := g.node.certificate(); c != nil {
 			gauge(f.certificate, float64(c.End().Unix()))
@@ -162,7 +154,6 @@ func (f *replicaCollector) collectCertificates(gauge gaugeFunc, groups []*Group)
 	}
 }
 
-// add merges one replica into the summary.
 func (s *replicaSummary) add(g *Group) {
 	s.lag = max(s.lag, g.lag.Load())
 	s.term = max(s.term, g.Term())
@@ -179,7 +170,6 @@ func (s *replicaSummary) add(g *Group) {
 	}
 }
 
-// votersWanted returns how many nodes should vote in each group.
 func (n *Node) votersWanted() int {
 	if n.cfg.Cluster == nil {
 		return len(n.cfg.Voters)
@@ -187,8 +177,7 @@ func (n *Node) votersWanted() int {
 	return n.cfg.Cluster.Joined.Voters
 }
 
-// roomMetrics are the metrics of the waiting rooms in the groups that this process leads. They are absent for a group without
-// rooms.
+// roomMetrics cover only the groups that this process leads and that have waiting rooms.
 type roomMetrics struct{ tickets, waiting, active, minute *prometheus.Desc }
 
 func newRoomMetrics() roomMetrics {
@@ -224,7 +213,6 @@ func (f *roomMetrics) collect(out chan<- prometheus.Metric, group string, t *mac
 	put(f.minute, prometheus.GaugeValue, t.Minute)
 }
 
-// roomTotals returns the totals of the group's waiting rooms; zeros for the directory and for a halted replica.
 func (g *Group) roomTotals() (t machine.RoomTotals) {
 	if g.no == directoryGroup {
 		return t
@@ -233,8 +221,6 @@ func (g *Group) roomTotals() (t machine.RoomTotals) {
 	return t
 }
 
-// openCheckouts returns how many checkouts of the group still need a call to their payment provider. It returns notReported for
-// the directory and for a halted replica.
 func (g *Group) openCheckouts() int {
 	if g.no == directoryGroup {
 		return notReported

@@ -29,55 +29,46 @@ import (
 	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
-// This file opens and closes a Node, which is one process's share of a cluster. A node has a replica of every Raft group: the
-// directory (group 0), with the cluster's metadata, and the shard groups, which hold the events.
-
-// directoryGroup is the number of the directory. The shard groups are numbered from 1.
 const directoryGroup = 0
 
 // Node runs one replica of every group.
 type Node struct {
 	cfg     Config
-	groups  []*Group  // the replicas, indexed by group number
-	origin  uint64    // a random number that marks the log entries that this node proposes
-	started time.Time // when the node was opened
+	groups  []*Group
+	origin  uint64 // a random number that marks the log entries that this node proposes
+	started time.Time
 
 	groupsOpen chan struct{} // closed once groups is complete
 
-	// These fields guard the data directory.
 	lock        *disk.DirLock
-	disk        *disk.Space                                 // watches the free space
-	purger      purger                                      // removes erased personal data from the files
-	flushBackup atomic.Pointer[func(context.Context) error] // waits for the continuous backup before a purge; set by BeforePurge
+	disk        *disk.Space
+	purger      purger
+	flushBackup atomic.Pointer[func(context.Context) error] // set by BeforePurge
 
-	// These fields carry the traffic with other nodes.
-	mux         *peer.Mux          // the connections
-	calls       *peer.Calls        // requests and responses
-	port        *bootstrap.Port    // owns mux and calls; nil without Config.Cluster
-	forwards    *forward.Forwarder // sends commands to the groups' leaders
-	leaderLoads singleflight.Group // merges concurrent requests that a leader load the same evicted event
-	pauses      pauses             // the groups that other nodes have paused here for a backup
+	mux         *peer.Mux
+	calls       *peer.Calls
+	port        *bootstrap.Port // owns mux and calls; nil without Config.Cluster
+	forwards    *forward.Forwarder
+	leaderLoads singleflight.Group
+	pauses      pauses // the groups that other nodes have paused here for a backup
 
-	// These fields feed the node's status and its readiness.
-	otherClusters otherClusters // detects a second cluster that would sell the same seats
-	health        clusterHealth // the health of the cluster's nodes; unused without Config.Cluster
-	added         addedStatus   // the warnings and gateways that the application reports
-	voted         atomic.Bool   // set once CheckVotes has found that the node votes wherever it should
+	otherClusters otherClusters
+	health        clusterHealth // unused without Config.Cluster
+	added         addedStatus
+	voted         atomic.Bool // set once CheckVotes has found that the node votes wherever it should
 
-	// These fields track the background work that does not belong to one group.
 	wg   sync.WaitGroup
 	jobs *jobs.Runner
 
-	// These fields record the node's end.
 	done    chan struct{}   // closed when the node has failed or was closed
 	life    context.Context // ends with done
 	endLife context.CancelFunc
 	mu      sync.Mutex // guards err and ended
-	err     error      // why the node has ended
+	err     error
 	ended   bool
-	removed sync.Once // for stopRemoved
-	stopped sync.Once // for Stop
-	closed  sync.Once // for Close
+	removed sync.Once
+	stopped sync.Once
+	closed  sync.Once
 
 	// faulted is cancelled by the first call of fail, with an *outcome.Fault as its cause. An orderly Close cancels life, but not
 	// faulted.
@@ -95,7 +86,6 @@ func OpenNode(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, n.closeListener(), n.unlock())
 	}
 
-	// Start what the groups depend on, and then the groups.
 	n.jobs = n.cfg.Jobs.NewRunner(n.life)
 	n.disk = n.newSpace()
 	n.wg.Go(func() { n.disk.Watch(n.life) })
@@ -105,12 +95,11 @@ func OpenNode(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, n.Close())
 	}
 
-	// A node that was refusing requests before its restart, because another cluster takes precedence, may have to go on refusing.
+	// A node that was yielding to another cluster before its restart may have to go on refusing requests.
 	if err := n.restoreSuspension(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
 
-	// All groups are open, so the node can serve its peers.
 	close(n.groupsOpen)
 	n.purger.start(n)
 	n.handleForwards()
@@ -126,8 +115,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// newSpace returns the watcher of the data directory's free space. Nodes with SameProcess share a disk, so only the
-// first of them logs its state.
+// newSpace lets only the first node of a process log the state of the disk that they share.
 func (n *Node) newSpace() *disk.Space {
 	log := n.cfg.Logger
 	if n.cfg.SameProcess && n.cfg.NodeID != n.cfg.Voters[0] {
@@ -136,7 +124,6 @@ func (n *Node) newSpace() *disk.Space {
 	return disk.NewSpace(n.cfg.Dir, n.cfg.DiskReserve, n.cfg.FileSystem, log)
 }
 
-// openPort uses the cluster's port, which is already open, or opens one for a fixed list of nodes.
 func (n *Node) openPort() {
 	if c := n.cfg.Cluster; c != nil {
 		n.mux = c.Port.Mux()
@@ -149,9 +136,7 @@ func (n *Node) openPort() {
 	n.calls = peer.NewCalls(n.mux, outcome.WireErrors{}, n.cfg.Logger)
 }
 
-// prepare checks the configuration, and locks the data directory. It refuses the directory if the node was removed from its cluster,
-// if a replica was quarantined because it differed from the others, or if a restore did not finish. Nothing is written before these
-// checks succeed.
+// prepare checks the configuration, and locks and checks the data directory. Nothing is written before these checks succeed.
 func (n *Node) prepare() (err error) {
 	if err := n.cfg.fill(); err != nil {
 		return err
@@ -185,7 +170,6 @@ func (n *Node) unlock() error {
 	return n.lock.Close()
 }
 
-// closeListener closes the port or listener of the configuration when OpenNode fails before the node uses it.
 func (n *Node) closeListener() error {
 	switch {
 	case n.cfg.Cluster != nil && n.cfg.Cluster.Port != nil:
@@ -196,7 +180,7 @@ func (n *Node) closeListener() error {
 	return nil
 }
 
-// openGroups opens all groups in parallel, because most of the time they wait for fsync.
+// openGroups works in parallel, because opening mostly waits for fsync.
 func (n *Node) openGroups() error {
 	if !n.cfg.InMemory {
 		if err := n.syncDataDir(); err != nil {
@@ -230,7 +214,6 @@ func (n *Node) syncDataDir() error {
 	return errors.Join(disk.SyncDir(groups), disk.SyncDir(n.cfg.Dir))
 }
 
-// dial connects to another node of a fixed list of voters.
 func (n *Node) dial(ctx context.Context, id string) (net.Conn, error) {
 	if n.cfg.Resolve == nil {
 		return nil, peer.ErrNoPort
@@ -261,8 +244,7 @@ func (n *Node) Ready() error {
 	return n.purger.ready()
 }
 
-// CaughtUp returns nil when every group has started and no other cluster takes precedence. Unlike Ready, it does not wait for
-// erased data to be purged from the node's files.
+// CaughtUp is Ready without the wait for erased data to be purged.
 func (n *Node) CaughtUp() error {
 	if err := n.groupsReady(); err != nil || n.port == nil {
 		return err
@@ -270,7 +252,6 @@ func (n *Node) CaughtUp() error {
 	return n.otherClusters.err()
 }
 
-// groupsReady returns nil if the node runs and every group has started.
 func (n *Node) groupsReady() error {
 	if err := cmp.Or(n.Err(), n.Replaced()); err != nil {
 		return err
@@ -320,7 +301,6 @@ func (n *Node) Close() error {
 	return errors.Join(errs...)
 }
 
-// fixedCluster returns the cluster id of nodes with a fixed list of voters.
 func fixedCluster(voters []string) (id [16]byte) {
 	sum := sha256.New()
 	for _, v := range slices.Sorted(slices.Values(voters)) {

@@ -15,33 +15,31 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file handles a panic in a shard group's state machine. The panic halts the replica's state machine, but not its Raft. So the
-// replica still votes and stores entries: all others learn that the entry is committed and halt too, nodes can be added and
-// removed, and an operator can log an entry that skips the command (skip.go). docs/internals/panics.md has the reasoning.
+// A panic halts a shard group's state machine, but not its Raft. So the replica still votes and stores entries: all others learn
+// that the entry is committed and halt too, nodes can be added and removed, and an operator can log an entry that skips the
+// command (skip.go). docs/internals/panics.md has the reasoning.
 
 const (
-	// superviseEvery is how often a replica that has panicked asks the others whether they have too.
 	superviseEvery = time.Second
-	// rebuildTries is how many times a state is rebuilt, since a snapshot that was in progress may compact the log meanwhile.
+	// A rebuild is retried because a snapshot in progress may compact the log meanwhile.
 	rebuildTries = 3
 )
 
-// recovery lets a shard group's replica survive a panic. It records the panic on disk, rebuilds the state when an operator skips
-// the command, and meanwhile looks for a healthy replica that could lead. It implements machine.Recovery.
+// recovery implements machine.Recovery: it records a panic on disk, rebuilds the state when an operator skips the command, and
+// meanwhile looks for a healthy replica that could lead.
 type recovery struct {
 	// Unapplied records on disk which entries this replica has certainly never applied. Only a command in such an entry may be skipped.
 	*store.Unapplied
 	g     *Group
 	dir   string
 	snaps raft.SnapshotStore
-	wake  chan struct{} // capacity 1; for supervise
+	wake  chan struct{}
 	// happened is set by the first panic. From then on the node counts as ready without this replica, even while the replica
 	// resumes.
 	happened atomic.Bool
 }
 
-// openRecovery sets g.recovery, and returns it for the state machine. The directory (group 0) gets no recovery, because a node
-// cannot serve any group without its directory. openRecovery then returns nil.
+// openRecovery returns nil for the directory, without which a node cannot serve any group.
 func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Recovery, error) {
 	if g.no == directoryGroup {
 		return nil, nil
@@ -72,7 +70,7 @@ func (g *Group) Panic() *machine.Panic { return g.fsm.Panic() }
 // Halted reports whether this replica has halted, for any reason, and cannot be read.
 func (g *Group) Halted() bool { return g.fsm.HaltedErr() != nil }
 
-// hasStarted reports whether the replica has replayed its log, or has got as far as it can because of a panic.
+// hasStarted reports whether the replica has replayed its log, or as much of it as a panic allows.
 func (g *Group) hasStarted() bool {
 	if g.ready.Load() {
 		return true
@@ -80,10 +78,9 @@ func (g *Group) hasStarted() bool {
 	return g.recovery != nil && g.recovery.happened.Load()
 }
 
-// NewMachine implements machine.Recovery.
 func (r *recovery) NewMachine() machine.Machine { return r.g.newMachine(r.dir) }
 
-// Panicked implements machine.Recovery. Raft may still be starting.
+// Panicked may be called while raft is still starting.
 func (r *recovery) Panicked(p *machine.Panic) {
 	r.g.node.cfg.Logger.Error("usher: the state machine of a group panicked: its events are not sold until it resumes, see docs/operations/panics.md",
 		"group", p.Group, "entry", p.Index, "command", p.Position, "commands", p.Commands, "type", p.Command, "cause", p.Cause, "stack", p.Stack)
@@ -100,13 +97,11 @@ func (r *recovery) warnUnrecorded(err error) {
 	}
 }
 
-// Resumed implements machine.Recovery.
 func (r *recovery) Resumed() {
 	r.g.node.cfg.Logger.Info("usher: a group that had halted has resumed", "group", r.g.no)
 	r.signal()
 }
 
-// signal wakes supervise, without blocking.
 func (r *recovery) signal() {
 	select {
 	case r.wake <- struct{}{}:
@@ -114,7 +109,6 @@ func (r *recovery) signal() {
 	}
 }
 
-// Rebuild returns a new state machine into which the log has been replayed up to index. It implements machine.Recovery.
 func (r *recovery) Rebuild(index uint64) (m machine.Machine, err error) {
 	r.g.node.cfg.Logger.Warn("usher: a command is skipped: the state of its group is rebuilt from the log", "group", r.g.no, "skip_entry", index)
 	for range rebuildTries {
@@ -129,11 +123,10 @@ func (r *recovery) Rebuild(index uint64) (m machine.Machine, err error) {
 	return m, err
 }
 
-// rebuildOnce replays the log up to index into a new state machine. It tries the snapshots from the newest to the oldest as the
-// starting point, and finally the empty state. A snapshot is unusable if it already includes a skipped command, or if the entries
-// after it are gone.
+// rebuildOnce replays the log up to index, starting from the newest usable snapshot or else the empty state. A snapshot is
+// unusable if it includes a skipped command, or if the entries after it are gone.
 func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
-	snapshots, err := r.snaps.List() // the newest first
+	snapshots, err := r.snaps.List()
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +150,6 @@ func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
 	return nil, snapshotErrs
 }
 
-// load restores a snapshot. One without an id stands for the empty state.
 func (r *recovery) load(s *raft.SnapshotMeta, m machine.Machine) error {
 	if s.ID == "" {
 		return nil
@@ -170,7 +162,6 @@ func (r *recovery) load(s *raft.SnapshotMeta, m machine.Machine) error {
 	return machine.Load(in, m)
 }
 
-// supervise reacts to each panic and resumption of the replica, until the group closes.
 func (r *recovery) supervise() {
 	g := r.g
 	for {
@@ -180,9 +171,8 @@ func (r *recovery) supervise() {
 		case <-r.wake:
 		}
 		if g.Panic() != nil && g.IsLeader() {
-			// Log a barrier, because the followers learn only with the next entry that the panicking entry is committed. They should
-			// panic soon too. A follower that restarts before it has panicked may be unable to tell whether it has applied the entry,
-			// and would then object to a skip.
+			// Followers learn only with the next entry that the panicking entry is committed. One that restarts before it has
+			// panicked may be unable to tell whether it has applied the entry, and would object to a skip.
 			g.raft.Barrier(proposeTimeout)
 		}
 		for !r.superviseOnce() {
@@ -193,8 +183,7 @@ func (r *recovery) supervise() {
 	}
 }
 
-// superviseOnce looks for a survivor while the replica is halted, and takes a snapshot once it has resumed. It returns true if
-// nothing is left to do.
+// superviseOnce returns true if nothing is left to do.
 func (r *recovery) superviseOnce() bool {
 	g := r.g
 	if p := g.Panic(); p != nil {
@@ -205,19 +194,18 @@ func (r *recovery) superviseOnce() bool {
 		return true
 	}
 
-	// The replica has resumed. Take a snapshot, so that a restart need not replay the entry that panics. A command that is in a snapshot
-	// can no longer be skipped, so first apply everything that is committed, including any further skips.
+	// The replica has resumed. A snapshot spares a restart the entry that panics. A command in a snapshot can no longer be
+	// skipped, so first apply everything committed, including any further skips.
 	return g.awaitCommitted() == nil && g.Snapshot() == nil
 }
 
-// findSurvivor looks for replicas that have applied the entry of the panic, for example with a fixed binary. Such a survivor rules
-// out a skip, so Witness records it on disk. If this replica leads and is still halted at p, it hands its leadership to a healthy
-// survivor.
+// findSurvivor looks for replicas that have applied the entry of the panic, for example with a fixed binary. A survivor rules out
+// a skip, so it is recorded on disk. A halted leader hands over to a healthy survivor.
 func (r *recovery) findSurvivor(p *machine.Panic) {
 	g := r.g
 	replicas := g.servers()
 	for id, status := range g.askReplicas(g.ctx, replicas) {
-		survived := status != nil && status.FSM >= p.Index // FSM is the last entry that the replica has applied
+		survived := status != nil && status.FSM >= p.Index
 		if !survived || id == g.node.cfg.NodeID {
 			continue
 		}
@@ -241,9 +229,8 @@ type PanicStatus struct {
 	Objection string `json:"objection,omitempty"`
 }
 
-// panicStatus returns nil unless the replica has halted because of a panic. A skip needs a command to name (Position counts from 1), and
-// the certainty that the entry was never applied. Doubt checks the latter against the record on disk, which also covers earlier runs
-// of the node and the survivors that it has seen.
+// panicStatus returns nil unless the replica has halted at a panic. A skip needs a command to name (Position counts from 1), and
+// the certainty that the entry was never applied, in earlier runs or by a survivor, which Doubt checks.
 func (g *Group) panicStatus() *PanicStatus {
 	p := g.Panic()
 	if p == nil {
@@ -261,7 +248,6 @@ func (g *Group) panicStatus() *PanicStatus {
 	return s
 }
 
-// panicWarnings returns a warning for each replica that has halted because of a panic.
 func (n *Node) panicWarnings() (all []string) {
 	for _, g := range n.groups {
 		s := g.panicStatus()
