@@ -18,8 +18,7 @@ const (
 // AddressBook stores the address at which each other node last responded. It takes precedence over the directory, and needs no
 // quorum, so nodes that have moved can reconnect in order to form one. Host names are resolved at every dial.
 //
-// An address that a node mentions, its own or another's, is only a hint: one more place to ask. Only Learn believes an address, after
-// the node has responded there. It is safe for concurrent use.
+// An address that a node mentions is only a hint, until the node has responded there. AddressBook is safe for concurrent use.
 type AddressBook struct {
 	mu      sync.Mutex
 	nodes   map[string]knownNode // by id
@@ -28,7 +27,6 @@ type AddressBook struct {
 	newHint chan struct{}
 }
 
-// knownNode is what the book remembers of a node.
 type knownNode struct {
 	addr       string   // at which it responded; may be another name for advertised
 	advertised string   // its Member.Addr then; "" if it has not responded to this process
@@ -75,7 +73,7 @@ func (b *AddressBook) Learn(answers []Answer, registered map[string]string) (mov
 	return moved
 }
 
-// withoutOldCopies returns those responses of one node that lack nothing which it is known to have had, or has in another response.
+// withoutOldCopies drops the responses that lack entries which the node is known to have had, or shows in another response.
 func withoutOldCopies(answers []Answer, known knownNode) []Answer {
 	witnesses := []knownNode{known}
 	for i := range answers {
@@ -93,7 +91,6 @@ func answerAt(answers []Answer, addr string) *Answer {
 	return nil
 }
 
-// updated returns what is known of the node after its response a.
 func (k knownNode) updated(a *Answer) knownNode {
 	next := knownNode{addr: a.Addr, advertised: a.Self.Addr, committed: k.committed}
 	if a.Progress == nil || len(a.Progress.Committed) == 0 {
@@ -119,7 +116,6 @@ func (k knownNode) isAheadOf(h *Hello) bool {
 	return false
 }
 
-// isOldCopy reports whether the member that has sent h runs on an old copy of its data directory.
 func (b *AddressBook) isOldCopy(h *Hello) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -202,8 +198,8 @@ func (b *AddressBook) Hints() []string {
 // NewHint returns a channel that gets a value when Hints has gained an address. It is for one receiver.
 func (b *AddressBook) NewHint() <-chan struct{} { return b.newHint }
 
-// toShare returns the addresses that this node mentions to others. Claims are passed on before they are believed, so that two nodes
-// that have moved soon find each other. Other hints are not, or they would circulate forever.
+// toShare passes on claims before they are believed, so that two nodes that have moved soon find each other. Other hints are not
+// shared, or they would circulate forever.
 func (b *AddressBook) toShare() []string {
 	addrs := slices.Collect(maps.Values(b.LastAddrs()))
 	b.mu.Lock()

@@ -16,30 +16,25 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file gets a new node into a cluster. The node asks every configured address for its Hello, in which a node describes itself
-// and its cluster, if it has one. The node joins a cluster that it finds in this way, or bootstraps a new one together with other
-// new nodes, which become its initial members (Founders). The result is a Joined, the description of the cluster.
-
 // Config says how a node that is not in a cluster finds one.
 type Config struct {
 	// Join lists the addresses of nodes, this one's included. The list must be the same on every node.
 	Join []string
 	// Expect is the number of nodes that bootstrap a new cluster. With 0, this node can only join an existing one.
 	Expect int
-	// ReplaceLost means that if the node's id is registered to another data directory, that directory is assumed lost. The
-	// node then joins as a new member.
+	// ReplaceLost means that if the node's id is registered to another data directory, that directory is assumed lost, and the
+	// node joins as a new member.
 	ReplaceLost bool
 	// Report is called with a description of what the node waits for, whenever that changes. It must not block.
 	Report func(string)
 }
 
-// askEvery is the interval between rounds of querying all addresses.
 const askEvery = 500 * time.Millisecond
 
-// Assemble waits until this node is in a cluster, and returns that cluster. The node joins a cluster found at one of
-// the listed addresses, or bootstraps one with the first Expect addresses in alphabetical order, which is the same on
-// all nodes. The caller stores the result in the node's data directory, and then calls SetCluster to announce it. These
-// rules prevent a split into two clusters, regardless of the order in which nodes start, stop or fail:
+// Assemble waits until this node is in a cluster, and returns that cluster. The node joins a cluster at one of the listed
+// addresses, or bootstraps one with the first Expect addresses in alphabetical order. The caller stores the result in the data
+// directory, and then calls SetCluster. These rules prevent a split into two clusters, in whatever order nodes start, stop or
+// fail:
 //
 //   - All bootstrap nodes must respond, and each must report that it is looking for a cluster (Hello.Assembling). A
 //     node with data never does: it names its cluster from its first response, and the others join that.
@@ -84,18 +79,16 @@ func (c *Config) check() error {
 	return nil
 }
 
-// assembleOnce asks all addresses once. If it returns neither a cluster nor an error, why says what is missing.
+// assembleOnce says in why what is missing, if it returns neither a cluster nor an error. So do joinCluster, askToJoin and bootstrap.
 func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why string, err error) {
 	addrs := slices.Compact(slices.Sorted(slices.Values(cfg.Join)))
 	if len(addrs) == 0 {
 		return newCluster([]Hello{*p.hello.Load()}), "", nil // check allows an empty list only if Expect is 1
 	}
 
-	// Collect a Hello from every address that responds.
 	hellos, errs := p.askAll(ctx, addrs)
 	seen := answersOf(addrs, hellos, errs)
 
-	// Join an existing cluster if there is one.
 	switch existing, why := chooseCluster(seen); {
 	case why != "":
 		return nil, why, nil
@@ -107,7 +100,6 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 		return nil, "", fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of distinct addresses in the list is %d", cfg.Expect, len(addrs))
 	}
 
-	// There is none, so bootstrap one.
 	if err := checkVersions(seen); err != nil {
 		return nil, "", err
 	}
@@ -120,7 +112,6 @@ func (p *Port) AskEach(ctx context.Context, addrs []string) []Answer {
 	return answersOf(addrs, hellos, errs)
 }
 
-// answersOf returns the successful results of askAll.
 func answersOf(addrs []string, hellos []Hello, errs []error) (seen []Answer) {
 	for i, h := range hellos {
 		if errs[i] == nil {
@@ -130,7 +121,6 @@ func answersOf(addrs []string, hellos []Hello, errs []error) (seen []Answer) {
 	return seen
 }
 
-// askAll asks all addresses at once. Both results are indexed like addrs.
 func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
 	hellos := make([]Hello, len(addrs))
 	errs := make([]error, len(addrs))
@@ -142,12 +132,8 @@ func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
 	return hellos, errs
 }
 
-// chooseCluster returns the cluster to which the addresses lead, or nil if there is none. An Answer is a Hello with its address,
-// and a Rival is one cluster that the answers have revealed.
-//
-// Among several clusters it chooses the one that outweighs the others: a restored cluster outweighs the one that it replaces, a
-// cluster with data outweighs an empty one, and otherwise more reachable nodes decide. A suspended cluster has stopped serving in
-// favor of another, and is never chosen. If two weigh the same, or all are suspended, why says so, and the node must wait.
+// chooseCluster returns the cluster that outweighs the others, or nil if there is none. A suspended cluster is never chosen. If
+// why is not empty, the node must wait.
 func chooseCluster(seen []Answer) (best *Rival, why string) {
 	all := Rivals(seen)
 	suspendedReason := ""
@@ -168,15 +154,12 @@ func chooseCluster(seen []Answer) (best *Rival, why string) {
 	return best, why
 }
 
-// joinCluster makes this node a member of an existing cluster: as an initial member if the cluster's nodes list it as one, and
-// otherwise by asking to join. If it returns neither a cluster nor an error, why says what the node waits for.
 func (p *Port) joinCluster(ctx context.Context, cluster *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
 	if err := checkVersions(cluster.Nodes); err != nil {
 		return nil, "", err
 	}
 	self := p.Self()
 
-	// If a node lists this one as an initial member, accept that, unless another initial member contradicts it.
 	for _, node := range cluster.Nodes {
 		if !isAmong(node.Founders, &self) {
 			continue
@@ -193,9 +176,8 @@ func (p *Port) joinCluster(ctx context.Context, cluster *Rival, seen []Answer, r
 	return p.askToJoin(ctx, cluster, joinRequest{self, replaceLost})
 }
 
-// askToJoin asks the cluster's nodes, one after the other, to admit this node. Its results are those of joinCluster.
 func (p *Port) askToJoin(ctx context.Context, cluster *Rival, request joinRequest) (*Joined, string, error) {
-	var reasons []string // why each node has not admitted it yet
+	var reasons []string
 	var refusedErr error
 	for _, node := range cluster.Nodes {
 		joined, why, err := p.joinAt(ctx, node.Addr, request)
@@ -222,12 +204,10 @@ func isAmong(founders []directory.Member, m *directory.Member) bool {
 	return slices.ContainsFunc(founders, func(f directory.Member) bool { return sameNode(&f, m) })
 }
 
-// bootstrap forms a new cluster if all bootstrap nodes, which are at addrs, have responded and agree on its size. hellos[i] and
-// errs[i] are the result of asking addrs[i]. If bootstrap returns neither a cluster nor an error, the text says what is missing.
+// bootstrap forms a new cluster if all nodes at addrs have responded and agree on its size.
 func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
 
-	// Check that the nodes are distinct, and have the same settings as this one.
 	var missing []string
 	isBootstrapNode := false
 	for i, addr := range addrs {
@@ -258,7 +238,6 @@ func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined,
 	return newCluster(hellos[:len(addrs)]), "", nil
 }
 
-// newCluster returns a new cluster whose initial members are the nodes that sent these Hellos. clusterID derives its id from them.
 func newCluster(hellos []Hello) *Joined {
 	j := &Joined{Groups: hellos[0].Groups, Voters: hellos[0].Voters}
 	for i := range hellos {
@@ -271,13 +250,11 @@ func newCluster(hellos []Hello) *Joined {
 	return j
 }
 
-// sameNode reports whether a and b have the same node id and the same data directory.
 func sameNode(a, b *directory.Member) bool {
 	return a.NodeID == b.NodeID && a.Incarnation == b.Incarnation
 }
 
-// joinAt asks the node at addr to let this node join. An error is a refusal. If it returns neither a cluster nor an error, the
-// text says why the cluster has not admitted the node yet, and the node should ask again.
+// joinAt returns an error for a refusal. With neither a cluster nor an error, the text says why, and the node should ask again.
 func (p *Port) joinAt(ctx context.Context, addr string, request joinRequest) (*Joined, string, error) {
 	body, err := json.Marshal(request)
 	if err != nil {
@@ -304,11 +281,10 @@ func (p *Port) joinAt(ctx context.Context, addr string, request joinRequest) (*J
 	return joined, "", nil
 }
 
-// joinTimeout is the timeout of a join request. Group 0 has to commit an entry, possibly after an election.
+// joinTimeout allows group 0 to commit an entry, possibly after an election.
 const joinTimeout = 10 * time.Second
 
-// clusterID returns the id of a newly bootstrapped cluster. It is a hash of everything that determines the first log
-// entries, so nodes whose logs would differ get different clusters.
+// clusterID hashes everything that determines the first log entries, so nodes whose logs would differ get different clusters.
 func clusterID(j *Joined) (id directory.ID128) {
 	h := sha256.New()
 	fmt.Fprintf(h, "%d groups, %d voters\n", j.Groups, j.Voters)

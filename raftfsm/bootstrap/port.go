@@ -21,20 +21,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
-// This file opens the port between nodes, and serves the two calls that a node may make before it is a member: CallWho exchanges
-// Hellos, in which nodes describe themselves, and CallJoin asks to join. All other traffic between nodes shares the port through a
-// multiplexer.
-
-// Port is the one port on which a node talks to other nodes. It opens before the node does, because nodes that
-// bootstrap or join a cluster must first ask each other who they are.
+// Port is the one port on which a node talks to other nodes. It opens before the node does, so that nodes can find their cluster.
 type Port struct {
 	*AddressBook
 	cfg   PortConfig
-	mux   *peer.Mux             // carries all connections between nodes
-	calls *peer.Calls           // requests and responses, on top of mux
-	hello atomic.Pointer[Hello] // changed only by changeHello
-	mu    sync.Mutex            // held by changeHello
-	node  atomic.Pointer[Node]  // nil until the node's groups are open
+	mux   *peer.Mux
+	calls *peer.Calls
+	hello atomic.Pointer[Hello] // changed only by changeHello, under mu
+	mu    sync.Mutex
+	node  atomic.Pointer[Node] // nil until the node's groups are open
 }
 
 // Node holds the functions of the node that a port calls. While a field is nil, the port responds as if the node were still
@@ -57,7 +52,6 @@ type Node struct {
 // Serve sets the functions that handle calls from now on.
 func (p *Port) Serve(n Node) { p.node.Store(&n) }
 
-// portSecurity adapts peertls.Security to peer.Mux.
 type portSecurity struct{ *peertls.Security }
 
 func (portSecurity) Vouches(c *tls.Conn, nodeID string) error { return peertls.Vouches(c, nodeID) }
@@ -122,7 +116,6 @@ func Open(cfg PortConfig) *Port {
 	p.Serve(Node{})
 	p.hello.Store(&Hello{Self: cfg.Self, Joined: cfg.Joined, Assembling: cfg.Cluster.IsZero()})
 
-	// Create the multiplexer, through which all connections to other nodes go.
 	self := peer.Identity{Node: cfg.Self.NodeID, Incarnation: cfg.Self.Incarnation}
 	opts := []peer.Option{peer.WithLogger(cfg.Logger), peer.WithDial(p.dial), peer.WithIdentity(self)}
 	if cfg.Security != nil {
@@ -130,7 +123,6 @@ func Open(cfg PortConfig) *Port {
 	}
 	p.mux = peer.NewMux(cfg.Listener, opts...)
 
-	// Handle the two calls that a node outside the cluster may make.
 	p.calls = peer.NewCalls(p.mux, outcome.WireErrors{}, cfg.Logger)
 	const openToNonMembers = true
 	p.calls.Handle(CallWho, openToNonMembers, p.serveHello)
@@ -139,7 +131,6 @@ func Open(cfg PortConfig) *Port {
 	return p
 }
 
-// dial connects to a node at its current address.
 func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 	find := p.node.Load().Find
 	if find == nil {
@@ -155,7 +146,6 @@ func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 // Close closes the port and its connections.
 func (p *Port) Close() error { return errors.Join(p.calls.Close(), p.mux.Close()) }
 
-// changeHello replaces the node's Hello with a changed copy.
 func (p *Port) changeHello(change func(*Hello)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -184,7 +174,7 @@ func (p *Port) Self() directory.Member { return p.hello.Load().Self }
 func (p *Port) SetCluster(j Joined) {
 	p.changeHello(func(h *Hello) {
 		if j.NodeID != "" {
-			// The cluster has given this node a new id. That belongs in Self, so that Joined is the same on all nodes.
+			// The new id belongs in Self, so that Joined is the same on all nodes.
 			h.Self.NodeID = j.NodeID
 			j.NodeID = ""
 		}
@@ -195,7 +185,6 @@ func (p *Port) SetCluster(j Joined) {
 	p.mux.SetIdentity(peer.Identity{Cluster: j.Cluster, Node: self.NodeID, Incarnation: self.Incarnation})
 }
 
-// currentHello returns the node's Hello with all that changes while it runs.
 func (p *Port) currentHello() *Hello {
 	h := p.Hello()
 	h.Peers = p.toShare()
@@ -210,7 +199,6 @@ func (p *Port) currentHello() *Hello {
 	return &h
 }
 
-// meet takes the hints in another node's Hello, unless the two are in different clusters, and gives the Hello to Node.Meet.
 func (p *Port) meet(a Answer) {
 	mine := p.Hello().Cluster
 	if a.Cluster == mine || a.Cluster.IsZero() || mine.IsZero() {
@@ -222,8 +210,8 @@ func (p *Port) meet(a Answer) {
 	}
 }
 
-// serveHello responds to CallWho with this node's Hello. The call carries the caller's Hello too, since this node may not have the
-// caller's address. The connection has already checked the caller's certificate against from.
+// serveHello gets the caller's Hello too, since this node may not have the caller's address. The connection has already checked
+// the caller's certificate against from.
 func (p *Port) serveHello(_ context.Context, from string, body []byte) ([]byte, error) {
 	var caller Hello
 	if err := json.Unmarshal(body, &caller); err != nil || caller.Self.NodeID != from {
@@ -235,7 +223,7 @@ func (p *Port) serveHello(_ context.Context, from string, body []byte) ([]byte, 
 	return json.Marshal(own)
 }
 
-// serveJoin handles a join request. The connection has already checked the node's certificate against its id.
+// serveJoin can trust from, which the connection has checked against the certificate.
 func (p *Port) serveJoin(ctx context.Context, from string, body []byte) ([]byte, error) {
 	node := p.node.Load()
 	if node.Join == nil {
@@ -262,7 +250,6 @@ const (
 	CallJoin = 17 // asks to join the cluster
 )
 
-// helloTimeout is the timeout for querying one address.
 const helloTimeout = 2 * time.Second
 
 // Ask returns the Hello of the node at an address.
@@ -270,7 +257,6 @@ func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 
-	// Exchange Hellos, and check that the other node is who it says.
 	own, err := json.Marshal(p.currentHello())
 	if err != nil {
 		return Hello{}, err

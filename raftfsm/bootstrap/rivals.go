@@ -9,10 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// All addresses in Config.Join should lead to one cluster. Sometimes they lead to several: new nodes bootstrapped a cluster while
-// the one with the data was down, a machine came back with another one's volume, or a backup was restored twice. Then only one
-// cluster may serve requests, because the nodes of the others would deny holds and bookings that exist. Every node decides by the
-// same rule which cluster takes precedence:
+// The addresses in Config.Join may lead to several clusters: new nodes bootstrapped a cluster while the one with the data was
+// down, a machine came back with another one's volume, or a backup was restored twice. Only one may serve requests, because the
+// others would deny holds and bookings that exist. Every node decides by the same rule which cluster takes precedence:
 //
 //  1. A cluster that was restored to replace the other. Likewise, an original precedes a copy that was restored from its
 //     backup, provided that a majority of the original's nodes is up. A staging copy therefore cannot take it out of service.
@@ -57,7 +56,7 @@ const (
 	ServingYes  Serving = 2
 )
 
-// Answer is the response of the node at an address: its Hello, which describes the node, its cluster and its Standing.
+// Answer is the Hello of the node at an address.
 type Answer struct {
 	Addr string
 	Hello
@@ -70,8 +69,8 @@ type Rival struct {
 	Cluster   directory.ID128
 	Nodes     []Answer // one for each node id
 	Data      Data     // the highest value that any of its nodes reports
-	serving   Serving  // how far its most advanced node has started
-	since     int64    // when it was bootstrapped, in unix ms; 0 if unknown
+	serving   Serving
+	since     int64 // unix ms; 0 if unknown
 	lineage   directory.Lineage
 	Suspended bool // one of its nodes is suspended
 }
@@ -93,7 +92,6 @@ func Rivals(seen []Answer) (all []*Rival) {
 	return all
 }
 
-// add merges one node's response into what is known of its cluster.
 func (r *Rival) add(answer Answer) {
 	if slices.ContainsFunc(r.Nodes, func(o Answer) bool { return o.Self.NodeID == answer.Self.NodeID }) {
 		return // the same node at a second address
@@ -106,7 +104,6 @@ func (r *Rival) add(answer Answer) {
 		r.lineage = l
 	}
 
-	// Keep the earliest time that a node knows.
 	if since := answer.Standing.Since; since != 0 {
 		if r.since == 0 || since < r.since {
 			r.since = since
@@ -114,14 +111,13 @@ func (r *Rival) add(answer Answer) {
 	}
 }
 
-// outranks reports whether r takes precedence by rule 1. Any value of serving other than ServingNot shows that r has a majority.
+// outranks applies rule 1. Any value of serving other than ServingNot shows that r has a majority.
 func (r *Rival) outranks(o *Rival) bool {
 	isServingOriginal := r.serving != ServingNot && o.lineage.IsCopyOf(r.lineage)
 	return r.lineage.Replaces(o.lineage) || isServingOriginal
 }
 
-// outweighs compares two clusters by rules 1 to 3. The result is positive if r takes precedence, negative if o does, and 0 if
-// these rules do not decide.
+// outweighs applies rules 1 to 3. The result is positive if r takes precedence.
 func (r *Rival) outweighs(o *Rival) int {
 	switch {
 	case r.outranks(o):
@@ -144,11 +140,10 @@ func (r *Rival) Precedes(o *Rival) bool {
 	) > 0
 }
 
-// compareAge returns a positive number if r is the older cluster, and a negative one if o is. A cluster of known age counts as
-// older than one of unknown age.
+// compareAge is positive if r is older. A cluster of known age counts as older than one of unknown age.
 func (r *Rival) compareAge(o *Rival) int {
 	if r.since == 0 || o.since == 0 {
-		return cmp.Compare(r.since, o.since) // a known time is greater than 0
+		return cmp.Compare(r.since, o.since)
 	}
-	return cmp.Compare(o.since, r.since) // the earlier time wins
+	return cmp.Compare(o.since, r.since)
 }

@@ -21,7 +21,6 @@ func (s *Answer) CheckVersion() error {
 		ErrOlderNodes, s, s.Self.Version, opcode.Oldest)
 }
 
-// checkVersions returns the first error of CheckVersion.
 func checkVersions(nodes []Answer) error {
 	for _, node := range nodes {
 		if err := node.CheckVersion(); err != nil {

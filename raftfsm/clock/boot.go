@@ -5,33 +5,26 @@ import (
 	"time"
 )
 
-// This file measures the age of a leader lease, the short time in which a leader may serve from memory without asking the other
-// nodes. That measurement must include any time for which the machine slept, so it uses the boot clock. The monotonic clock stops
-// during sleep.
-
 const (
-	// bootTrust is how long a reading of the boot clock is extrapolated with the monotonic clock, before it is read again.
+	// bootTrust is how long a reading of the boot clock is extrapolated.
 	bootTrust = time.Millisecond
-	// bootSlack is a tolerance. The clocks are not read at the same moment, so a correct boot clock can seem to have advanced a
-	// little less than the others. A difference up to bootSlack is ignored; the leader lease has a larger safety margin.
+	// bootSlack is how much a correct boot clock may seem to lag, because the clocks are not read at the same moment. The leader
+	// lease has a larger safety margin.
 	bootSlack = 10 * time.Millisecond
 	// bootLost is added when the boot clock was slower than the monotonic clock, which a correct one never is. No leader
 	// lease lasts that long.
 	bootLost = time.Minute
 )
 
-// Boot measures the time since boot, sleep included, for the leader lease. Reading the boot clock is a system call, which can cost
-// more than a claim. So Boot mostly extrapolates its last reading with the monotonic and wall clocks, which need none.
+// Boot measures the time since boot for the leader lease, which must count sleep as the monotonic clock does not. Reading the
+// boot clock is a system call, which can cost more than a claim, so Boot mostly extrapolates its last reading.
 //
-// Only sleep makes the boot clock and the monotonic clock differ. It moves the wall clock too, by the same amount and
-// in the same kernel step, before any process runs again. So as long as the wall and monotonic clocks advance together,
-// the machine has not slept, unless the wall clock was also set back by exactly as much, with both happening within
-// bootTrust of a reading. Whenever they diverge, Boot reads the boot clock. The result is never behind it, except by
-// the time it takes to read the clocks.
+// Sleep moves the boot clock and the wall clock by the same amount, before any process runs again. So Boot reads the boot clock
+// whenever the wall and monotonic clocks diverge. It misses a sleep only if the wall clock was also set back by exactly as much,
+// both within bootTrust of a reading. Otherwise it lags only by the time it takes to read the clocks.
 //
-// A virtual machine may have been paused while its boot clock did not count, or was set back. Boot then advances by the
-// clock that counted most, and additionally by bootLost if the boot clock was slower than the monotonic one. A pause
-// that no clock counted cannot be detected; see Clock.
+// If the boot clock missed the pause of a virtual machine, or was set back, Boot advances by the clock that counted most. A pause
+// that no clock counted cannot be detected: see Clock.
 type Boot struct {
 	clock Clock
 	last  atomic.Pointer[bootReading]
@@ -41,13 +34,12 @@ type Boot struct {
 // NewBoot returns a boot clock over the machine's clocks.
 func NewBoot(c Clock) *Boot { return &Boot{clock: c} }
 
-// bootReading is one reading of all clocks, taken in the order of the fields. Time that passes in between makes boot late and the
-// leader lease look older, which is safe.
+// bootReading is taken in the order of its fields. Time that passes in between makes the leader lease look older, which is safe.
 type bootReading struct {
 	mono time.Duration
 	wall time.Time
-	raw  time.Duration // what the machine's boot clock said
-	boot time.Duration // raw + ahead
+	raw  time.Duration
+	boot time.Duration
 }
 
 // Latest returns an upper bound on the time since boot, for measuring how long ago something happened.
@@ -56,7 +48,6 @@ func (c *Boot) Latest() time.Duration {
 	mono := c.clock.Monotonic()
 	wall := c.clock.Wall()
 
-	// Extrapolate a recent reading, if the wall clock shows that the machine has not slept since.
 	if last != nil {
 		passed := mono - last.mono
 		drift := wall.Sub(last.wall) - passed
@@ -67,7 +58,6 @@ func (c *Boot) Latest() time.Duration {
 		}
 	}
 
-	// Otherwise take a new reading.
 	_, raw := c.clock.Boot()
 	if last != nil {
 		c.catchUp(mono-last.mono, wall.Sub(last.wall), raw-last.raw)
@@ -77,13 +67,12 @@ func (c *Boot) Latest() time.Duration {
 	return boot
 }
 
-// catchUp adds to c.ahead the time that the boot clock has failed to count. The arguments say how far each clock has advanced
-// since the last reading. Two concurrent callers may both add the time. The leader lease then seems older than it is, which is
-// safe.
+// catchUp adds to c.ahead the time that the boot clock has missed, given each clock's advance since the last reading. Concurrent
+// callers may both add it, which safely ages the leader lease.
 func (c *Boot) catchUp(mono, wall, boot time.Duration) {
 	var lost time.Duration
 	if mono-boot > bootSlack {
-		lost = mono - boot + bootLost // a correct boot clock is never slower
+		lost = mono - boot + bootLost
 	}
 	if wall-boot > bootSlack {
 		lost = max(lost, wall-boot)

@@ -5,14 +5,10 @@ import (
 	"time"
 )
 
-// This file defines a Raft group's time, by which holds expire. The leader writes its time, the stamp, into each log entry. Every
-// replica sets its own Logical clock by these stamps, so a new leader continues where the old one stopped.
-
 // Clock provides the machine's time. An embedder can replace it. Its methods must be safe for concurrent use.
 //
-// A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
-// that was set back. Even then nothing is sold twice and no acknowledged write is lost, because both depend
-// on a majority and not on clocks. The groups that the machine led get another leader within seconds, and
+// A paused virtual machine may have clocks that missed the pause, or a boot clock that was set back. Even then nothing is sold
+// twice and no acknowledged write is lost, because both depend on a majority. Its groups get another leader within seconds, and
 // their time continues there. Two things do depend on the machine's clocks:
 //
 //   - How long the machine keeps serving from memory as if it were still the leader (rejected claims, linearizable
@@ -32,40 +28,38 @@ type Clock interface {
 }
 
 const (
-	// slewDivisor bounds how fast a leader moves logical time towards its wall clock: by 1 ms a second, so
-	// that a hold of 8 minutes is off by less than half a second.
+	// slewDivisor limits the correction towards the wall clock to 1 ms a second, so that a hold of 8 minutes is off by less than
+	// half a second.
 	slewDivisor = 1000
-	// slewWithin is the difference from the wall clock up to which nothing is corrected.
+	// slewWithin is the largest difference that is not corrected.
 	slewWithin = time.Millisecond
-	// adoptBeyond is how far a restarted replica may be ahead of the log's time without being corrected:
-	// about the time from an entry's stamp until it is applied here.
+	// adoptBeyond is how far a restarted replica may be ahead of the log's time: about the delay from an entry's stamp until it
+	// is applied.
 	adoptBeyond = time.Second
-	// followBeyond is how far a running replica may be ahead of the log's time. It is corrected once it has been further ahead for
-	// followFor.
+	// followBeyond is how far a running replica may be ahead of the log's time for longer than followFor.
 	followBeyond = 100 * time.Millisecond
 	followFor    = time.Second
 )
 
-// Logical is a group's time in unix milliseconds. It advances with the log and, between two entries, with
-// this machine's monotonic clock. A wall clock that jumps does not move it, and a new leader continues from
-// the last entry.
+// Logical is a group's time in unix milliseconds. It advances with the stamps that leaders put into entries and, between entries,
+// with the monotonic clock. A wall clock that jumps does not move it, and a new leader continues from the last entry.
 //
 // Only the FSM's goroutine calls Applied and Follow. Any goroutine may call the other methods.
 type Logical struct {
 	clock  Clock
-	anchor atomic.Pointer[anchor] // the logical time at one reading of the monotonic clock
-	last   atomic.Int64           // the highest time returned so far; none may be lower
-	adopt  atomic.Bool            // set by EndReplay: the next entry's stamp may set the clock back
+	anchor atomic.Pointer[anchor]
+	last   atomic.Int64 // the highest time returned so far
+	adopt  atomic.Bool  // set by EndReplay: the next entry's stamp may set the clock back
 
-	replayed atomic.Bool // EndReplay has been called
-	ahead    aheadStreak // used only by Follow, so it needs no lock
+	replayed atomic.Bool
+	ahead    aheadStreak // used only by Follow
 }
 
 // aheadStreak describes consecutive entries whose stamps were all behind this clock.
 type aheadStreak struct {
-	minExcess int64         // the least that the clock was ahead beyond followBeyond, in ms; 0 if there is no streak
-	stamp     int64         // the stamp of the first entry
-	since     time.Duration // the monotonic time at which the first entry was applied
+	minExcess int64 // the least that the clock was ahead beyond followBeyond, in ms; 0 if there is no streak
+	stamp     int64
+	since     time.Duration
 }
 
 // anchor ties a logical time to a reading of the monotonic clock. It is replaced, never changed.
@@ -74,8 +68,7 @@ type anchor struct {
 	mono    time.Duration
 }
 
-// NewLogical returns a clock that starts at start, the saved time in unix milliseconds that Load returns, or at
-// the wall clock if start is 0.
+// NewLogical returns a clock that starts at start, which Load returns, or at the wall clock if start is 0.
 func NewLogical(c Clock, start int64) *Logical {
 	if start == 0 {
 		start = c.Wall().UnixMilli()
@@ -85,28 +78,25 @@ func NewLogical(c Clock, start int64) *Logical {
 	return l
 }
 
-// EndReplay must be called when the entries that were in the log at the start have been applied. The next entry has the
-// cluster's time. If the time from Load is more than a second ahead of it (the wall clock was wrong while this machine
-// was down), the entry's time replaces it. Otherwise this replica would expire everybody's holds once it becomes the
-// leader.
+// EndReplay must be called when the entries that were in the log at the start have been applied. If the clock is more than a
+// second ahead of the next entry, it is set back. Otherwise a wall clock that was wrong during the downtime would make this
+// replica expire all holds once it leads.
 func (l *Logical) EndReplay() {
 	l.adopt.Store(true)
 	l.replayed.Store(true)
 }
 
 // Follow is called before Applied, with own set if this process has stamped the entry. It sets back a clock that runs faster than
-// the leader's, which would otherwise get further and further ahead, and expire holds early once this replica is elected.
+// the leader's, which would expire holds early once this replica is elected.
 //
-// The clock also seems to be ahead when entries merely arrive late, as after an outage. So Follow corrects it only after a streak:
-// the clock must have been ahead of every entry for followFor. These entries must also have arrived at about the pace of their
-// stamps, whereas a backlog arrives faster.
+// Late entries also make the clock seem ahead. So it must have been ahead of every entry for followFor, and the entries must have
+// arrived at the pace of their stamps, whereas a backlog arrives faster.
 func (l *Logical) Follow(stamp int64, own bool) {
 	if own || !l.replayed.Load() {
 		l.ahead = aheadStreak{}
 		return
 	}
 
-	// Measure how far this clock is ahead of the entry. An entry within the tolerance ends the streak.
 	mono := l.clock.Monotonic()
 	current := l.anchor.Load()
 	excess := current.at(mono) - stamp - followBeyond.Milliseconds()
@@ -115,7 +105,6 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		return
 	}
 
-	// Begin or extend the streak, and wait until it has lasted for followFor.
 	if l.ahead.minExcess == 0 {
 		l.ahead = aheadStreak{minExcess: excess, stamp: stamp, since: mono}
 	}
@@ -126,7 +115,6 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		return
 	}
 
-	// Set the clock back if the entries arrived at the pace of their stamps, within 20%. A new streak begins in any case.
 	paceError := max(elapsed-stamped, stamped-elapsed)
 	if 5*paceError <= elapsed {
 		now := current.at(mono) - l.ahead.minExcess
@@ -138,11 +126,9 @@ func (l *Logical) Follow(stamp int64, own bool) {
 	l.ahead = aheadStreak{minExcess: excess, stamp: stamp, since: mono}
 }
 
-// Applied advances the clock to the stamp of an entry that was just applied, in unix milliseconds. A stamp that is behind the
-// clock changes nothing, except in the first entry after EndReplay.
-//
-// That is because an entry is always a little old by the time it is applied. If every entry set the clock back to its stamp, the
-// clock would lose that delay each time, and on a busy leader it would stand still.
+// Applied advances the clock to the stamp of an applied entry, in unix milliseconds. An earlier stamp changes nothing, except in
+// the first entry after EndReplay. Entries are always a little old when they are applied, so a clock that each one set back would
+// stand still on a busy leader.
 func (l *Logical) Applied(stamp int64) {
 	adopt := l.adopt.Load() && l.adopt.CompareAndSwap(true, false)
 	mono := l.clock.Monotonic()
@@ -180,8 +166,7 @@ func (l *Logical) Stamp() int64 {
 		if corrected == now {
 			return l.neverLower(now)
 		}
-		// The anchor keeps the fraction of a millisecond that has passed. Without it, each correction would
-		// lose as much as it corrects.
+		// The anchor keeps the fraction of a millisecond, or each correction would lose as much as it corrects.
 		whole := time.Duration(sinceAnchor) * time.Millisecond
 		if l.anchor.CompareAndSwap(current, &anchor{corrected, current.mono + whole}) {
 			return l.neverLower(corrected)
@@ -189,12 +174,10 @@ func (l *Logical) Stamp() int64 {
 	}
 }
 
-// at returns the logical time at the moment when the monotonic clock reads mono.
 func (a *anchor) at(mono time.Duration) int64 {
 	return a.logical + max(0, (mono-a.mono).Milliseconds())
 }
 
-// neverLower returns t, or the highest time returned so far if that is later, and remembers the result.
 func (l *Logical) neverLower(t int64) int64 {
 	for {
 		last := l.last.Load()
@@ -207,8 +190,7 @@ func (l *Logical) neverLower(t int64) int64 {
 	}
 }
 
-// slew returns the correction towards the wall clock, in ms. passed is the time since the last correction, and ahead is how far
-// the wall clock is ahead, both in ms.
+// slew returns the correction towards the wall clock. All values are in ms.
 func slew(passed, ahead int64) int64 {
 	if within := slewWithin.Milliseconds(); -within <= ahead && ahead <= within {
 		return 0

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file saves a group's time across restarts. The group's time is the logical clock by which holds expire. A Keeper writes it
-// to a small file every second, and Load continues from that file, adding the time for which the node was down.
-
 const (
 	FileName      = "time.json"
 	timeFileEvery = time.Second
@@ -24,11 +21,9 @@ const (
 	SpareSuffix = ".spare"
 	spareEvery  = 5 * time.Minute
 
-	// maxDowntime limits the downtime that Load adds to the group's time after a reboot. Only the wall clock can measure that
-	// downtime, and it may be wrong by years. If the node really was down for longer, holds expire late.
-	//
-	// The limit is an hour less than the lifetime of idempotency keys. So even with a wrong clock, a request that was in flight when
-	// the node stopped can be retried for an hour, and does not buy or refund twice.
+	// maxDowntime limits the downtime that Load adds after a reboot, because the wall clock may be wrong by years. After a longer
+	// downtime, holds expire late. The limit is an hour less than the lifetime of idempotency keys, so a request that was in
+	// flight can still be retried safely for an hour.
 	maxDowntime = 23 * time.Hour
 )
 
@@ -48,7 +43,7 @@ func (f File) sum() uint32 {
 	f.Sum = 0
 	raw, err := json.Marshal(f)
 	if err != nil {
-		panic(err) // numbers and a string
+		panic(err)
 	}
 	return crc32.Checksum(raw, crcTable)
 }
@@ -93,7 +88,6 @@ func Load(path string, c Clock) int64 {
 	return f.Logical + f.downtime(c).Milliseconds()
 }
 
-// downtime returns how much time has passed since the file was written, as far as the clocks can tell.
 func (f File) downtime(c Clock) time.Duration {
 	bootID, since := c.Boot()
 	if bootID != "" && bootID == f.BootID {
@@ -105,9 +99,8 @@ func (f File) downtime(c Clock) time.Duration {
 
 // Keeper writes a group's time beside its log about once a second.
 //
-// It does not fsync the file each time, so a power loss may bring back a file that is some minutes old. That does no harm. Load adds
-// the time since the file was written, and so arrives at the same result. The old Index is still one that the log must reach. A
-// half-written file fails its checksum.
+// It does not fsync each write, because a file that is some minutes old does no harm: Load adds the time since, and the log must
+// reach the old Index too. A torn file fails its checksum.
 type Keeper struct {
 	path    string
 	clock   Clock
@@ -115,7 +108,7 @@ type Keeper struct {
 	applied func() uint64
 	onErr   func(error)
 
-	spareDue time.Time // when the spare copy is to be written next; used only by the goroutine
+	spareDue time.Time // used only by the goroutine
 
 	stop chan struct{}
 	done chan struct{}
@@ -158,9 +151,8 @@ func (k *Keeper) run() {
 	}
 }
 
-// refresh writes the file. At its first call, and then every spareEvery, it also writes the spare copy and syncs both. Without that
-// sync, a power loss could bring back the file of the previous run. That file may be older than maxDowntime, and the group's time
-// would then fall behind.
+// refresh syncs the file and the spare copy at its first call, and then every spareEvery. Otherwise a power loss could bring back
+// the previous run's file, which may be older than maxDowntime, and the group's time would fall behind.
 func (k *Keeper) refresh() error {
 	if time.Now().Before(k.spareDue) {
 		return k.write(k.path, false)
@@ -175,7 +167,6 @@ func (k *Keeper) refresh() error {
 	return nil
 }
 
-// write saves the present time to path. With durable, it returns only when the file would survive a power loss.
 func (k *Keeper) write(path string, durable bool) error {
 	bootID, since := k.clock.Boot()
 	f := File{

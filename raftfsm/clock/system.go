@@ -7,10 +7,10 @@ func System() Clock { return &systemClock{start: time.Now(), boot: openBootClock
 
 type systemClock struct {
 	start time.Time
-	boot  bootClock // reads the time since boot; each operating system has its own implementation
+	boot  bootClock
 }
 
-func (c *systemClock) Wall() time.Time { return time.Now().Round(0) } // Round(0) strips the monotonic reading
+func (c *systemClock) Wall() time.Time { return time.Now().Round(0) }
 
 func (c *systemClock) Monotonic() time.Duration { return time.Since(c.start) }
 

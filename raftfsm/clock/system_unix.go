@@ -11,7 +11,6 @@ import (
 // Tick is how far a reading of the system's clocks may be behind, because they advance in steps. Here the steps are negligible.
 const Tick time.Duration = 0
 
-// bootClock reads the time since boot, sleep included. id identifies this boot of the machine.
 type bootClock struct{ id string }
 
 func openBootClock() bootClock { return bootClock{bootID()} }

@@ -2,15 +2,11 @@ package command
 
 import "github.com/usherhq/usher/shard"
 
-// This file has the Buffer, in which a command waits to be proposed, and into which a command is decoded. A hold is the command
-// that claims named seats, and a release gives them up. A command's prefixes are optional data about its request, which precede the
-// command in the log: for example the API key, or the terms that determine a claim's price.
-
-// Buffer is an Envelope (a command with its optional prefixes) that has built-in memory for the most frequent commands, so that
-// these need no allocation. Cmd may point into the Buffer, so copy only the Envelope, never the Buffer.
+// Buffer is an Envelope with built-in memory for the most frequent commands. Cmd may point into the Buffer, so copy only the
+// Envelope, never the Buffer.
 type Buffer struct {
-	// encoded is the command as Prepare has encoded it. It stays empty for a quickHold. AppendTo reads this field for every
-	// command, so it comes first, where it shares a cache line with the Envelope.
+	// encoded is set by Prepare, except for a quickHold. AppendTo always reads it, so it comes first, to share a cache line with
+	// the Envelope.
 	encoded []byte
 	Envelope
 	hold    shard.Hold
@@ -29,8 +25,7 @@ func (b *Buffer) SetRelease(c shard.Release) {
 	b.release = c
 }
 
-// Prefetch reads fields across the buffer's hold, so that the CPU loads its memory into the cache. The result is meaningless: it
-// only keeps the compiler from dropping the reads.
+// Prefetch loads the buffer's hold into the CPU's cache. The result only keeps the compiler from dropping the reads.
 func (b *Buffer) Prefetch() int {
 	return len(b.encoded) + int(b.hold.Event) + len(b.hold.Holder) + int(b.hold.Key.Hash[15])
 }
@@ -46,12 +41,10 @@ func (b *Buffer) Clear() {
 	}
 }
 
-// encodedKept is how many bytes of memory a Buffer keeps for the next command.
 const encodedKept = 512
 
-// Prepare reports whether the command may be proposed: it is within its limits, and may have its prefixes. It encodes on the
-// caller's goroutine, so that the goroutine that builds entries only has to copy. A quickHold is only
-// validated, because it is as quick to encode as to copy.
+// Prepare reports whether the command may be proposed, as Encode does. It encodes on the caller's goroutine, so that the
+// goroutine that builds entries only has to copy. A quickHold is only validated, because it is as quick to encode as to copy.
 func (b *Buffer) Prepare() bool {
 	b.encoded = b.encoded[:0]
 	if h := quickHold(&b.Envelope); h != nil {

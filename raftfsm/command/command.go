@@ -13,14 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file encodes one command for the log. A command is stored as its optional prefixes, then its op, a byte that identifies its
-// type, and then its fields.
-//
-// Two commands ask for seats: a shard.Hold names seats of one event, and a shard.Claim is the general form.
-
-// Encode appends a command to buf, and reports whether it may be proposed: it is within its limits, and may have its prefixes.
-// A truncated command would be misread by every replica, and would halt them all. The limits are those of the state machine,
-// which rejects larger values anyway.
+// Encode appends a command to buf, and reports whether it may be proposed: it is within its limits, and may have its prefixes. A
+// truncated command would halt every replica. The state machine rejects larger values anyway.
 func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	if h := quickHold(e); h != nil {
 		buf = appendKeys(buf, e)
@@ -32,7 +26,7 @@ func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	return enc.encode(buf, e)
 }
 
-// quickHold returns the command if it is a hold without terms or an audit entry. That is the most frequent command, and needs no encoder.
+// quickHold recognizes the most frequent command, which needs no encoder.
 func quickHold(e *Envelope) *shard.Hold {
 	if h, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil && e.Audit == nil {
 		return h
@@ -40,11 +34,9 @@ func quickHold(e *Envelope) *shard.Hold {
 	return nil
 }
 
-// Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: an audit entry, the caller's
-// API key, a former key, the terms (pricing) of a claim, and an admission from a waiting room.
-//
-// Idempotency keys are hashed together with their caller. The former key is the hash that the request's idempotency key had if an
-// earlier attempt was sent without an API key. It lets the retry find that attempt's result.
+// Aliases of the state machines' types. An Envelope is a command with its optional prefixes. One of these, the former key, is the
+// hash of the request's idempotency key without a caller. It lets a retry find the result of an attempt that was sent without an
+// API key.
 type (
 	Command  = opcode.Command
 	Envelope = group.Envelope
@@ -56,14 +48,12 @@ func Refusal(now int64, err error) Result {
 	return Result{Result: shard.Result{Outcome: inventory.Outcome{Now: now, Err: err}}}
 }
 
-// maxTerms is the largest size of the encoded terms of a claim.
 const maxTerms = boxoffice.MaxCommand / 2
 
-// encoder holds a fields.Fields, the general codec that each command drives through its Fields method. Encoders are pooled,
-// because a Fields that is passed to an interface's method would otherwise be allocated each time.
+// encoder is pooled, because a Fields that is passed to an interface's method would be allocated each time.
 type encoder struct {
 	fields  fields.Fields
-	scratch []byte // memory that Buffer.Prepare encodes into
+	scratch []byte
 }
 
 var encoders = sync.Pool{New: func() any { return new(encoder) }}
@@ -75,7 +65,8 @@ func AppendCommand(buf []byte, e *Envelope) []byte {
 	return buf
 }
 
-// encode is the general case of Encode. Prefixes precede the op, in this order: audit entry, API key, former key, terms, admission.
+// encode writes the optional prefixes (audit entry, API key, former key, terms and admission, in this order), the op byte, and
+// the fields.
 func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	if e.Cmd == nil {
 		return buf, false
@@ -84,7 +75,6 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	start := len(buf)
 	op := e.Cmd.Op()
 
-	// Write the prefixes.
 	if e.Audit != nil {
 		buf, auditErr = enc.fields.Encode(append(buf, opcode.PrefixAudit), e.Audit, opcode.PrefixAudit)
 	}
@@ -94,10 +84,9 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	}
 	buf = appendAdmission(buf, e)
 
-	// Write the op and the fields. Holds have a faster codec of their own.
 	if h, ok := e.Cmd.(*shard.Hold); ok && holdFits(h) {
 		buf = appendHold(buf, h)
-	} else if op.Office { // box office commands have their own range of op numbers
+	} else if op.Office {
 		buf, err = enc.fields.EncodeNested(append(buf, opcode.PrefixOffice, op.Number), e.Cmd, boxoffice.MaxCommand)
 	} else {
 		buf, err = enc.fields.Encode(append(buf, op.Number), e.Cmd, op.Number)
@@ -107,8 +96,6 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	return buf, withinLimits && !op.SnapshotOnly && prefixesFit(e)
 }
 
-// prefixesFit reports whether the command may have its prefixes. Only holds and claims may have terms or an admission. An admission
-// also requires the command's flag Admitted, which says that a waiting room has let the buyer in.
 func prefixesFit(e *Envelope) bool {
 	if e.FormerKey != nil && !formerKeyFits(e) {
 		return false
@@ -122,7 +109,6 @@ func prefixesFit(e *Envelope) bool {
 	return e.Terms == nil && !e.HasAdmission()
 }
 
-// appendKeys appends the API key and the former idempotency key.
 func appendKeys(buf []byte, e *Envelope) []byte {
 	if e.APIKey != 0 {
 		buf = wire.PutU64(append(buf, opcode.PrefixAPIKey), uint64(e.APIKey))
@@ -140,7 +126,6 @@ func appendAdmission(buf []byte, e *Envelope) []byte {
 	return wire.PutU32(wire.PutU32(append(buf, opcode.PrefixAdmission), e.Admission.Room), e.Admission.Ticket)
 }
 
-// formerKeyFits reports whether the command may have its former key: only commands with an idempotency key may have one.
 func formerKeyFits(e *Envelope) bool {
 	_, key := e.RequestKey()
 	return key != nil && !key.IsZero() && *e.FormerKey != [16]byte{}
@@ -152,7 +137,7 @@ func Forwardable(c Command, groupNo int) bool {
 	if c == nil || c.Op().LeaderOnly {
 		return false
 	}
-	if groupNo == 0 { // the directory, which has a state machine of its own
+	if groupNo == 0 {
 		return directory.Applies(c)
 	}
 	return group.Applies(c)

@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file writes and checks the frame of a log entry, which holds a batch of commands. The proposer is the component on the
-// leader that builds entries. An entry's causes are a vector clock: for each Raft group, the last entry that its commands may
-// depend on.
-
 // Layout of a log entry: version (1 byte), flags (1), stamp (8, unix ms), origin
 // (8, the proposer), sequence (8, the proposer's number of this entry), number of
 // commands (4), the commands, with flagCauses a vector clock, CRC-32C of everything before it (4).
@@ -29,7 +25,6 @@ const (
 	MaxCommand = opcode.MaxBytes
 )
 
-// The offsets of the fields of Head in an entry. The version is at offset 0, and the flags are at 1.
 const (
 	stampAt    = 2
 	originAt   = 10
@@ -55,8 +50,8 @@ func Begin(buf []byte) []byte {
 // End completes an entry that Begin started.
 func End(buf []byte, h Head) []byte { return EndAfter(buf, h, nil) }
 
-// EndAfter is like End, but also records the entry's causes: the last entry of each group that its commands may depend on, taken
-// from the vector clock. causes may be nil.
+// EndAfter is like End, but also records the entry's causes, which may be nil: the last entry of each group that its commands may
+// depend on.
 func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 	buf[0] = entryVersion
 	buf[1] = 0
@@ -71,16 +66,15 @@ func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 	return binary.LittleEndian.AppendUint32(buf, crc32.Checksum(buf, castagnoli))
 }
 
-// hasCauses reports whether an entry has a vector clock. The entry must have passed CheckEntry.
 func hasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
 
 // Causes decodes an entry's vector clock, and reuses the memory of into. The entry must have passed CheckEntry.
 //
-// If the entry has no vector clock, its causes are unknown and known is false. The exception is an entry that no proposer has built
-// (Head.Origin is 0). It concerns only its own group, so it is known to have no causes.
+// Without a vector clock, known is false, unless no proposer has built the entry (Head.Origin is 0). Such an entry concerns only
+// its own group, and has no causes.
 func Causes(data []byte, into Vector) (causes Vector, known bool) {
 	if !hasCauses(data) {
-		return into[:0], binary.LittleEndian.Uint64(data[originAt:]) == 0 // Head.Origin 0: no proposer
+		return into[:0], binary.LittleEndian.Uint64(data[originAt:]) == 0
 	}
 	_, vector, err := SplitVector(data[entryHeader : len(data)-EntryTrailer])
 	if err == nil {

@@ -11,15 +11,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file encodes and decodes holds, the commands that claim named seats. Most commands of a busy sale are holds, so they have a
-// hand-written codec, which is faster than the general one, shard.Hold.Fields. TestHoldCodecMatchesFields compares the two.
+// Holds are most commands of a busy sale, so they have a hand-written codec, which is faster than shard.Hold.Fields.
+// TestHoldCodecMatchesFields compares the two.
 //
-// The layout is: op (1 byte), event (4), TTL (4), the holder with its length (1, or 255 and then 2), the seats (4 each) with their
-// count (2). With opHoldFlags, a byte of hold flags, a byte for Admitted (a waiting room has let the buyer in) and perhaps a mark
-// (4) follow; the mark identifies a guest's network. The last byte says whether an idempotency key follows: the key's hash, and a
-// fingerprint of the request.
+// The layout is: op (1 byte), event (4), TTL (4), the holder with its length (1, or 255 and then 2), the seats (4 each) with
+// their count (2). With opHoldFlags, a byte of hold flags, a byte for Admitted and perhaps a mark (4) follow. The last byte says
+// whether an idempotency key follows: the key's hash, and a fingerprint of the request.
 
-// The numbers of the ops that the reader treats specially. Package shard defines them.
+// Package shard defines these ops.
 const (
 	opHold      = 1
 	opRelease   = 3
@@ -31,8 +30,7 @@ const (
 	opClaimSpan     = 130
 )
 
-// The bits in the byte of hold flags. flagLease means that later commands must show the hold's fencing token, flagBuyer that the
-// caller is a buyer with a limit on held seats, and flagMark that a mark follows.
+// The bits in the byte of hold flags.
 const (
 	flagLease    = 1
 	flagBuyer    = 2
@@ -40,13 +38,11 @@ const (
 	allHoldFlags = flagLease | flagBuyer | flagMark
 )
 
-// isClaimOp reports whether an op is one of those of shard.Claim.
 func isClaimOp(number uint8) bool {
 	return number == opClaim || number == opClaimOverride || number == opClaimAdjacent || number == opClaimSpan
 }
 
-// holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark. A guest is a buyer
-// without an account, and the mark identifies the guest's IP network, so that one network cannot hold too many seats.
+// holdFits reports whether a hold is within the limits of the encoding.
 func holdFits(h *shard.Hold) bool {
 	if len(h.Seats) > seating.MaxSeatsPerHold || len(h.Holder) > inventory.MaxHolderLen {
 		return false
@@ -57,14 +53,13 @@ func holdFits(h *shard.Hold) bool {
 	return h.Mark == 0 || h.Buyer
 }
 
-// appendHold appends the op and the fields of a hold.
 func appendHold(buf []byte, h *shard.Hold) []byte {
 	number := h.Op().Number
 	buf = wire.PutU32(wire.PutU32(append(buf, number), h.Event), uint32(h.TTL))
 	if len(h.Holder) < math.MaxUint8 {
 		buf = append(buf, byte(len(h.Holder)))
 	} else {
-		buf = wire.PutU16(append(buf, math.MaxUint8), uint16(len(h.Holder))) // 255 says that a 2-byte length follows
+		buf = wire.PutU16(append(buf, math.MaxUint8), uint16(len(h.Holder)))
 	}
 	buf = wire.PutU32s(append(buf, h.Holder...), h.Seats)
 	if number == opHoldFlags {
@@ -75,12 +70,11 @@ func appendHold(buf []byte, h *shard.Hold) []byte {
 		}
 	}
 	if h.Key.IsZero() {
-		return append(buf, 0) // no idempotency key
+		return append(buf, 0)
 	}
 	return append(append(append(buf, 1), h.Key.Hash[:]...), h.Key.Print[:]...)
 }
 
-// hold reads the fields of a hold into h. number is the hold's op.
 func (r *Reader) hold(h *shard.Hold, number uint8) {
 	if size := readShortHold(r.Buf, number, h); size > 0 {
 		r.Buf = r.Buf[size:]
@@ -90,12 +84,9 @@ func (r *Reader) hold(h *shard.Hold, number uint8) {
 	r.decode(h, number)
 }
 
-// readShortHold decodes the hold at the beginning of data, and returns its length in bytes. It returns 0 for what is rare, and
-// leaves that to the general codec: a holder of 255 bytes or more, and corrupt input.
-//
-// It is one function because every replica runs it for every hold, and its steps are too large to be inlined.
+// readShortHold decodes a hold and returns its length, or 0 to leave a holder of 255 bytes or more, or corrupt input, to the
+// general codec. It is one function because it is hot, and its steps are too large to be inlined.
 func readShortHold(data []byte, number uint8, h *shard.Hold) int {
-	// Find where the holder and the seats end, and check that the input is long enough.
 	const head = 4 + 4 + 1 // event, TTL, length of the holder
 	if len(data) < head || data[head-1] == 255 {
 		return 0
@@ -111,7 +102,6 @@ func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 		return 0
 	}
 
-	// Read the event, the TTL, the holder and the seats.
 	h.Event = binary.LittleEndian.Uint32(data)
 	h.TTL = int64(binary.LittleEndian.Uint32(data[4:]))
 	h.Holder = data[head:holderEnd:holderEnd]
@@ -120,22 +110,20 @@ func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 		seats = append(seats, binary.LittleEndian.Uint32(data[i:]))
 	}
 	h.Seats = seats
-	at := seatsEnd // the next byte to read
+	at := seatsEnd
 
-	// Read the flags and Admitted. A hold with the plain op has none of them set.
 	var flags, admitted byte
 	if number == opHoldFlags {
 		flags, admitted = data[at], data[at+1]
 		at += 2
 	}
-	if flags > allHoldFlags || admitted > 1 { // unknown values
+	if flags > allHoldFlags || admitted > 1 {
 		return 0
 	}
 	h.Lease = flags&flagLease != 0
 	h.Buyer = flags&flagBuyer != 0
 	h.Admitted = admitted == 1
 
-	// Read the mark, if there is one.
 	h.Mark = 0
 	if flags&flagMark != 0 {
 		if len(data) < at+4+1 { // the mark, and the byte that says whether a key follows
@@ -148,7 +136,6 @@ func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 		at += 4
 	}
 
-	// Read the idempotency key, if there is one.
 	h.Key = inventory.Key{}
 	hasKey := data[at]
 	at++

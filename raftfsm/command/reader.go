@@ -15,53 +15,40 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file decodes the commands of a log entry. Each command has optional prefixes, then an op, a byte that identifies its type,
-// and then its fields. One prefix is the terms of a claim, which determine its price. Every replica decodes every command, so the
-// Reader reuses memory wherever it can.
-//
-// There are two ways to read. Next decodes one command into memory that the caller may keep. NextBlock decodes several into a
-// block, which belongs to the Reader and is overwritten by the next call.
-
-// Reader decodes an entry's commands. Their byte slices point into the entry. The embedded wire.Reader has the unread bytes (Buf),
-// the number of commands read so far (At) and the first error (Err), which Fail sets.
+// Reader decodes an entry's commands. Their byte slices point into the entry. The embedded At counts the commands read so far.
 type Reader struct {
 	wire.Reader
 	Head Head
 
-	fields fields.Fields // the general codec, for all commands but holds
-	terms  lastTerms     // the cache for Next; NextBlock has its own
-	block  *block        // made by NextBlock
+	fields fields.Fields
+	terms  lastTerms // the cache for Next; NextBlock has its own
+	block  *block
 }
 
-// lastTerms caches the last decoded terms, which say what the seats of a claim cost.
 type lastTerms struct {
 	decoded *boxoffice.Terms
 	encoded []byte
 }
 
-// termsMemory is the memory for the terms of a claim on one event.
 type termsMemory struct {
 	boxoffice.Terms
 	first [1]boxoffice.EventTerms // backs Terms.Events, to save an allocation
 }
 
-// blockSize is the largest number of commands that NextBlock returns.
 const blockSize = 32
 
-// block is the memory of the commands that NextBlock returns.
 type block struct {
 	buffers [blockSize]Buffer
 	claims  [blockSize]claimMemory
 	reused  [2][256]opcode.Reusable // commands for reuse, by op number; [1] holds those of the box office
 
-	last     lastTerms              // the cache for NextBlock
+	last     lastTerms
 	terms    [blockSize]termsMemory // used as a ring, so that a new block does not overwrite the cached last terms
-	newTerms uint                   // how many terms have been decoded into the ring
+	newTerms uint
 }
 
-// claimMemory is what a command of a block may need besides its Buffer.
 type claimMemory struct {
-	former [16]byte // backs Envelope.FormerKey, the request's former idempotency key
+	former [16]byte // backs Envelope.FormerKey
 	shard.Claim
 }
 
@@ -123,20 +110,18 @@ func (r *Reader) NextBlock() []Buffer {
 	return all
 }
 
-// next decodes one command into b. For Next, claim is nil and the command gets new memory. NextBlock supplies claim, and the
-// command then reuses that memory and the memory of r.block.
+// next gives the command new memory if claim is nil, and otherwise reuses claim and r.block.
 func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	if r.Err != nil {
 		return false
 	}
-	if r.At == r.Head.Count { // r.At counts the commands that have been read
+	if r.At == r.Head.Count {
 		if len(r.Buf) != 0 {
 			r.Fail("%d bytes follow the last command", len(r.Buf))
 		}
 		return false
 	}
 
-	// Read the prefixes, and then the command that its op names.
 	r.At++
 	switch number := r.prefixes(&b.Envelope, claim); number {
 	case opHold, opHoldFlags:
@@ -144,7 +129,7 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	case opRelease:
 		b.SetRelease(shard.Release{})
 		r.decode(b.Cmd, number)
-	case opcode.PrefixOffice: // a box office command: its op number and its fields, with their length, follow
+	case opcode.PrefixOffice: // the op number follows, and then the fields with their length
 		b.Cmd = r.empty(r.U8(), officeOp, claim)
 		if r.Err == nil {
 			r.check(r.fields.Read(r.Bytes(), b.Cmd))
@@ -159,7 +144,6 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	return r.Err == nil
 }
 
-// prefixes reads the prefixes of a command into e, and returns the op number that follows them. claim is memory to reuse, or nil.
 func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	if e.FormerKey != nil || e.Terms != nil || e.Audit != nil { // checking first is cheaper than always writing the pointers
 		e.FormerKey = nil
@@ -169,9 +153,6 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	e.Admission = waitroom.TicketRef{}
 	e.APIKey = 0
 
-	// Each prefix is optional, but their order is fixed. The former key is a second hash of the request's idempotency key, under
-	// which an earlier attempt may have been recorded. The admission is the queue ticket with which a waiting room has let the
-	// buyer in.
 	number = r.U8()
 	if number == opcode.PrefixAudit {
 		e.Audit = new(audit.Entry) // the group's outbox keeps it
@@ -212,13 +193,12 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	return number
 }
 
-// mayHaveTerms reports whether an op is that of a hold or a claim, the only commands with a price.
 func mayHaveTerms(number uint8) bool {
 	return number == opHold || number == opHoldFlags || isClaimOp(number)
 }
 
-// readTerms reads the terms of a claim. In a busy sale, consecutive claims often have equal terms, so they share one decoded value.
-// The list of ticket types inside the terms always gets new memory, because a hold keeps a reference to it.
+// readTerms lets consecutive claims with equal terms share one decoded value. The list of ticket types always gets new memory,
+// because a hold keeps a reference to it.
 func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 	data := r.Bytes()
 	last := &r.terms
@@ -229,7 +209,6 @@ func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 		return last.decoded
 	}
 
-	// The terms are new. Decode them, and remember them for the next claim.
 	var memory *termsMemory
 	if inBlock {
 		r.block.newTerms++
@@ -248,14 +227,11 @@ func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 	return last.decoded
 }
 
-// The values of empty's argument office.
 const (
 	officeOp = true
 	coreOp   = false
 )
 
-// empty returns an empty command for an op number, or fails the reader if the op is unknown. office selects the box office's range
-// of numbers. If claim is not nil, the command may reuse the memory of an earlier one.
 func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 	op := opcode.Find(number, office)
 	switch {
@@ -269,8 +245,7 @@ func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 		return &claim.Claim
 	}
 
-	// Reuse the command of this type from an earlier call, if there is one. A block ends after one such command, so one slot for
-	// each op is enough.
+	// A block ends after one such command, so one slot for each op is enough.
 	slot := &r.block.reused[wire.Bit(office, 1)][number]
 	if *slot != nil {
 		(*slot).Reset()
@@ -281,7 +256,6 @@ func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 	return c
 }
 
-// decode reads the fields of c, unless reading has failed.
 func (r *Reader) decode(c fields.Value, number uint8) {
 	if r.Err == nil {
 		rest, err := r.fields.Decode(r.Buf, c, number)
@@ -290,7 +264,6 @@ func (r *Reader) decode(c fields.Value, number uint8) {
 	}
 }
 
-// check fails the reader if err is not nil.
 func (r *Reader) check(err error) {
 	if err != nil {
 		r.Fail("%v", err)

@@ -6,9 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Skip says that a command of an earlier entry of the same log is not applied, because it panics. An operator asks for a Skip so
-// that the replicas, which have halted at that command, can go on. No state machine sees a Skip: it is the only command of its
-// entry, and package machine replays the log without the command that it names.
+// Skip says that a command of an earlier entry is not applied, because it panics. An operator asks for it so that the halted
+// replicas can go on. It is the only command of its entry, and no state machine sees it: package machine replays the log without
+// the command that it names.
 type Skip struct {
 	Index    uint64 // of the earlier entry
 	Position uint32 // of the command in that entry, from 1
@@ -21,7 +21,7 @@ var opSkip = opcode.Define[Skip](opcode.Op{Number: 103, Since: shard.RecoveryVer
 
 func (*Skip) Op() *opcode.Op { return opSkip }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *Skip) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Index)
 	fields.Fixed32(f, &c.Position)

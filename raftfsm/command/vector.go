@@ -5,12 +5,9 @@ import (
 	"errors"
 )
 
-// This file records which entries of other groups a log entry may depend on, with a vector clock.
-//
-// A process learns of a committed entry by applying it, or from a forwarded batch of commands or its response. Its
-// [VectorClock] has the last such entry of each group, and each entry that the process proposes carries that [Vector]. A
-// continuous backup uses the vectors to find consistent cuts without a pause: see package continuous, and
-// docs/internals/continuous-backup.md.
+// A process learns of a committed entry by applying it, or from a forwarded batch or its response. Its [VectorClock] has the last
+// such entry of each group, and each entry that it proposes carries that [Vector]. A continuous backup uses the vectors to find
+// consistent cuts without a pause: see package continuous, and docs/internals/continuous-backup.md.
 
 const (
 	maxGroups = 65 // with the directory
@@ -22,8 +19,8 @@ const (
 // Position names a committed entry of a group.
 type Position struct {
 	Index uint64
-	// Term is the term in which the entry was committed, or a later one. The leader of Term therefore had the committed entry in its
-	// log. So if a replica's entry at Index is of this term, the replica can be sure that it is the committed entry.
+	// Term is the term in which the entry was committed, or a later one. So a replica's entry at Index that has this term is the
+	// committed entry.
 	Term uint64
 }
 

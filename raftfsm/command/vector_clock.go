@@ -5,17 +5,14 @@ import (
 	"sync"
 )
 
-// VectorClock records, for each Raft group, the last committed entry that a process knows of. The process writes this vector into
-// the entries that it proposes, so that a backup can tell which entries of other groups they may depend on.
-//
-// Replicas in one process share a clock, because a caller may read from one and write to another. It is safe for concurrent use.
+// VectorClock records, for each group, the last committed entry that a process knows of. Replicas in one process share a clock,
+// because a caller may read from one and write to another. It is safe for concurrent use.
 type VectorClock struct {
 	mu       sync.Mutex
 	known    Vector
 	replicas []replica
 }
 
-// replica is a local replica whose progress the clock follows.
 type replica struct {
 	group   int
 	applied func() Position
@@ -45,9 +42,7 @@ func (c *VectorClock) Merge(v Vector) {
 	}
 }
 
-// raise moves a group's position forward to p, if p has a higher index. One index may be reported several times, with the entry's
-// own term or a later one. raise ignores the repeats, because the first report is the most likely to have the entry's own term. The
-// caller holds c.mu.
+// raise ignores a repeated index, because the first report is the most likely to have the entry's own term. The caller holds c.mu.
 func (c *VectorClock) raise(group int, p Position) {
 	for len(c.known) <= group {
 		c.known = append(c.known, Position{})
@@ -57,7 +52,7 @@ func (c *VectorClock) raise(group int, p Position) {
 	}
 }
 
-// refresh brings the vector up to date with the local replicas. The caller holds c.mu.
+// refresh requires c.mu.
 func (c *VectorClock) refresh() {
 	for _, r := range c.replicas {
 		c.raise(r.group, r.applied())

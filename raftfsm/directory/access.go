@@ -1,8 +1,8 @@
 package directory
 
-// Access holds the credentials and permissions that can change: staff, the secret for guests, webhooks and origins. A restore to
-// an earlier time takes them from the end of its backup, so that it does not undo such changes. API keys are not among them, since
-// a key can only be revoked. The slices and records are never changed in place.
+// Access holds the credentials and permissions that can change. A restore to an earlier time takes them from the end of its
+// backup, so that it does not undo such changes. API keys are left out, since they can only be revoked. The slices and records
+// are never changed in place.
 type Access struct {
 	Staff       []*Staff
 	GuestSecret *GuestSecret // may be nil

@@ -11,31 +11,26 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file evicts the placements of old events from memory to an archive on disk. A placement records an event's group and the
-// command that created the event, which can take kilobytes and is seldom needed again. No result, digest or snapshot depends on
-// eviction.
-
-// Listed is the summary of an event that always stays in the directory's memory. It is replaced, never changed.
+// Listed is the summary of an event that stays in memory when its placement, which can take kilobytes, is evicted to disk. No
+// result, digest or snapshot depends on eviction. A Listed is replaced, never changed.
 type Listed struct {
 	ID       string
-	Series   string   // the name of the series (a run or a season) that the event belongs to, or ""
-	Group    uint16   // the Raft group that holds its seats
-	Active   bool     // that group has created the event
+	Series   string
+	Group    uint16
+	Active   bool     // its group has created the event
 	measured bool     // Footprint has been updated since the creation, so snapshots must store it
 	SeriesNo uint32   // tells series with the same name apart
 	Nonce    [16]byte // tells the event from earlier and later ones with its id
 
-	Footprint         // what the event takes of its venue's quota
+	Footprint
 	ReservedAt int64  // when Footprint was last raised ahead of a change, in unix ms; 0 once the real size is known
-	by         *Scope // the venues of the event's creator; to save memory, nil unless it is in a series
+	by         *Scope // the creator's venues; nil outside a series, to save memory
 
 	index     uint8        // the position of its placement in stored
 	placement *Placement   // nil once it has been evicted to stored
 	stored    frame.Stored // an archived batch of placements, which compress well together
 }
 
-// listed returns the summary of a newly placed event, with the footprint that follows from its creation. The footprint is what
-// counts against the venue's quota: the event's seats, the size of its settings (Meta), and the charts that it needs.
 func (d *Directory) listed(p *Placement) *Listed {
 	create := &p.Create
 	event := &Listed{ID: create.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
@@ -50,8 +45,7 @@ func (d *Directory) listed(p *Placement) *Listed {
 	return event
 }
 
-// Nonce returns a hash that identifies this event. An id can be used again after a deletion, but the new event gets another nonce.
-// The hash covers the event's random secret, and its epoch, a value derived from the request that created the event.
+// Nonce tells this event from others that have had its id.
 func (p *Placement) Nonce() [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("nonce\x00"), p.Create.Secret[:], p.Create.Epoch[:]))
 	return [16]byte(h[:])
@@ -71,7 +65,6 @@ func (l *Listed) Placement() (*Placement, error) {
 		return l.placement, nil
 	}
 
-	// Decode the whole batch in which the placement was stored.
 	all, err := l.stored.Parsed(func(data []byte) (any, error) {
 		var all []*Placement
 		err := gob.NewDecoder(bytes.NewReader(data)).Decode(&all)
@@ -83,7 +76,6 @@ func (l *Listed) Placement() (*Placement, error) {
 	return all.([]*Placement)[l.index], nil
 }
 
-// mustPlacement returns the event's placement, for a command or a read of the directory. It panics if the archive cannot be read.
 func (l *Listed) mustPlacement() *Placement {
 	p, err := l.Placement()
 	if err != nil {
@@ -92,17 +84,16 @@ func (l *Listed) mustPlacement() *Placement {
 	return p
 }
 
-// Eviction is a batch of placements that may be archived, as they were when EvictablePlacements returned them.
+// Eviction is a batch of placements that may be archived.
 type Eviction struct {
 	placements []*Placement
 	stored     frame.Stored
 }
 
-// evictedTogether is how many placements are stored together.
 const evictedTogether = 32
 
-// EvictablePlacements returns up to limit batches of the placements of active events that were created before a time, in unix ms.
-// Read-only. The caller calls Eviction.Store on each batch, which may run concurrently with commands, and then calls Evict.
+// EvictablePlacements returns up to limit batches of placements of active events created before a time, in unix ms. Read-only.
+// Call Eviction.Store on each, which may overlap with commands, and then Evict.
 func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []Eviction) {
 	var old []*Placement
 	for _, event := range d.events {
@@ -110,7 +101,7 @@ func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []
 			break
 		}
 		p := event.placement
-		if p == nil { // it is evicted already
+		if p == nil {
 			continue
 		}
 		if p.Active && p.PlacedAt < createdBefore {
@@ -133,8 +124,7 @@ func (l *Eviction) Store(to frame.Archive) (err error) {
 	return err
 }
 
-// Evict removes stored placements from memory, except for those that were replaced meanwhile. It returns how many batches it has
-// handled.
+// Evict removes stored placements from memory, unless they were replaced meanwhile. It returns the number of batches.
 func (d *Directory) Evict(list []Eviction) int {
 	d.events = slices.Clone(d.events) // a snapshot in progress may still read the slice
 	for _, batch := range list {

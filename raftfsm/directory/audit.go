@@ -12,20 +12,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the commands of the audit log, which records what operators do. BeginAudit adds an entry before an action runs,
-// and EndAudit adds its result. Frequent actions use FileAudit instead. audit_store.go stores the entries.
-//
-// The log is kept in the directory, the replicated state of group 0. Its memory is bounded, and divided into pools for different
-// kinds of action. A share is one caller's entries in a pool. A full pool drops entries from its largest share, so that nobody can
-// push out the entries of others.
-
 // MaxAuditRecord is the largest size of an action or of a result, in bytes.
 const MaxAuditRecord = 4 << 10
 
 // BeginAudit records what an operator is about to do. out.Number is the entry's number.
 type BeginAudit struct {
-	Share   uint64 // a hash that identifies the caller
-	Routine bool   // the action comes with every sale or guest, so its entry goes to a separate pool
+	Share   uint64 // see AuditShareOf
+	Routine bool   // selects the pool AuditRoutine
 	Action  string
 }
 
@@ -33,7 +26,7 @@ var opBeginAudit = opcode.Define[BeginAudit](opcode.Op{Number: 73, Since: shard.
 
 func (*BeginAudit) Op() *opcode.Op { return opBeginAudit }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *BeginAudit) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Share)
 	f.Flags(&c.Routine)
@@ -68,8 +61,8 @@ func (c *EndAudit) apply(d *Directory, _ int64, _ *shard.Result) {
 	d.audit.entries.End(c.Number, c.Rejected, c.Result)
 }
 
-// RedactAudit replaces the action of an entry by a text without personal data. It does nothing if the entry is gone, or if the new
-// text is longer, so the log never grows.
+// RedactAudit replaces an entry's action by a text without personal data. It does nothing if the entry is gone or the new text is
+// longer, so the log never grows.
 type RedactAudit struct {
 	Number uint32
 	Action string
@@ -147,16 +140,15 @@ func (d *Directory) RestoreAuditEntries(c *AuditEntries) error {
 	return nil
 }
 
-// auditLog is the audit log. Clusters below shard.IsolationVersion write plain text records instead of entries, and pack them into
-// chunks. The chunks stay after an upgrade, and records and entries use one sequence of numbers.
+// auditLog keeps the chunks that clusters below shard.IsolationVersion write, even after an upgrade. Records and entries use one
+// sequence of numbers.
 type auditLog struct {
-	last    uint32 // number of the newest entry or record; 0: there was none
+	last    uint32 // the newest number, or 0
 	entries auditStore
 	chunks  auditChunks
 	filed   filedIDs
 }
 
-// next returns a new entry with the next number.
 func (l *auditLog) next(at int64, share uint64, routine bool, action string) AuditEntry {
 	l.last++
 	e := AuditEntry{Number: l.last, At: at, Share: share, Action: action}
@@ -166,23 +158,22 @@ func (l *auditLog) next(at int64, share uint64, routine bool, action string) Aud
 	return e
 }
 
-// AuditLog returns the audit log as it is now. It can be read while the directory changes.
+// AuditLog returns a view that can be read while the directory changes.
 func (d *Directory) AuditLog() AuditLog {
 	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze(), d.audit.filed.freeze()}
 }
 
-// AuditNotes returns the entries with a note (data that an action stores in its entry) about this seller and one of these venues.
-// An empty argument matches everything.
+// AuditNotes returns the entries with a note about this seller and one of these venues. An empty argument matches everything.
 func (d *Directory) AuditNotes(seller string, venues []string) []*AuditEntry {
 	return d.audit.entries.Notes(seller, venues)
 }
 
 // AuditLog is the audit log at one moment.
 type AuditLog struct {
-	last    uint32 // the number of the newest entry
+	last    uint32
 	entries []*AuditEntry
-	chunks  []AuditChunk     // records in the format of older releases
-	filed   []opcode.Command // the IDs of the filed entries
+	chunks  []AuditChunk
+	filed   []opcode.Command
 }
 
 // Commands returns the commands that restore the log from a snapshot.
@@ -196,13 +187,11 @@ func (l AuditLog) Commands() (all []opcode.Command) {
 	return append(all, l.filed...)
 }
 
-// Newest returns the entries, the newest first. Each record in the older format (audit_chunks.go) becomes an entry of its own, with
-// its text in Action, even if it records a result.
+// Newest returns the entries, the newest first. Each record of a chunk becomes an entry with its text in Action, even if it
+// records a result.
 func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
 	return func(yield func(*AuditEntry) bool) {
-		// Merge the entries and the older records by their numbers.
 		entries := slices.SortedFunc(slices.Values(l.entries), func(a, b *AuditEntry) int { return cmp.Compare(b.Number, a.Number) })
-		// yieldNewerThan yields and consumes the entries above a number. It returns false if the caller has stopped.
 		yieldNewerThan := func(number uint32) bool {
 			for ; len(entries) > 0 && entries[0].Number > number; entries = entries[1:] {
 				if !yield(entries[0]) {
@@ -218,6 +207,6 @@ func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
 				}
 			}
 		}
-		yieldNewerThan(0) // the remaining entries
+		yieldNewerThan(0)
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the audit log, the record of what operators do, in the format of cluster versions 7 to 9. That format is one list
-// of text records, packed into chunks, in which an action and its result are separate records.
+// In cluster versions 7 to 9, the audit log is one list of text records, packed into chunks. An action and its result are
+// separate records.
 
 const (
-	maxAuditChunk  = 32 << 10 // the largest size of a chunk, in bytes; whole chunks are encoded only in snapshots
-	maxAuditChunks = 32 << 20 // bytes in memory; beyond that the oldest chunk is dropped
+	maxAuditChunk  = 32 << 10 // bytes; whole chunks are encoded only in snapshots
+	maxAuditChunks = 32 << 20 // bytes in memory
 )
 
 // Audit records an action or its result. Package access defines the text.
@@ -27,7 +27,7 @@ var opAudit = opcode.Define[Audit](opcode.Op{Number: 48, Since: 7})
 
 func (*Audit) Op() *opcode.Op { return opAudit }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *Audit) Fields(f *fields.Fields) { fields.Blob(f, fields.Len32, &c.Record, MaxAuditRecord) }
 
 // AuditChunk holds consecutive records. Each is its time (8 bytes), its length (4 bytes) and its text. Data only grows, so a
@@ -37,7 +37,6 @@ type AuditChunk struct {
 	Data  []byte
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opAuditChunk = opcode.Define[AuditChunk](opcode.Op{Number: 49, Since: 7, SnapshotOnly: true})
 
 func (*AuditChunk) Op() *opcode.Op { return opAuditChunk }
@@ -49,14 +48,13 @@ func (c *AuditChunk) Fields(f *fields.Fields) {
 
 const auditHead = 12 // bytes before a record's text
 
-// auditChunks holds the newest records, at most maxAuditChunks bytes of them.
 type auditChunks struct {
 	list  []AuditChunk
 	bytes int
-	last  uint32 // number of the newest record; 0: there was none
+	last  uint32
 }
 
-// apply appends a record. out.Number is its number.
+// apply returns the record's number in out.Number.
 func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 	chunks := &d.audit.chunks
 	if len(c.Record) == 0 || len(c.Record) > MaxAuditRecord {
@@ -64,9 +62,7 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Append to the last chunk, unless it is full or its numbers would not be consecutive. Records share the counter d.audit.last
-	// with the entries of the newer format (audit_store.go). A chunk stores only its first number, so a new chunk must begin if
-	// such an entry has taken a number in between.
+	// A chunk stores only its first number, so a new chunk must begin if an entry of the newer format has taken a number in between.
 	d.audit.last++
 	size := auditHead + len(c.Record)
 	n := len(chunks.list)
@@ -78,7 +74,6 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 	chunks.last = d.audit.last
 	chunks.bytes += size
 
-	// Drop the oldest chunks to stay within the limit.
 	for chunks.bytes > maxAuditChunks {
 		chunks.bytes -= len(chunks.list[0].Data)
 		chunks.list = slices.Clone(chunks.list[1:]) // releases the memory
@@ -86,22 +81,20 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 	out.Number = chunks.last
 }
 
-// add appends a record with its time, in unix ms.
 func (c *AuditChunk) add(at int64, text string) {
 	c.Data = binary.LittleEndian.AppendUint64(c.Data, uint64(at))
 	c.Data = binary.LittleEndian.AppendUint32(c.Data, uint32(len(text)))
 	c.Data = append(c.Data, text...)
 }
 
-// redact replaces the text of a record, unless the new one is longer. It returns false if no chunk has the record.
+// redact returns false if no chunk has the record.
 func (a *auditChunks) redact(number uint32, text string) (found bool) {
-	// Find the last chunk that begins at or before the record.
 	i := sort.Search(len(a.list), func(i int) bool { return a.list[i].First > number }) - 1
 	if i < 0 {
 		return false
 	}
 
-	// Rebuild the chunk in new memory, because a snapshot in progress may still read the old one.
+	// A snapshot in progress may still read the old chunk.
 	next := AuditChunk{First: a.list[i].First}
 	for _, r := range a.list[i].records() {
 		found = found || r.Number == number
@@ -129,7 +122,7 @@ func (d *Directory) RestoreAudit(c AuditChunk) bool {
 	return true
 }
 
-// records returns the chunk's records; nil if it is malformed.
+// records returns nil if the chunk is malformed.
 func (c *AuditChunk) records() (all []*AuditEntry) {
 	for data := c.Data; len(data) > 0; {
 		if len(data) < auditHead {
@@ -147,7 +140,6 @@ func (c *AuditChunk) records() (all []*AuditEntry) {
 	return all
 }
 
-// freeze returns the chunks as they are now. Later records do not affect the result.
 func (a *auditChunks) freeze() []AuditChunk {
 	chunks := slices.Clone(a.list)
 	for i := range chunks {

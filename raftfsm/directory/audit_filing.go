@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// FileAudit adds entries that commands of other groups have carried, or were meant to carry. An entry may arrive any number of
-// times, with or without its result, and in any order: the first copy gets a number, and a later one can only add the result.
+// FileAudit adds entries that commands of other groups have carried, or were meant to carry. Copies may arrive in any number and
+// order: the first gets a number, and a later one can only add the result.
 type FileAudit struct{ Entries []AuditFiling }
 
 // AuditFiling is a copy of an entry.
@@ -32,7 +32,7 @@ func (*FileAudit) Op() *opcode.Op { return opFileAudit }
 // Work implements [opcode.Costly].
 func (c *FileAudit) Work() int { return 1 + len(c.Entries) }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *FileAudit) Fields(f *fields.Fields) {
 	fields.FixedList(f, fields.Len16, &c.Entries, maxFilings, func(f *fields.Fields, filing *AuditFiling) {
 		filing.Entry.Fields(f)
@@ -41,7 +41,6 @@ func (c *FileAudit) Fields(f *fields.Fields) {
 	})
 }
 
-// maxFilings is the most entries in a FileAudit.
 const maxFilings = 1024
 
 // FileAudits divides copies among as few commands as they fit into, in their order.
@@ -88,13 +87,11 @@ func (d *Directory) UnfiledAudit(entries []*audit.Entry) (unfiled []*audit.Entry
 	return unfiled
 }
 
-// filedIDs is the set of the IDs of all filed entries, also of evicted ones. The origin that has filed last is last.
-//
-// A node files every entry that it begins. So an origin's sequence numbers are one range, with gaps only for the requests that are
-// in flight, or were when the node stopped.
+// filedIDs is the set of the IDs of all filed entries, even evicted ones. The origin that has filed last is last. A node files
+// every entry that it begins, so its sequence numbers have gaps only for requests that are in flight, or were when it stopped.
 type filedIDs []AuditOrigin
 
-// maxOrigins is how many origins are remembered. An outbox is trimmed within seconds, long before nodes have started so often.
+// maxOrigins suffices because an outbox is trimmed within seconds, long before nodes have started so often.
 const maxOrigins = 1024
 
 // AuditOrigin lists the filed entries of one origin. A snapshot may divide it among consecutive commands.
@@ -121,7 +118,7 @@ func (o *AuditOrigin) Fields(f *fields.Fields) {
 	})
 }
 
-// index returns the position of an origin, or -1. It searches from the end, where the running nodes are.
+// index searches from the end, where the running nodes are.
 func (s filedIDs) index(origin uint64) int {
 	at := len(s) - 1
 	for at >= 0 && s[at].Origin != origin {
@@ -139,7 +136,6 @@ func (s filedIDs) has(id audit.ID) bool {
 	return found
 }
 
-// add adds an ID, and reports whether it is new.
 func (s *filedIDs) add(id audit.ID) bool {
 	at := s.index(id.Origin)
 	switch {
@@ -159,7 +155,6 @@ func (o *AuditOrigin) search(sequence uint64) (at int, found bool) {
 	return at, at < len(o.Filed) && o.Filed[at].First <= sequence
 }
 
-// add adds a sequence number, and reports whether it is new.
 func (o *AuditOrigin) add(sequence uint64) bool {
 	next, found := o.search(sequence)
 	if found {
@@ -181,7 +176,6 @@ func (o *AuditOrigin) add(sequence uint64) bool {
 	return true
 }
 
-// freeze returns a copy of the set, as the commands of a snapshot.
 func (s filedIDs) freeze() (commands []opcode.Command) {
 	for _, o := range s {
 		for ranges := range slices.Chunk(slices.Clone(o.Filed), rangesInCommand) {

@@ -9,16 +9,11 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file indexes the notes in the audit log, the record of what operators do. Some actions, such as the closing of a till,
-// change nothing but the audit log. They store their data in their audit entry as a note: a JSON object that names a seller (the
-// member of staff) and venues. The index finds these notes without a scan of the log. Only entries in the pool AuditChanges, the
-// actions that changed something, are indexed.
-
-// notes indexes the audit entries that have a note. The keys are the note's seller, each of its venues ("" stands for all), and
-// the entry's number. The index is derived, so snapshots do not store it.
+// notes indexes the entries that have a note, by seller, venue ("" stands for all) and number. A note is the JSON in which an
+// action that changes only the audit log, such as closing a till, stores its data. Snapshots do not store the index.
 type notes map[string]map[string]map[uint32]*AuditEntry
 
-// noteSubject returns the seller and the venues under which an entry is indexed. It returns no venues for an entry without a note.
+// noteSubject returns no venues for an entry that is not indexed.
 func noteSubject(e *AuditEntry) (seller string, venues []string) {
 	if e.Pool != AuditChanges || !strings.Contains(e.Action, `"note":`) {
 		return "", nil
@@ -28,19 +23,17 @@ func noteSubject(e *AuditEntry) (seller string, venues []string) {
 		Venues []string
 	}
 
-	// The action is JSON, and its note is JSON inside a string.
 	var record AuditRecord
 	err := json.Unmarshal([]byte(e.Action), &record)
 	if err == nil {
 		err = json.Unmarshal([]byte(record.Note), &note)
 	}
-	if err != nil || len(note.Venues) == 0 { // a note that is unreadable or names no venue applies to all venues
+	if err != nil || len(note.Venues) == 0 {
 		note.Venues = []string{""}
 	}
 	return spelling.Caseless(note.Seller), note.Venues
 }
 
-// add indexes an entry if it has a note.
 func (n *notes) add(e *AuditEntry) {
 	seller, venues := noteSubject(e)
 	for _, venue := range venues {
@@ -57,7 +50,6 @@ func (n *notes) add(e *AuditEntry) {
 	}
 }
 
-// remove takes an entry out of the index, and drops the maps that become empty.
 func (n notes) remove(e *AuditEntry) {
 	seller, venues := noteSubject(e)
 	for _, venue := range venues {
@@ -71,8 +63,7 @@ func (n notes) remove(e *AuditEntry) {
 	}
 }
 
-// Notes returns the entries whose note has this seller, ignoring case, and either one of these venues or no venue. An empty
-// argument matches everything. The entries are in no order, and one with several venues may appear more than once.
+// Notes ignores the seller's case. The entries are in no order, and one with several venues may appear more than once.
 func (l *auditStore) Notes(seller string, venues []string) (found []*AuditEntry) {
 	selected := l.notes
 	if seller != "" {

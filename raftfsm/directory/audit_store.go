@@ -11,13 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/audit"
 )
 
-// This file stores the entries of the audit log in bounded memory, so that nobody can push out the entries of others. It belongs
-// to the directory's state. Package access defines what an entry says.
-//
-// An entry that arrives without its result is pending until the result follows. Only then does it go to a pool, so
-// rejected calls never compete with changes. A share is one caller's entries in a pool. When a pool is full, its largest share
-// loses its oldest entry.
-
 // AuditPool says with which other entries an entry competes for memory.
 type AuditPool uint8
 
@@ -26,7 +19,7 @@ const (
 	AuditChanges  AuditPool = iota
 	AuditRoutine            // actions that come with every sale or guest
 	AuditRejected           // calls that changed nothing
-	pools                   // the number of pools
+	pools
 )
 
 // auditCapacity is the size of each pool, in bytes.
@@ -39,8 +32,8 @@ const auditPendingFor = 10 * 60 * 1000
 // AuditEntry is one action. It is replaced, never changed.
 type AuditEntry struct {
 	Number  uint32
-	At      int64  // unix ms of log time
-	Share   uint64 // identifies the caller: see AuditShareOf
+	At      int64 // unix ms of log time
+	Share   uint64
 	Pool    AuditPool
 	Pending bool     // it is not in its pool yet
 	ID      audit.ID // only in a pending entry from FileAudit, whose result will come under this ID
@@ -48,13 +41,12 @@ type AuditEntry struct {
 	Result  string // empty if there is none
 }
 
-// AuditRecord is the JSON in an entry's Action or Result. This package decodes it only to index the entries. Below cluster version
-// 16, an action and its result are two separate entries, and the result's Of is the number of the action's entry.
+// AuditRecord is the JSON in an entry's Action or Result. Package access defines what it says. Below cluster version 16, an
+// action and its result are two separate entries, and the result's Of is the number of the action's entry.
 type AuditRecord struct {
 	KeyID   string `json:"k,omitempty"`
 	Session string `json:"e,omitempty"`
-	// Venues lists the session's venues, joined by commas. They are copied here because an erasure of personal data still needs them
-	// after the session has been deleted.
+	// Venues lists the session's venues, joined by commas, because an erasure needs them after the session is deleted.
 	Venues    string `json:"v,omitempty"`
 	Name      string `json:"n,omitempty"`
 	Address   string `json:"a,omitempty"`
@@ -73,26 +65,26 @@ const auditEntryOverhead = 80
 
 func (e *AuditEntry) size() int { return auditEntryOverhead + len(e.Action) + len(e.Result) }
 
-// auditStore holds the entries. The zero value is empty.
+// auditStore holds the entries in bounded memory. An entry is pending until its result arrives, and only then goes to a pool, so
+// rejected calls never compete with changes. A share is one caller's entries in a pool. A full pool evicts the oldest entry of
+// its largest share, so that nobody can push out the entries of others.
 type auditStore struct {
-	pending []*AuditEntry // by number; the calls in flight, and those of nodes that stopped
+	pending []*AuditEntry // by number
 	pools   [pools]pool
-	notes   notes // an index of the entries whose action has a note (AuditRecord.Note)
+	notes   notes
 }
 
-// pool holds the finished entries of one AuditPool, by caller.
 type pool struct {
 	shares map[uint64]*share
 	bytes  int
 }
 
-// share holds one caller's entries in one pool.
 type share struct {
 	entries []*AuditEntry // in the order in which they ended
 	bytes   int
 }
 
-// Begin adds a pending entry. Its number must be higher than all before.
+// Begin adds a pending entry, whose number must be the highest so far.
 func (l *auditStore) Begin(e AuditEntry) {
 	l.expire(e.At)
 	e.Pending = true
@@ -100,7 +92,6 @@ func (l *auditStore) Begin(e AuditEntry) {
 	l.notes.add(&e)
 }
 
-// expire ends the entries that have waited too long, without a result.
 func (l *auditStore) expire(now int64) {
 	for len(l.pending) > 0 && l.pending[0].At+auditPendingFor <= now {
 		const rejected, noResult = false, ""
@@ -108,7 +99,6 @@ func (l *auditStore) expire(now int64) {
 	}
 }
 
-// pendingNumber returns the number of the pending entry with an ID, or 0.
 func (l *auditStore) pendingNumber(id audit.ID) uint32 {
 	for _, e := range slices.Backward(l.pending) { // the oldest are those of stopped nodes, whose results never come
 		if e.ID == id {
@@ -118,7 +108,6 @@ func (l *auditStore) pendingNumber(id audit.ID) uint32 {
 	return 0
 }
 
-// End gives a pending entry its result. It does nothing for any other number.
 func (l *auditStore) End(number uint32, rejected bool, result string) {
 	at, found := slices.BinarySearchFunc(l.pending, number, func(entry *AuditEntry, n uint32) int { return cmp.Compare(entry.Number, n) })
 	if !found {
@@ -133,7 +122,6 @@ func (l *auditStore) End(number uint32, rejected bool, result string) {
 	l.addEnded(entry, rejected, result)
 }
 
-// addEnded puts an entry with its result into its pool, and evicts entries until the pool fits again.
 func (l *auditStore) addEnded(entry AuditEntry, rejected bool, result string) {
 	entry.Pending = false
 	entry.ID = audit.ID{}
@@ -163,7 +151,6 @@ func (p *pool) add(e *AuditEntry) {
 	p.bytes += e.size()
 }
 
-// evict removes and returns the oldest entry of the largest share.
 func (p *pool) evict() *AuditEntry {
 	id, largest := p.largestShare()
 	oldest := largest.entries[0]
@@ -178,7 +165,7 @@ func (p *pool) evict() *AuditEntry {
 	return oldest
 }
 
-// largestShare returns the share with the most bytes. Ties go to the lowest id, so that all replicas choose the same share.
+// largestShare breaks ties by id, so that all replicas agree.
 func (p *pool) largestShare() (largestID uint64, largest *share) {
 	for id, s := range p.shares {
 		isLarger := largest == nil || s.bytes > largest.bytes
@@ -191,9 +178,7 @@ func (p *pool) largestShare() (largestID uint64, largest *share) {
 	return largestID, largest
 }
 
-// Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.
 func (l *auditStore) Redact(number uint32, action string) {
-	// replace redacts the entry if it is in the list, and returns how many bytes that saves.
 	replace := func(entries []*AuditEntry) (saved int) {
 		at := slices.IndexFunc(entries, func(e *AuditEntry) bool { return e.Number == number })
 		if at < 0 || len(action) > len(entries[at].Action) {
@@ -217,7 +202,7 @@ func (l *auditStore) Redact(number uint32, action string) {
 	}
 }
 
-// Entries returns all entries, in the order in which Restore needs them. Replicas with equal logs return the same order.
+// Entries returns all entries in the order that Restore needs, which is the same on all replicas.
 func (l *auditStore) Entries() []*AuditEntry {
 	all := slices.Clone(l.pending)
 	for _, p := range l.pools {
@@ -228,7 +213,6 @@ func (l *auditStore) Entries() []*AuditEntry {
 	return all
 }
 
-// Restore adds an entry from a snapshot.
 func (l *auditStore) Restore(e AuditEntry) error {
 	switch {
 	case e.Pool >= pools || e.Number == 0 || e.Action == "":
@@ -247,19 +231,17 @@ func (l *auditStore) Restore(e AuditEntry) error {
 	return nil
 }
 
-// AuditShareOf returns the AuditEntry.Share of the callers with this name who belong to an organizer. organizer is the list of the
-// organizer's venues, sorted and joined by commas.
+// AuditShareOf returns the AuditEntry.Share of an organizer's callers with this name. organizer is a sorted list of venues,
+// joined by commas.
 func AuditShareOf(organizer, name string) uint64 {
 	return xxhash.Sum64String(organizer + "\x00" + name)
 }
 
-// auditShareID names the entries that one share has in one pool.
 type auditShareID struct {
 	Pool  AuditPool
 	Share uint64
 }
 
-// Shares returns the shares that have entries, in no order.
 func (l *auditStore) Shares() (all []auditShareID) {
 	for i := range l.pools {
 		for id := range l.pools[i].shares {
@@ -269,8 +251,7 @@ func (l *auditStore) Shares() (all []auditShareID) {
 	return all
 }
 
-// Of returns the entries of a share. The slice is valid until the log changes. An entry's index in it never grows, so a reader that
-// goes backward can pause without missing any.
+// Of returns a share's entries, which are valid until the log changes. An entry's index never grows.
 func (l *auditStore) Of(id auditShareID) []*AuditEntry {
 	if s := l.pools[id.Pool].shares[id.Share]; s != nil {
 		return s.entries
@@ -278,5 +259,5 @@ func (l *auditStore) Of(id auditShareID) []*AuditEntry {
 	return nil
 }
 
-// Pending returns the entries that are in no pool yet. The slice is valid until the log changes.
+// Pending returns a slice that is valid until the log changes.
 func (l *auditStore) Pending() []*AuditEntry { return l.pending }

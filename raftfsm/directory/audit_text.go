@@ -9,8 +9,8 @@ import (
 // MaxAuditText is how long a text in a record may be, in bytes. Longer ones are cut.
 const MaxAuditText = 1024
 
-// Text encodes the record as json.Marshal does, which searches and redactions rely on. Some characters take six times their bytes
-// there, so the limit on each text that a caller chooses is halved until the result is within MaxAuditRecord.
+// Text encodes the record as json.Marshal does, which searches and redactions rely on. Escapes take up to six bytes, so the limit
+// on each text is halved until the result is within MaxAuditRecord.
 func (r AuditRecord) Text() string {
 	var buf [512]byte
 	for limit := MaxAuditText; ; limit /= 2 {
@@ -25,7 +25,7 @@ func (r AuditRecord) Text() string {
 	}
 }
 
-// appendJSON writes the record to an empty buffer. Every sale has two records, so this avoids reflection.
+// appendJSON needs an empty buffer. It avoids reflection, because every sale has two records.
 func (r *AuditRecord) appendJSON(to []byte) []byte {
 	to = appendText(to, `,"k":`, r.KeyID)
 	to = appendText(to, `,"e":`, r.Session)
@@ -61,7 +61,7 @@ func appendText(to []byte, opening, text string) []byte {
 	to = append(to, opening...)
 	for _, c := range []byte(text) {
 		if c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
-			quoted, _ := json.Marshal(text) // a string can always be encoded
+			quoted, _ := json.Marshal(text)
 			return append(to, quoted...)
 		}
 	}

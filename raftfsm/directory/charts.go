@@ -13,14 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file names and deletes charts in the directory, the replicated state of group 0. The directory stores each chart document
-// under its sum, a SHA-256. A chart id names a sequence of such documents, its versions, of which the last is current. d.names
-// lists all versions, and d.byName maps an id to their indexes in that list. An id may also have a draft, the chart designer's
-// unfinished work. d.charts holds the documents, and d.named the sums of those that are a version of some id.
-//
-// Each id belongs to a venue. A Scope, always called by or By, lists the venues of the caller, and is empty for a caller who has
-// all venues. A command's apply method runs on every replica, and writes the result to out.
-
 var (
 	// ErrUnknownChart means that the directory does not have the chart, or has only some of its chunks.
 	ErrUnknownChart = errors.New("usher: no such chart")
@@ -32,22 +24,20 @@ var (
 	ErrChartReplaced = errors.New("usher: the chart was stored or deleted by another request")
 )
 
-// ChartVersion is a chart document that has, or once had, a chart id. Documents are stored by their sum, a SHA-256. NameChart gives
-// one an id, and so adds a version.
+// ChartVersion is a chart document that has, or once had, a chart id. Documents are stored by their sum, a SHA-256.
 type ChartVersion struct {
 	ChartID string
 	Sum     [32]byte
-	Venue   string // the venue that it was stored for; empty if a caller with all venues or an older release stored it
+	Venue   string // empty if a caller with all venues or an older release stored it
 	// StoredAt is in unix ms of log time. It is 0 unless the NameChart was Dated.
 	StoredAt int64
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opChartVersion = opcode.Define[ChartVersion](opcode.Op{Number: 204, Since: shard.DesignerVersion, SnapshotOnly: true})
 
 func (*ChartVersion) Op() *opcode.Op { return opChartVersion }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (v *ChartVersion) Fields(f *fields.Fields) {
 	f.Text(&v.ChartID, math.MaxUint8)
 	f.Raw(v.Sum[:])
@@ -75,8 +65,7 @@ func (d *Directory) ChartNamed(chartID string) (sum [32]byte, ok bool) {
 	return d.names[at[len(at)-1]].Sum, true
 }
 
-// ChartVersions returns the versions of a chart, the current one first. One that was stored several times appears once, at its latest
-// position. Errors: ErrForeignChart, ErrUnknownChart. Read-only.
+// ChartVersions returns the distinct versions of a chart, the latest first. Errors: ErrForeignChart, ErrUnknownChart. Read-only.
 func (d *Directory) ChartVersions(chartID string, by Scope) (versions []ChartVersion, err error) {
 	if _, err := d.ownChart(chartID, by); err != nil {
 		return nil, err
@@ -94,8 +83,7 @@ func (d *Directory) ChartVersions(chartID string, by Scope) (versions []ChartVer
 	return versions, nil
 }
 
-// HasChartVersion reports whether the document with this sum is a version of chartID, current or earlier. It is also true for a
-// deleted version that an event still uses.
+// HasChartVersion reports whether sum is a version of chartID, even a deleted one that an event still uses.
 func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 	if slices.ContainsFunc(d.byName[chartID], func(i int) bool { return d.names[i].Sum == sum }) {
 		return true
@@ -105,12 +93,11 @@ func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 	})
 }
 
-// chartOwners says which venue owns a chart id: the longest venue that equals the id, or precedes a dot in it. So "arena.berlin.seated"
-// is a chart of arena.berlin if there is such a venue, and otherwise one of arena. The order in which the venues and their charts
-// appeared does not matter. The set holds only the venues with a dot in their ids.
+// chartOwners is the set of venues with a dot in their ids. A chart id belongs to the longest venue that equals it, or precedes a
+// dot in it, regardless of the order in which they appeared. So "arena.berlin.seated" belongs to arena.berlin if there is such a
+// venue, and otherwise to arena.
 type chartOwners map[string]bool
 
-// chartOwners collects the venues that keys, events, quotas, charts, drafts and by mention.
 func (d *Directory) chartOwners(by Scope) chartOwners {
 	owners := make(chartOwners)
 	add := func(venues ...string) {
@@ -139,7 +126,6 @@ func (d *Directory) chartOwners(by Scope) chartOwners {
 	return owners
 }
 
-// of returns the venue that owns a chart id.
 func (o chartOwners) of(chartID string) string {
 	for {
 		dot := strings.LastIndexByte(chartID, '.')
@@ -166,7 +152,6 @@ func (d *Directory) OwnedCharts(by Scope) (current []ChartVersion) {
 	return current
 }
 
-// ownChart returns the venue that owns a chart id, or ErrForeignChart.
 func (d *Directory) ownChart(chartID string, by Scope) (venue string, err error) {
 	venue = d.chartOwners(by).of(chartID)
 	if !by.has(venue) {
@@ -175,8 +160,7 @@ func (d *Directory) ownChart(chartID string, by Scope) (venue string, err error)
 	return venue, nil
 }
 
-// NameChart gives an id to a chart in the directory. Another chart that had this id loses it. Events keep the
-// chart they were made with.
+// NameChart makes a document the current version of a chart id. Events keep the chart they were made with.
 type NameChart struct {
 	ChartID string
 	Sum     [32]byte
@@ -190,7 +174,7 @@ type NameChart struct {
 var (
 	opNameChart   = opcode.Define[NameChart](opcode.Op{Number: 32, Since: 1})
 	opNameChartBy = opcode.Define[NameChart](opcode.Op{Number: 80, Since: shard.IsolationVersion})
-	opNameChartIf = opcode.Define[NameChart](opcode.Op{Number: 203, Since: shard.DesignerVersion}) // also with Dated, Conditional and If
+	opNameChartIf = opcode.Define[NameChart](opcode.Op{Number: 203, Since: shard.DesignerVersion})
 )
 
 // Op returns the oldest op that can carry the fields that are set.
@@ -219,7 +203,7 @@ func (c *NameChart) Fields(f *fields.Fields) {
 	}
 }
 
-// apply gives a chart an id. It sets out.Count to 1, unless the chart had the id already.
+// apply sets out.Count to 1, unless the chart had the id already.
 func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 	if c.ChartID == "" {
 		out.Err = inventory.ErrBadRequest
@@ -230,17 +214,15 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Stop if the change is refused, or if the id already names this chart.
 	venue, err := d.RefuseChart(c, d.chartBytes(c.Sum))
 	if err != nil {
-		refuse(out, err) // stores err in out
+		refuse(out, err)
 		return
 	}
 	if current, isNamed := d.ChartNamed(c.ChartID); isNamed && current == c.Sum {
 		return
 	}
 
-	// Add the new version. For a caller with venues, an earlier version with the same document is removed.
 	v := ChartVersion{ChartID: c.ChartID, Sum: c.Sum}
 	if c.Dated {
 		v.StoredAt = now
@@ -255,10 +237,10 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 	out.Count = 1
 }
 
-// RefuseChart returns why c would be rejected for a chart of the given size in bytes, or else the venue that owns the chart.
-// Callers ask before they send the document. Errors: ErrForeignChart, ErrChartReplaced, *QuotaError. Read-only.
+// RefuseChart returns why c would be rejected for a chart of this size, or else the chart's venue. Callers ask before they send
+// the document. Errors: ErrForeignChart, ErrChartReplaced, *QuotaError. Read-only.
 func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err error) {
-	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional { // no owner, quota or condition can be in the way
+	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional {
 		return "", nil
 	}
 	venue, err = d.ownChart(c.ChartID, c.By)
@@ -268,7 +250,6 @@ func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err er
 	if current, _ := d.ChartNamed(c.ChartID); c.Conditional && current != c.If && current != c.Sum {
 		return "", ErrChartReplaced
 	}
-	// refuseGrowth returns a *QuotaError if the new version would exceed the venue's quota.
 	return venue, d.refuseGrowth(venue, c.By, growth{chart: &ChartVersion{ChartID: c.ChartID, Sum: c.Sum}, chartBytes: bytes})
 }
 
@@ -284,12 +265,12 @@ func (v *ChartVersion) Command() opcode.Command {
 	return c
 }
 
-// RestoreName adds a version without a time from a snapshot. It returns false if a snapshot cannot contain such a version.
+// RestoreName is like RestoreVersion, for a version without a time.
 func (d *Directory) RestoreName(c *NameChart) bool {
 	return len(c.By) <= 1 && d.RestoreVersion(ChartVersion{ChartID: c.ChartID, Sum: c.Sum, Venue: strings.Join(c.By, "")})
 }
 
-// RestoreVersion adds a version from a snapshot. It returns false if a snapshot cannot contain such a version.
+// RestoreVersion adds a version from a snapshot, or returns false if it is invalid.
 func (d *Directory) RestoreVersion(v ChartVersion) bool {
 	if v.ChartID == "" || d.Chart(v.Sum) == nil {
 		return false
@@ -298,15 +279,13 @@ func (d *Directory) RestoreVersion(v ChartVersion) bool {
 	return true
 }
 
-// addName appends a version, which becomes the current one of its chart id.
 func (d *Directory) addName(v ChartVersion) {
 	d.byName[v.ChartID] = append(d.byName[v.ChartID], len(d.names))
 	d.names = append(d.names, v)
 	d.named[v.Sum] = true
 }
 
-// removeNames removes the versions for which remove returns true. It makes a new list, because a snapshot in progress may still
-// read the old list.
+// removeNames makes a new list, because a snapshot in progress may still read the old one.
 func (d *Directory) removeNames(remove func(ChartVersion) bool) {
 	old := d.names
 	d.names = make([]ChartVersion, 0, len(old))
@@ -339,23 +318,21 @@ func (c *DeleteChart) Fields(f *fields.Fields) {
 	f.Array(c.Key[:])
 }
 
-// apply deletes the chart. It refuses a full deletion if an event at one of the caller's venues uses the chart. Another organizer's
-// event does not block the deletion, or that organizer could keep the caller from freeing quota. The document then stays in memory
-// for that event, and counts towards the quota of the event's venue. Errors: ErrForeignChart, ErrUnknownChart, ErrChartInUse.
+// apply is not blocked by another organizer's event, or that organizer could keep the caller from freeing quota. The document
+// then stays for that event, and counts towards its venue's quota. Errors: ErrForeignChart, ErrUnknownChart, ErrChartInUse.
 func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
-	out.Replayed = d.HasDeleted(now, c.Key) // a retry
+	out.Replayed = d.HasDeleted(now, c.Key)
 	if out.Replayed {
 		return
 	}
 
-	// Check that the caller owns the id, and that there is something to delete.
 	venue, err := d.ownChart(c.ChartID, c.By)
 	if err != nil {
 		out.Err = err
 		return
 	}
 	current, exists := d.ChartNamed(c.ChartID)
-	var draft *Draft // the draft to delete, if any
+	var draft *Draft
 	if !c.OldVersions {
 		draft = d.drafts[c.ChartID]
 	}
@@ -369,7 +346,6 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Remove the other versions and the draft, and then the documents that nothing needs any more.
 	var removedSums shard.Sums
 	d.removeNames(func(v ChartVersion) bool {
 		if v.ChartID != c.ChartID || keep[v.Sum] {
@@ -385,15 +361,12 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 		deletion.Epoch = draft.Origin // so that a late retry of the draft's first save does not bring it back
 	}
 	d.charts.Drop(d.unused(removedSums)...)
-	// Record the deletion only if it has removed something. Otherwise a caller could add records without limit, by repeating a
-	// deletion that has nothing to remove.
+	// Recording a deletion that removes nothing would let a caller add records without limit.
 	if len(removedSums) > 0 {
 		d.addDeletion(deletion)
 	}
 }
 
-// versionsToKeep returns the sums of the versions that survive the deletion. A deletion of old versions keeps the current one, and
-// those that the caller's events are on. A full deletion keeps none, and fails with ErrChartInUse if there is such an event.
 func (c *DeleteChart) versionsToKeep(d *Directory, current [32]byte) (map[[32]byte]bool, error) {
 	keep := make(map[[32]byte]bool)
 	if c.OldVersions {
@@ -413,8 +386,7 @@ func (c *DeleteChart) versionsToKeep(d *Directory, current [32]byte) (map[[32]by
 	return keep, nil
 }
 
-// DropCharts removes documents, except for those that have an id or that an event or a draft needs. They are what is left of
-// uploads, saves and creations that failed.
+// DropCharts removes the documents that failed uploads, saves and creations have left, unless they are in use.
 type DropCharts struct{ Sums shard.Sums }
 
 var opDropCharts = opcode.Define[DropCharts](opcode.Op{Number: 83, Since: shard.IsolationVersion})
@@ -426,11 +398,10 @@ func (c *DropCharts) apply(d *Directory, _ int64, _ *shard.Result) {
 	d.charts.Drop(d.unused(slices.Clone(c.Sums))...)
 }
 
-// UnusedCharts returns the sums of the documents that have no id, and that no event or draft needs. That includes a fresh upload,
-// which a command may be about to use. Read-only.
+// UnusedCharts returns the documents that no id, event or draft needs, including fresh uploads that a command may be about to
+// use. Read-only.
 func (d *Directory) UnusedCharts() shard.Sums { return d.unused(d.charts.Sums()) }
 
-// unused removes from sums those that have an id, or that an event or a draft needs.
 func (d *Directory) unused(sums shard.Sums) shard.Sums {
 	free := make(map[[32]byte]bool, len(sums))
 	for _, sum := range sums {

@@ -6,10 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Command is a command that only the directory, the state machine of group 0, applies. Package opcode says how to write one.
+// Command is a command that only the directory applies. Package opcode says how to write one.
 type Command interface {
 	opcode.Command
-	// apply changes d at the log time now, in unix ms, and writes its result to out, which arrives with only Now set.
+	// apply changes d at the log time now, in unix ms. out arrives with only Now set.
 	apply(d *Directory, now int64, out *shard.Result)
 }
 

@@ -11,12 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file removes deleted events from the directory, and remembers recent deletions so that retries stay harmless.
-//
-// The directory is the state of group 0, and lists each event with the Raft group that holds its seats. An event's placement is
-// the record of its creation. Ids can be reused after a deletion, so a nonce tells an event from others with its id. An event's
-// epoch follows from the idempotency key of its creation, and so identifies that request.
-
 // RemoveEvent removes an event that its group has deleted, which frees its id and its share of the quota.
 type RemoveEvent struct {
 	ID        string
@@ -28,14 +22,14 @@ var opRemoveEvent = opcode.Define[RemoveEvent](opcode.Op{Number: 84, Since: shar
 
 func (*RemoveEvent) Op() *opcode.Op { return opRemoveEvent }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *RemoveEvent) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.ID, math.MaxUint8)
 	f.Array(c.Placement[:])
 	f.Array(c.Key[:])
 }
 
-// apply removes the event. It is idempotent, and leaves a later event with the same id alone.
+// apply is idempotent, and leaves a later event with the same id alone.
 func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	l := d.Listed(c.ID)
 	out.Replayed = l == nil || l.Nonce != c.Placement
@@ -43,25 +37,22 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Remember the deletion, and take the event out of the list. The events after it move up.
 	d.addDeletion(Deletion{Venue: l.Venue(), Key: c.Key, At: now, EventID: l.ID, Epoch: l.mustPlacement().Create.Epoch})
 	at := d.byID[l.ID]
 	d.events = slices.Concat(d.events[:at], d.events[at+1:]) // a snapshot in progress may still read the slice
 	delete(d.byID, l.ID)
-	d.eventsSum -= l.mustPlacement().sum() + l.sum() // take the event out of the directory's digest
+	d.eventsSum -= l.mustPlacement().sum() + l.sum()
 	d.changes.Add(l.ID)
 	for ; at < len(d.events); at++ {
 		d.byID[d.events[at].ID] = at
 	}
 
-	// Update the counts and the indexes.
 	d.load[l.Group]--
-	count(d.totals, l, -1) // release its share of the venue's quota
+	count(d.totals, l, -1)
 	d.removed[l.Group]++
 	unindex(d.byVenue, l.Venue(), l.ID)
 	unindex(d.series, l.Series, l.ID)
 
-	// Drop the charts and plans that only this event needed.
 	var sums shard.Sums
 	for _, use := range l.Charts {
 		sums = append(sums, use.Sum, use.Plan)
@@ -69,7 +60,6 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	d.charts.Drop(d.unused(sums)...)
 }
 
-// unindex removes an event from the list that index has under name.
 func unindex(index map[string][]string, name, eventID string) {
 	index[name] = slices.DeleteFunc(index[name], func(id string) bool { return id == eventID })
 	if len(index[name]) == 0 {
@@ -77,9 +67,8 @@ func unindex(index map[string][]string, name, eventID string) {
 	}
 }
 
-// Deletion records that an event, a chart or a draft was deleted. It is kept for as long as idempotency keys are, and makes two late
-// retries harmless. A retried deletion does not delete something new that has taken the same id. A retried creation does not bring
-// back what was deleted.
+// Deletion records that an event, a chart or a draft was deleted, for as long as idempotency keys are kept. So a retried deletion
+// spares something new with the same id, and a retried creation brings nothing back.
 type Deletion struct {
 	Venue   string
 	Key     [16]byte // hash of the deletion's idempotency key; zero: none
@@ -88,7 +77,6 @@ type Deletion struct {
 	Epoch   [16]byte // identifies the request that created the event, or that first saved the draft
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opDeletion = opcode.Define[Deletion](opcode.Op{Number: 85, Since: shard.IsolationVersion, SnapshotOnly: true})
 
 func (*Deletion) Op() *opcode.Op { return opDeletion }
@@ -104,10 +92,8 @@ func (r *Deletion) Fields(f *fields.Fields) {
 // RestoreDeletion adds a deletion from a snapshot.
 func (d *Directory) RestoreDeletion(r Deletion) { d.deletions = append(d.deletions, r) }
 
-// addDeletion records a deletion, and forgets the expired ones.
 func (d *Directory) addDeletion(r Deletion) { d.deletions = append(d.recentDeletions(r.At), r) }
 
-// recentDeletions returns the deletions that are still remembered at now.
 func (d *Directory) recentDeletions(now int64) []Deletion {
 	old := 0
 	for old < len(d.deletions) && d.deletions[old].At+inventory.Retention <= now {
@@ -121,7 +107,6 @@ func (d *Directory) HasDeleted(now int64, key [16]byte) bool {
 	return key != [16]byte{} && slices.ContainsFunc(d.recentDeletions(now), func(r Deletion) bool { return r.Key == key })
 }
 
-// wasDeleted reports whether c has placed an event before, which has been deleted since.
 func (d *Directory) wasDeleted(now int64, c *shard.CreateEvent) bool {
 	return slices.ContainsFunc(d.recentDeletions(now), func(r Deletion) bool { return r.Epoch == c.Epoch && r.EventID == c.ID })
 }
@@ -151,7 +136,6 @@ func (d *Directory) RestoreTombstones(r Tombstones) bool {
 	return true
 }
 
-// freezeTombstones returns the numbers of deleted events for a snapshot.
 func (d *Directory) freezeTombstones() (list []Tombstones) {
 	for group, n := range d.removed {
 		if n > 0 {

@@ -15,62 +15,47 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file has the Directory, the replicated state of group 0, and the commands that add events to it. An event is created in two
-// steps. PlaceEvent reserves its id and chooses the shard group that will hold its seats; the result is its placement. Once that
-// group has created the event, ActivateEvent marks it as active.
-//
-// An op is the number that identifies a type of command in the log. A command that has gained fields over time has several ops. It
-// uses the oldest op that can carry the fields that are set.
-//
-// A venue is the text of an event's id before the first colon. For each event the directory keeps a summary, a *Listed, which
-// always stays in memory. The full Placement may be evicted to disk, and mustPlacement then reads it back.
-
-// Directory is the state of group 0: charts by their ids and SHA-256 sums, events by group, and the nodes. Methods that change
-// nothing may run at the same time.
+// Directory is the state of group 0. Methods that change nothing may run concurrently.
 type Directory struct {
 	nodes  Membership
-	groups int   // the number of shard groups
-	time   int64 // the time of the last entry, in unix ms
+	groups int   // without group 0
+	time   int64 // of the last entry, in unix ms
 
-	// Charts. A document is stored under its sum, and a chart id names a sequence of documents, its versions.
 	charts shard.Charts
 	names  []ChartVersion    // all versions, in order of naming; the last of an id is current
-	byName map[string][]int  // by chart id: the indexes of its versions in names
+	byName map[string][]int  // by chart id: indexes in names
 	drafts map[string]*Draft // by chart id
 
-	// Events, their indexes, and their quotas.
-	events    []*Listed           // in order of creation
-	byID      map[string]int      // by event id: the index in events
+	events    []*Listed // in order of creation
+	byID      map[string]int
 	load      []int               // by group: the number of events; [0] stays 0
-	removed   []uint32            // by group: the number of deleted events, which still count towards shard.MaxEvents
-	series    map[string][]string // ids of events by the name of their series, in order of creation
-	byVenue   map[string][]string // ids of events by venue, in order of creation
+	removed   []uint32            // by group: the number of deleted events
+	series    map[string][]string // event ids, in order of creation
+	byVenue   map[string][]string // event ids, in order of creation
 	quotas    map[string]Amounts  // by venue; only those with a limit of their own
 	deletions []Deletion          // recent deletions, the oldest first; never changed in place
 
-	// The cluster's history, and who may access it.
-	era      Era      // says whether and how the cluster was restored from a backup
-	ring     keyring  // the API keys
-	sessions sessions // the console's sign-in sessions
-	audit    auditLog // what operators have done
-	erasures erasures // the erasures of personal data
+	era      Era
+	ring     keyring
+	sessions sessions
+	audit    auditLog
+	erasures erasures
 
-	// Settings of the venues and of the cluster.
-	integrations Integrations // webhooks and web origins
-	guestSecret  *GuestSecret // signs the tokens of buyers without an account; nil until needed
+	integrations Integrations
+	guestSecret  *GuestSecret // nil until needed
 	profiles     []*Profile   // sorted by venue; never changed in place
 	staff        []*Staff     // in order of creation; never changed in place
 	formerStaff  []string     // the ids of the last MaxStaff who were removed; never changed in place
 
-	chartLists chartLists // lets events share equal lists of charts, to save memory
+	chartLists chartLists
 
-	// These fields are derived, so that creating an event need not scan all events and charts. Snapshots do not store them.
-	totals    map[string]Amounts     // by venue: how much of each quota its events use
-	named     map[[32]byte]bool      // the sums in names
-	eventsSum uint64                 // the sum of the events' hashes, by which replicas compare their states
-	changes   *table.Changes[string] // the ids of changed events, for caches
-	// sharedLen is the length of the slice that Events last returned. Its callers may still read that slice, so replace copies
-	// d.events before it overwrites an element below this index.
+	// These fields are derived, so that creating an event needs no scan. Snapshots do not store them.
+	totals    map[string]Amounts // by venue: how much of each quota its events use
+	named     map[[32]byte]bool  // the sums in names
+	eventsSum uint64
+	changes   *table.Changes[string]
+	// sharedLen is the length of the slice that Events last returned, which callers may still read. replace copies d.events
+	// before it writes below this index.
 	sharedLen atomic.Int64
 }
 
@@ -84,26 +69,24 @@ func New(groups int) *Directory {
 	}
 }
 
-// PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken. The event may belong to a
-// series, a set of events such as a season.
+// PlaceEvent takes an event's id and chooses its group. Once that group has created the event, ActivateEvent follows.
 type PlaceEvent struct {
 	Series  string // events of one series share a group; empty: none
 	ChartID string
-	Create  shard.CreateEvent // the command that creates the event in its group
-	By      Scope             // the caller's venues
+	Create  shard.CreateEvent
+	By      Scope
 	// SeriesNo tells series of one name apart. The directory chooses it, see [Directory.Series].
 	SeriesNo uint32
-	// Avoid has bit n−1 set if group n has halted. The event goes to a halted group in only two cases: the rest of its series is in
-	// that group, or all groups have halted.
+	// Avoid has bit n−1 set if group n has halted. The event goes there only if its series is there, or all groups have halted.
 	Avoid uint64
 }
 
 var (
 	opPlaceEvent = opcode.Define[PlaceEvent](opcode.Op{Number: 33, Since: 1})
-	opPlaceRuled = opcode.Define[PlaceEvent](opcode.Op{Number: 35, Since: 1})                      // with Plan and Rules
-	opPlaceUntil = opcode.Define[PlaceEvent](opcode.Op{Number: 45, Since: 6})                      // also with OffsaleAt
-	opPlaceBy    = opcode.Define[PlaceEvent](opcode.Op{Number: 81, Since: shard.IsolationVersion}) // also with By and SeriesNo
-	opPlaceAvoid = opcode.Define[PlaceEvent](opcode.Op{Number: 104, Since: shard.RecoveryVersion}) // also with Avoid
+	opPlaceRuled = opcode.Define[PlaceEvent](opcode.Op{Number: 35, Since: 1})
+	opPlaceUntil = opcode.Define[PlaceEvent](opcode.Op{Number: 45, Since: 6})
+	opPlaceBy    = opcode.Define[PlaceEvent](opcode.Op{Number: 81, Since: shard.IsolationVersion})
+	opPlaceAvoid = opcode.Define[PlaceEvent](opcode.Op{Number: 104, Since: shard.RecoveryVersion})
 )
 
 func (c *PlaceEvent) Op() *opcode.Op {
@@ -120,17 +103,16 @@ func (c *PlaceEvent) Op() *opcode.Op {
 	return opPlaceEvent
 }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PlaceEvent) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Series, math.MaxUint8)
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
 
-	// The variant is the number of the op that is being written or read. Newer ops have more fields.
 	withRules := f.Variant() != opPlaceEvent.Number
 	withOffsale := f.Variant() == opPlaceUntil.Number
 	c.Create.FieldsUpTo(f, withRules, withOffsale)
 	if f.Variant() == opPlaceBy.Number || f.Variant() == opPlaceAvoid.Number {
-		fields.Fixed64(f, &c.Create.OffsaleAt) // may be 0
+		fields.Fixed64(f, &c.Create.OffsaleAt)
 		c.By.list(f)
 		fields.Fixed32(f, &c.SeriesNo)
 		if f.Variant() == opPlaceAvoid.Number {
@@ -143,12 +125,12 @@ func (c *PlaceEvent) Fields(f *fields.Fields) {
 // ActivateEvent notes that the event exists in its group.
 type ActivateEvent struct {
 	EventID   string
-	Placement [16]byte // the nonce that tells the event from others with its id; zero matches any
+	Placement [16]byte // the event's nonce; zero matches any
 }
 
 var (
 	opActivateEvent  = opcode.Define[ActivateEvent](opcode.Op{Number: 34, Since: 1})
-	opActivatePlaced = opcode.Define[ActivateEvent](opcode.Op{Number: 125, Since: shard.IsolationVersion}) // with Placement
+	opActivatePlaced = opcode.Define[ActivateEvent](opcode.Op{Number: 125, Since: shard.IsolationVersion})
 )
 
 func (c *ActivateEvent) Op() *opcode.Op {
@@ -182,7 +164,7 @@ func (d *Directory) Placement(eventID string) *Placement {
 	return nil
 }
 
-// Listed returns an event's summary, or nil if there is no such event. Unlike Placement, it never has to read the disk.
+// Listed returns an event's summary, or nil. It never reads the disk.
 func (d *Directory) Listed(eventID string) *Listed {
 	if i, ok := d.byID[eventID]; ok {
 		return d.events[i]
@@ -211,16 +193,14 @@ func (d *Directory) Venues() iter.Seq[string] { return maps.Keys(d.byVenue) }
 // EventsAt returns the ids of a venue's events in order of creation. The slice must not be written to, and is valid until the next change.
 func (d *Directory) EventsAt(venue string) []string { return d.byVenue[venue] }
 
-// apply adds the event, and returns its group in out.Number. If the id is taken, Create.Epoch tells a retry from another creation:
-// the epoch follows from the request, so only a retry has the same one. Errors: shard.ErrEventExists, shard.ErrEventDeleted,
-// ErrUnknownChart, ErrGroupFull, ErrQuotaExceeded.
+// apply returns the event's group in out.Number. Create.Epoch follows from the request, so it tells a retry from another
+// creation. Errors: shard.ErrEventExists, shard.ErrEventDeleted, ErrUnknownChart, ErrGroupFull, ErrQuotaExceeded.
 func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if c.Create.ID == "" || len(c.Create.Meta) > inventory.MaxMetaLen {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
 
-	// The event may have been created before, by this request or by another.
 	if d.wasDeleted(now, &c.Create) {
 		out.Err = shard.ErrEventDeleted
 		return
@@ -241,8 +221,7 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Choose the group: that of the event's series, or else the emptiest. The stored placement leaves out Avoid, which matters only
-	// for this choice.
+	// Avoid matters only for choosing the group, so it is not stored.
 	placement := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
 	placement.Create.Meta = bytes.Clone(c.Create.Meta)
 	placement.By = slices.Clone(c.By)
@@ -253,27 +232,22 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		placement.Group = first.Group
 	}
 
-	// Check the group's limit only once it has deleted an event. Releases that could not delete events had no such check, and their
-	// logs must replay with the same results.
+	// Releases that could not delete events had no such check, and their logs must replay with the same results.
 	if d.removed[placement.Group] > 0 && d.placed(int(placement.Group)) >= shard.MaxEvents {
 		out.Err = ErrGroupFull
 		return
 	}
 
-	// Add the event, if it is within its venue's quota.
 	summary := d.listed(placement)
-	refuse(out, d.refuseGrowth(summary.Venue(), c.By, growth{event: summary})) // stores a quota error, or nil, in out
+	refuse(out, d.refuseGrowth(summary.Venue(), c.By, growth{event: summary}))
 	if out.Err == nil {
 		d.add(summary)
 		out.Number = uint32(placement.Group)
 	}
 }
 
-// placed returns how many events a group has been given, deleted ones included.
 func (d *Directory) placed(group int) int { return d.load[group] + int(d.removed[group]) }
 
-// emptiestGroup returns the group that has been given the fewest events. It leaves out each group n for which bit n−1 of avoid is
-// set, unless that would leave no group.
 func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 	best := 0
 	for g := 1; g <= d.groups; g++ {
@@ -290,29 +264,27 @@ func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 	return uint16(best)
 }
 
-// add appends a new event, and updates the indexes and totals.
 func (d *Directory) add(event *Listed) {
 	d.eventsSum += event.placement.sum() + event.sum()
 	d.changes.Add(event.ID)
 	d.byID[event.ID] = len(d.events)
 	d.events = append(d.events, event)
 	d.load[event.Group]++
-	count(d.totals, event, 1) // add the event to its venue's use of quotas
+	count(d.totals, event, 1)
 	d.byVenue[event.Venue()] = append(d.byVenue[event.Venue()], event.ID)
 	if event.Series != "" {
 		d.series[event.Series] = append(d.series[event.Series], event.ID)
 	}
 }
 
-// replace replaces the summaries of existing events, and updates the totals and the hash.
 func (d *Directory) replace(changed ...*Listed) {
 	for _, event := range changed {
 		at := d.byID[event.ID]
-		if int64(at) < d.sharedLen.Load() { // copy on write
+		if int64(at) < d.sharedLen.Load() {
 			d.events = slices.Clone(d.events)
 			d.sharedLen.Store(0)
 		}
-		count(d.totals, d.events[at], -1) // subtract the old summary, and add the new one
+		count(d.totals, d.events[at], -1)
 		count(d.totals, event, 1)
 		d.eventsSum += event.sum() - d.events[at].sum()
 		d.changes.Add(event.ID)
@@ -320,7 +292,7 @@ func (d *Directory) replace(changed ...*Listed) {
 	}
 }
 
-// apply notes that the event's group has created it. It is idempotent, and leaves a later event with the same id alone.
+// apply is idempotent, and leaves a later event with the same id alone.
 func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	l := d.Listed(c.EventID)
 	if l == nil || !c.isFor(l) {
@@ -332,12 +304,11 @@ func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 }
 
-// isFor reports whether the command means this event, and not another one with the same id.
 func (c *ActivateEvent) isFor(l *Listed) bool {
 	return c.Placement == [16]byte{} || c.Placement == l.Nonce
 }
 
-// setActive replaces an event's summary and placement by changed copies. The placement is in memory again afterwards.
+// setActive brings an evicted placement back into memory.
 func (d *Directory) setActive(l *Listed, active bool) {
 	p := *l.mustPlacement()
 	next := *l

@@ -15,12 +15,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores drafts: the chart designer's unfinished work, at most one for each chart id. A save names the revision that it
-// replaces, so that two editors cannot overwrite each other. by, a Scope, lists the venues of the caller.
-//
-// Drafts are kept in the directory, the replicated state of group 0. A draft's documents are stored apart from it, each under its
-// sum, a SHA-256. An empty Scope stands for all venues.
-
 // The errors of commands about drafts.
 var (
 	ErrUnknownDraft = errors.New("usher: no such draft")
@@ -47,7 +41,6 @@ type DraftContent struct {
 	Design, Pictures DraftDocument
 }
 
-// list encodes or decodes the fields of the content, depending on f.
 func (c *DraftContent) list(f *fields.Fields) {
 	f.Raw(c.Base[:])
 	f.Text(&c.Name, MaxDraftText)
@@ -64,7 +57,6 @@ func (c *DraftContent) sums() shard.Sums { return shard.Sums{c.Design.Sum, c.Pic
 
 func (c *DraftContent) bytes() int64 { return int64(c.Design.Bytes) + int64(c.Pictures.Bytes) }
 
-// hasDocuments reports whether the design is complete, and so are the pictures if there are any.
 func (d *Directory) hasDocuments(c *DraftContent) bool {
 	if d.Chart(c.Design.Sum) == nil {
 		return false
@@ -75,8 +67,8 @@ func (d *Directory) hasDocuments(c *DraftContent) bool {
 // Draft is unfinished work on a chart. The chart id need not have a version yet. A Draft is replaced, never changed.
 type Draft struct {
 	ChartID string
-	Venue   string // the venue that it was saved for; empty if only callers with all venues have saved it
-	// Revision is random and never 0, so none is used again, not even after a deletion or a restore from a backup.
+	Venue   string // empty if only callers with all venues have saved it
+	// Revision is random and never 0, so none is reused, even after a deletion or a restore.
 	Revision uint64
 	Replaced uint64   // the revision before it; 0: none
 	Origin   [16]byte // identifies the request that first saved the draft
@@ -84,12 +76,11 @@ type Draft struct {
 	DraftContent
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opDraft = opcode.Define[Draft](opcode.Op{Number: 202, Since: shard.DesignerVersion, SnapshotOnly: true})
 
 func (*Draft) Op() *opcode.Op { return opDraft }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (r *Draft) Fields(f *fields.Fields) {
 	f.Text(&r.ChartID, math.MaxUint8)
 	f.Text(&r.Venue, math.MaxUint8)
@@ -139,14 +130,14 @@ func (d *Directory) checkDrafts() error {
 	return nil
 }
 
-// SaveDraft creates or replaces a draft.
+// SaveDraft creates or replaces a draft. It names the revision that it replaces, so that two editors cannot overwrite each other.
 type SaveDraft struct {
 	ChartID    string
 	By         Scope
 	Revision   uint64   // the new one
 	IfRevision uint64   // 0: there must be no draft
 	Key        [16]byte // hash of the request's idempotency key, or random
-	// KeepPictures gives the new draft the pictures of the one that it replaces, whatever Pictures is.
+	// KeepPictures keeps the old draft's pictures, and ignores Pictures.
 	KeepPictures bool
 	DraftContent
 }
@@ -173,7 +164,6 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 		return nil, err
 	}
 
-	// Build the new draft. Some fields carry over from the old one.
 	old := d.drafts[c.ChartID]
 	next := &Draft{ChartID: c.ChartID, Revision: c.Revision, Replaced: c.IfRevision, Origin: c.Key, SavedAt: d.time, DraftContent: c.DraftContent}
 	if len(c.By) > 0 {
@@ -187,7 +177,6 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 		}
 	}
 
-	// The save must be based on the present revision.
 	switch {
 	case old == nil:
 		if c.IfRevision != 0 || d.wasDiscarded(c.Key) { // the draft has been deleted
@@ -201,8 +190,8 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 	return next, d.refuseGrowth(venue, c.By, growth{draft: next})
 }
 
-// apply saves the draft. It returns the draft's revision in out.Token, and the time of its save in out.Expires. Errors: those of
-// DraftAfter, and ErrUnknownChart if a document is missing.
+// apply returns the revision in out.Token, and the time of the save in out.Expires. Errors: those of DraftAfter, and
+// ErrUnknownChart for a missing document.
 func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	if c.ChartID == "" || c.Revision == 0 {
 		out.Err = inventory.ErrBadRequest
@@ -212,12 +201,11 @@ func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	if err == nil && !d.hasDocuments(&next.DraftContent) {
 		err = ErrUnknownChart
 	}
-	refuse(out, err) // stores err, which may be nil, in out
+	refuse(out, err)
 	if err != nil {
 		return
 	}
 
-	// Replace the draft, and drop the documents that only the old one needed.
 	old := d.drafts[c.ChartID]
 	d.drafts[c.ChartID] = next
 	if old != nil {
@@ -228,9 +216,8 @@ func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	out.Replayed = next == old
 }
 
-// wasDiscarded reports whether a save with this key has created a draft before, which has been deleted since.
+// wasDiscarded reports whether a save with this key created a draft that has since been deleted.
 func (d *Directory) wasDiscarded(key [16]byte) bool {
-	// The deletion of a draft has no EventID, and stores the draft's Origin in Epoch.
 	return key != [16]byte{} && slices.ContainsFunc(d.recentDeletions(d.time), func(r Deletion) bool { return r.Epoch == key && r.EventID == "" })
 }
 
@@ -253,8 +240,7 @@ func (c *DeleteDraft) Fields(f *fields.Fields) {
 	f.Raw(c.Key[:])
 }
 
-// apply deletes the draft. With IfRevision it is idempotent even without a key. Errors: ErrForeignChart, ErrUnknownDraft,
-// ErrDraftChanged.
+// apply is idempotent with IfRevision, even without a key. Errors: ErrForeignChart, ErrUnknownDraft, ErrDraftChanged.
 func (c *DeleteDraft) apply(d *Directory, now int64, out *shard.Result) {
 	out.Replayed = d.HasDeleted(now, c.Key)
 	if out.Replayed {

@@ -10,17 +10,17 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// TightRoom returns the config of a waiting room that admits two people at a time.
+// TightRoom admits two people at a time.
 func TightRoom() waitroom.Config {
 	return waitroom.Config{MaxActive: 2, NewPerMinute: 6000, FirstUse: 60_000, Session: 600_000}
 }
 
-// OpenRoom returns the command that opens a waiting room for an event.
+// OpenRoom opens an event's waiting room.
 func OpenRoom(event uint32, cfg waitroom.Config) command.Envelope {
 	return command.Envelope{Cmd: &waitroom.OpenRoom{ID: "series/a", Event: event, Config: cfg, Secret: [32]byte{1}, Seed: [32]byte{2}, Epoch: [16]byte{3}}}
 }
 
-// Join returns the command by which these people join room 0. Their ids are hashes of the numbers.
+// Join enters people into room 0. Their ids are hashes of the numbers.
 func Join(people ...byte) command.Envelope {
 	j := &waitroom.Join{}
 	for _, p := range people {
@@ -40,12 +40,12 @@ func AdmittedClaim(ticket uint32, items ...inventory.Item) command.Envelope {
 	return command.Envelope{Cmd: &shard.Claim{Items: items, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.TicketRef{Ticket: ticket}}
 }
 
-// Pay returns the command that begins the checkout of a hold.
+// Pay begins the checkout of a hold.
 func Pay(event, hold uint32) command.Envelope {
 	return command.Envelope{Cmd: &shard.Pay{Event: event, Hold: hold, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("sandbox"), Grace: 30_000}}
 }
 
-// Report returns the command that records the provider's response w about a checkout.
+// Report records the provider's response w.
 func Report(checkout uint32, w shard.Report) command.Envelope {
 	s := &shard.Settle{Checkout: checkout, Word: w}
 	if w == shard.ReportAuthorized || w == shard.ReportCaptured {
@@ -65,8 +65,7 @@ func Entry(stamp int64, cmds []command.Envelope) []byte {
 	return command.End(buf, command.Head{Stamp: stamp, Count: uint32(len(cmds))})
 }
 
-// ReadEntry returns the commands of an entry. They share no memory with each other, but their byte slices point into data. The
-// error wraps wire.ErrBadEntry.
+// ReadEntry returns an entry's commands, whose byte slices point into data. The error wraps wire.ErrBadEntry.
 func ReadEntry(data []byte) (stamp int64, cmds []command.Envelope, err error) {
 	var r command.Reader
 	if err := r.Open(data); err != nil {
