@@ -8,20 +8,17 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Cache keeps the decoded profiles of venues, so that each version of a profile is decoded once. The zero value is ready, and safe for
-// concurrent use.
+// Cache decodes each version of a profile once. The zero value is ready, and safe for concurrent use.
 type Cache struct {
 	mu      sync.Mutex
 	byVenue map[string]decoded
 }
 
-// decoded is a decoded profile, with the stored form that it was decoded from.
 type decoded struct {
 	from    directory.Profile
 	profile venue.Profile
 }
 
-// Profile returns a venue's profile as this replica has it. A venue without a profile has an empty one.
 func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error) {
 	stored, err := load(set, venueID)
 	isEmpty := stored.Details == "" && stored.Logo == ""
@@ -29,8 +26,7 @@ func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error
 		return venue.Profile{VenueID: venueID}, err
 	}
 
-	// Decode the profile if it has changed. Comparing an unchanged profile is cheap despite its logo, because both values then point
-	// to the same strings.
+	// Comparing an unchanged profile is cheap despite its logo, because both values point to the same strings.
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	known := c.byVenue[venueID]
@@ -41,7 +37,7 @@ func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error
 		}
 	}
 
-	// A cache with more entries than there can be profiles holds deleted profiles, so it starts again.
+	// More entries than there can be profiles means that some were deleted.
 	if c.byVenue == nil || len(c.byVenue) > directory.MaxProfiles {
 		c.byVenue = make(map[string]decoded)
 	}

@@ -21,7 +21,7 @@ const (
 	maxURL          = 1000 // bytes
 )
 
-// encodeDetails validates and normalizes a profile, and returns what the directory stores of it: "" if it is empty.
+// encodeDetails validates and normalizes a profile, and returns its stored form: "" if it is empty.
 func encodeDetails(in venue.Profile) (string, error) {
 	p := venue.Profile{
 		Name: cleanLine(in.Name), Address: cleanLines(in.Address), TermsURL: strings.TrimSpace(in.TermsURL), PrivacyURL: strings.TrimSpace(in.PrivacyURL),
@@ -51,7 +51,6 @@ func cleanLine(text string) string {
 	return strings.Join(strings.Fields(input.NFC(invisible.Replace(text))), " ")
 }
 
-// cleanLines joins the lines that are not empty with \n.
 func cleanLines(text string) string {
 	var lines []string
 	for line := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("\n\r\v\f\u0085\u2028\u2029", c) }) {
@@ -101,7 +100,6 @@ func checkURL(field, text string) error {
 	return checkText(field, text, maxURL)
 }
 
-// isWebURL reports whether a URL has a host, and the scheme http or https.
 func isWebURL(u *url.URL) bool {
 	isHTTP := u.Scheme == "https" || u.Scheme == "http"
 	return isHTTP && u.Hostname() != ""

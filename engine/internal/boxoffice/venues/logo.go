@@ -30,7 +30,6 @@ func CheckLogo(file picture.File) error {
 
 var endMarkers = map[string]string{"image/png": "IEND", "image/jpeg": "\xff\xd9"}
 
-// describeFormat names the other formats in which people have their logos.
 func describeFormat(file picture.File) string {
 	within := func(n int, text string) bool { return bytes.Contains(file[:min(n, len(file))], []byte(text)) }
 	switch {

@@ -16,8 +16,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Read returns a venue's profile and logo, as this replica has them. A venue without a profile has an empty one. It copies and
-// hashes the logo, so frequent readers use a [Cache].
+// Read returns a venue's profile, which is empty if it has none. It copies and hashes the logo, so frequent readers use a [Cache].
 func Read(set *replicas.Set, venueID string) (venue.Profile, venue.Logo, error) {
 	stored, err := load(set, venueID)
 	if err != nil {
@@ -26,10 +25,8 @@ func Read(set *replicas.Set, venueID string) (venue.Profile, venue.Logo, error) 
 	return decode(stored)
 }
 
-// directoryGroup is the Raft group that holds the cluster's shared data, including the profiles.
 const directoryGroup = 0
 
-// load returns a profile in its stored form: the details as JSON, and the logo's file.
 func load(set *replicas.Set, venueID string) (stored directory.Profile, err error) {
 	err = set.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { stored = d.Profile(venueID) })
 	return stored, err
@@ -62,7 +59,7 @@ func SetLogo(ctx context.Context, set *replicas.Set, venueID string, file []byte
 	return store(ctx, set, &directory.SetProfile{Venue: venueID, Logo: string(file), SetLogo: true})
 }
 
-// store commits a change of a profile. The directory rejects a new profile with ErrBadRequest when it is full.
+// store explains ErrBadRequest, which means that the directory is full.
 func store(ctx context.Context, set *replicas.Set, c *directory.SetProfile) error {
 	_, err := set.Commit(ctx, directoryGroup, c)
 	if errors.Is(err, inventory.ErrBadRequest) {

@@ -22,14 +22,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file adds vouchers to an event's voucher list, and withdraws them. The list is stored in the log, apart from the few vouchers
-// in the event's settings. A long request is split into several commands, each of which can be retried with the request's idempotency
-// key.
-//
-// In this file, ref is this node's cached copy of the event and its settings, and an "entry" is a voucher in the form that the log
-// stores.
-
-// perCommand is how many vouchers one command carries. Even with the longest codes, it then stays within the size limit.
+// perCommand vouchers fit into one command, even with the longest codes.
 const perCommand = 800
 
 var errTooMany = fmt.Errorf("%w: the limit is %d", boxoffice.ErrTooManyVouchers, Max)
@@ -37,20 +30,19 @@ var errTooMany = fmt.Errorf("%w: the limit is %d", boxoffice.ErrTooManyVouchers,
 // Reserve takes room for n more vouchers of an event from its venue's quota.
 type Reserve func(ctx context.Context, ref *catalog.Event, n int) error
 
-// Add adds vouchers, and replaces those whose codes the event already has. A voucher without a code gets a generated one. It returns
-// how many vouchers are new, and the vouchers with generated codes. Nothing is added unless all are valid and fit. reserve takes room
-// for the new vouchers from the venue's quota.
+// Add adds or replaces vouchers, and generates the missing codes. It returns how many are new, and those with generated codes.
+// Nothing is added unless all are valid and fit.
 func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key, reserve Reserve) (added int, made []pricing.CodedVoucher, err error) {
 	a, err := planAddition(ctx, ref, list, key)
 	if err != nil {
 		return 0, nil, err
 	}
-	checkOnce := sync.OnceValue(func() error { return a.check(ctx, reserve) }) // commit calls it for each command
+	checkOnce := sync.OnceValue(func() error { return a.check(ctx, reserve) })
 	added, err = commit(ctx, a.ref, a.entries, key, checkOnce)
 	return added, a.made, err
 }
 
-// PreviewAdd returns how many vouchers Add would add or give other values, or its error. It does not check quotas.
+// PreviewAdd returns how many vouchers Add would add or change. It does not check quotas.
 func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher) (int, error) {
 	a, err := planAddition(ctx, ref, list, txn.Key{})
 	if err == nil {
@@ -65,18 +57,16 @@ func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVou
 	})
 }
 
-// addition is a list of vouchers in its form in the log.
 type addition struct {
 	ref     *catalog.Event
 	entries []boxoffice.Voucher
 	made    []pricing.CodedVoucher // the vouchers that got a generated code
 
-	// invalid is the error of the first invalid voucher. planAddition only stores it, and check returns it later. The reason is retries:
-	// if a request has succeeded and the event's currency changes, its vouchers become invalid, but its retry must still succeed.
+	// invalid is the first invalid voucher's error. Only check returns it, because a retry must succeed even if the event's
+	// currency has changed since.
 	invalid error
 }
 
-// planAddition normalizes the vouchers of a request, generates the missing codes, and converts the vouchers to entries.
 func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (*addition, error) {
 	if len(list) > Max {
 		return nil, errTooMany
@@ -109,7 +99,6 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 	return plan, nil
 }
 
-// check rejects a list that has an invalid voucher, or does not fit.
 func (a *addition) check(ctx context.Context, reserve Reserve) error {
 	if a.invalid != nil {
 		return a.invalid
@@ -117,7 +106,7 @@ func (a *addition) check(ctx context.Context, reserve Reserve) error {
 	return makeRoom(ctx, a.ref, a.entries, reserve)
 }
 
-// makeRoom rejects a list that is too long, before any of it is added, and reserves quota for its new vouchers.
+// makeRoom rejects a list that is too long before any of it is added, and reserves quota.
 func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, reserve Reserve) error {
 	existing := 0
 	newCount := 0
@@ -152,7 +141,6 @@ func makeCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 			missing++
 		}
 	}
-	// The codes are derived from the event's secret and a seed. The seed is the idempotency key if there is one, and otherwise random.
 	seed := rand.Text()
 	if key.Value != "" {
 		seed = key.Caller + "\x00" + key.Value
@@ -161,7 +149,6 @@ func makeCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 	return publicid.GenerateCodes(sha256.Sum256(append(secret[:], "usher vouchers"...)), seed, missing), err
 }
 
-// checkVoucher validates one voucher. twice says that its code has already occurred in the request.
 func checkVoucher(v *pricing.CodedVoucher, currency string, twice bool) error {
 	if p, bad := errors.AsType[*pricing.Problem](v.Check(currency)); bad {
 		return input.Invalid(p.Field, "%s", p.What)
@@ -172,7 +159,7 @@ func checkVoucher(v *pricing.CodedVoucher, currency string, twice bool) error {
 	return nil
 }
 
-// Withdraw withdraws the vouchers with these codes, and returns how many of them the event had.
+// Withdraw returns how many of the codes the event had.
 func Withdraw(ctx context.Context, ref *catalog.Event, typed []string, key txn.Key) (int, error) {
 	var entries []boxoffice.Voucher
 	for _, code := range typed {
@@ -184,15 +171,14 @@ func Withdraw(ctx context.Context, ref *catalog.Event, typed []string, key txn.K
 	return commit(ctx, ref, entries, key, func() error { return nil })
 }
 
-// commit sends changes in as many commands as they need, one after the other, so that other commands of the group come between
-// them. It returns how many codes were added or withdrawn. check precedes each command that is not a retry.
+// commit sends changes in several commands, so that the group's other commands come between them. It returns how many codes were
+// added or withdrawn. check precedes each command that is not a retry.
 func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, key txn.Key, check func() error) (count int, _ error) {
 	request := fingerprint(entries)
 	operation := key.Operation
 	for from := 0; from < len(entries); from += perCommand {
-		// Each command gets an idempotency key of its own, so that a retry skips the commands that were already applied.
+		// Each command has its own idempotency key, so that a retry skips those already applied.
 		key.Operation = fmt.Sprint(operation, " ", from)
-		// Optimistic makes txn.Commit call Command again, with the event's newer settings, if the log finds that they have changed.
 		n, err := txn.Commit(ctx, txn.Op[int]{
 			Event: ref, Key: key, Fields: []string{request}, Optimistic: true,
 			Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -205,7 +191,6 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 			Result: func(res *shard.Result) int { return int(res.Count) },
 		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
 		if err != nil {
-			// If an earlier command was applied, AfterSteps marks the outcome of the whole request as unknown.
 			return 0, replicas.AfterSteps(from, err)
 		}
 		count += n
@@ -213,7 +198,7 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 	return count, nil
 }
 
-// fingerprint hashes the entries, to detect an idempotency key that is reused for different ones.
+// fingerprint detects an idempotency key that is reused for other entries.
 func fingerprint(entries []boxoffice.Voucher) string {
 	h := sha256.New()
 	for chunk := range slices.Chunk(entries, perCommand) {

@@ -15,22 +15,16 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file turns a change of the vouchers in an event's settings into a command. The caller calls Begin, lets the request change the
-// vouchers that Begin returned, and calls Finish with the new settings.
-
-// Edit is the part of a change of an event's settings that concerns vouchers.
-//
-// Vouchers are stored in the event's settings, and in a separate voucher list, which overrides the settings. Changing one in the
-// settings counts as a price change, and an event can keep only a limited number of past prices for its holds. So an edit adds new
-// vouchers to the settings, but changes and withdraws existing ones in the list. The settings are rewritten when prices change
-// anyway, or when they would become too large.
+// Edit is the part of a change of the settings that concerns vouchers. Changing a voucher in the settings counts as a price
+// change, and an event can keep only so many past prices for its holds. So an edit adds new vouchers to the settings, but changes
+// and withdraws existing ones in the list. The settings are rewritten when prices change anyway, or when they would become too
+// large.
 type Edit struct {
-	ref    *catalog.Event             // this node's copy of the event, with the settings before the change
-	before map[string]pricing.Voucher // the vouchers before the change, by code
+	ref    *catalog.Event
+	before map[string]pricing.Voucher
 }
 
-// Begin starts an edit. shown holds the vouchers that the request may change: all those in the event's settings, and those in its
-// voucher list whose codes are in named. It is nil if there are none.
+// Begin returns the vouchers that a request may change before Finish, or nil: those in the settings, and the named ones of the list.
 func Begin(ctx context.Context, ref *catalog.Event, named []string) (e *Edit, shown map[string]pricing.Voucher, err error) {
 	e = &Edit{ref, map[string]pricing.Voucher{}}
 	shown = map[string]pricing.Voucher{}
@@ -50,7 +44,6 @@ func Begin(ctx context.Context, ref *catalog.Event, named []string) (e *Edit, sh
 	return e, shown, err
 }
 
-// Warnings returns the warnings about the codes that the changed settings add.
 func (e *Edit) Warnings(next *settings.Settings) []chart.Problem {
 	fresh := maps.Clone(next.Vouchers)
 	maps.DeleteFunc(fresh, func(code string, _ pricing.Voucher) bool { _, had := e.before[code]; return had })
@@ -63,7 +56,6 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	ref := e.ref
 	after := next.Vouchers
 
-	// Read the present entries of the voucher list.
 	listed := map[string]boxoffice.Voucher{}
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		for _, code := range e.codes(after) {
@@ -90,7 +82,6 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	// Otherwise rewrite the vouchers in the settings, which counts as a price change.
 	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, rewriteSettings)
 	cmd.Priced = true
-	// The settings now have the final vouchers, so DropOverrides makes the list remove the entries that have overridden them.
 	cmd.DropOverrides = ref.OverridesVouchers || e.rewrites(stored.Vouchers)
 	if len(cmd.Vouchers) > boxoffice.MaxVoucherChanges {
 		return input.Invalid("vouchers", "changes %d vouchers, at most %d are allowed", len(cmd.Vouchers), boxoffice.MaxVoucherChanges)
@@ -99,8 +90,7 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	return err
 }
 
-// rewrites reports whether stored changes or drops a voucher that is now in the settings. Finish then sets DropOverrides, because a party
-// on the waiting list may have asked for the old voucher.
+// rewrites reports whether stored changes or drops a voucher of the settings, which a party on the waiting list may have asked for.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, old := range e.ref.Settings.Vouchers {
 		if changed, exists := stored[code]; !exists || entryOf(e.ref, code, changed) != entryOf(e.ref, code, old) {
@@ -110,7 +100,6 @@ func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	return false
 }
 
-// canCarry reports whether cmd has room for its changes to the voucher list.
 func (e *Edit) canCarry(cmd *boxoffice.ChangeEvent) bool {
 	n := len(cmd.Vouchers)
 	if n == 0 {
@@ -122,24 +111,19 @@ func (e *Edit) canCarry(cmd *boxoffice.ChangeEvent) bool {
 // maxKey is the size in bytes of the idempotency key that the command gets later.
 const maxKey = 48
 
-// codes returns all codes that the edit concerns, in order.
 func (e *Edit) codes(after map[string]pricing.Voucher) []string {
 	all := slices.Concat(input.SortedKeys(e.ref.Settings.Vouchers), input.SortedKeys(e.before), input.SortedKeys(after))
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// These are the values of plan's parameter rewrite.
 const (
 	keepSettings    = false
 	rewriteSettings = true
 )
 
-// plan decides for each code where its voucher is stored. after holds the vouchers as they are to be, and listed the present entries
-// of the voucher list. It returns the vouchers for the settings, and the changes to the list.
-//
-// Without rewrite, the vouchers that are in the settings stay as they are, and entries of the list override them. With rewrite, the
-// settings get their final values, and the caller must make the list drop its overriding entries.
+// plan splits the wanted vouchers, after, into those for the settings and the changes to the list. Without rewrite, the settings'
+// vouchers stay as they are, and entries override them. With rewrite, the caller must make the list drop its overriding entries.
 func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffice.Voucher, rewrite bool) (stored map[string]pricing.Voucher, changes []boxoffice.Voucher) {
 	stored = map[string]pricing.Voucher{}
 	for _, code := range e.codes(after) {
@@ -147,7 +131,6 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 		before, existed := e.before[code] // as buyers saw it, which may be an entry of the list
 		wanted, exists := after[code]
 
-		// The list gets the change if it overrides the settings' voucher, or if the voucher is only in the list.
 		overridesSettings := inSettings && !rewrite
 		isOnlyListed := !inSettings && existed
 		if overridesSettings || isOnlyListed {
@@ -164,7 +147,6 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 			continue
 		}
 
-		// Otherwise the settings get the final voucher.
 		if exists {
 			stored[code] = wanted
 		}

@@ -18,7 +18,6 @@ const (
 	minValuableCode = 8 // of a voucher for a single use, or for half the price or more
 )
 
-// WarningsOf warns about the vouchers in an event's settings whose codes are easy to guess, or whose amounts will be rounded.
 func WarningsOf(byCode map[string]pricing.Voucher) []chart.Problem {
 	var list []pricing.CodedVoucher
 	for _, code := range input.SortedKeys(byCode) {
@@ -27,8 +26,8 @@ func WarningsOf(byCode map[string]pricing.Voucher) []chart.Problem {
 	return Warnings(list)
 }
 
-// Warnings warns about voucher codes that are easy to guess: once for short ones, and once for consecutively numbered ones. They
-// are not errors, because the codes may be printed already. It also warns about the first amount that will be rounded.
+// Warnings reports codes that are easy to guess, and the first amount that will be rounded. They are not errors, because the
+// codes may be printed already.
 func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	var short, consecutive []string
 	seen := make(map[numbered]bool)
@@ -62,7 +61,7 @@ func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	return warnings
 }
 
-// isTooShort reports whether a code is too short for what its voucher is worth. An empty code is not, since one will be generated.
+// isTooShort accepts an empty code, since one will be generated.
 func isTooShort(code string, v *pricing.Voucher) bool {
 	needed := minCode
 	if v.Uses == 1 || v.Percent >= 50_00 { // hundredths of a percent
@@ -71,7 +70,6 @@ func isTooShort(code string, v *pricing.Voucher) bool {
 	return code != "" && utf8.RuneCountInString(code) < needed
 }
 
-// numbered is a code that ends with a number.
 type numbered struct {
 	prefix string
 	n      int64

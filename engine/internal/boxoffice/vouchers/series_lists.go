@@ -9,11 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file helps to apply one list of vouchers to several events of a series. The codes are generated once, so that all events get
-// the same codes, and a withdrawal can be previewed for each event.
-
-// WithCodes returns a copy of a list in which each voucher has a code, and separately the vouchers whose codes it has generated. They
-// are the codes that Add would generate for the event.
+// WithCodes fills in the codes that Add would generate, so that several events of a series can get the same ones. made lists the
+// vouchers that lacked one.
 func WithCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (all, made []pricing.CodedVoucher, _ error) {
 	fresh, err := makeCodes(ctx, ref, list, key)
 	all = slices.Clone(list)
@@ -26,7 +23,6 @@ func WithCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 	return all, made, err
 }
 
-// PreviewWithdraw returns how many vouchers Withdraw would withdraw for these codes, as staff have typed them.
 func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (int, error) {
 	counted := map[string]bool{}
 	return countWhere(ctx, ref, typed, func(v txn.View, code string) bool {
@@ -38,7 +34,6 @@ func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (i
 	})
 }
 
-// countWhere counts the items of a list that match. It gives matches a view of the event, under the lock of the event's Raft group.
 func countWhere[T any](ctx context.Context, ref *catalog.Event, list []T, matches func(txn.View, T) bool) (n int, _ error) {
 	for chunk := range slices.Chunk(list, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {

@@ -1,10 +1,6 @@
 // Package vouchers presents an event's vouchers as one set. They are stored in two places: in the event's settings, which have
-// room for a few, and in its voucher list in the log, which overrides them: see boxoffice.Voucher.
-//
-//	vouchers  finds and lists them
-//	change    adds and withdraws them
-//	edit      converts a change of the settings' vouchers, so that it uses up no price change
-//	guess     warns of codes that are easy to guess
+// room for a few, and in its voucher list in the log, which overrides them. An "entry" of that list is a boxoffice.Voucher. One
+// that is Withdrawn hides the settings' voucher with the same code.
 package vouchers
 
 import (
@@ -22,16 +18,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file reads vouchers. A pricing.Voucher is the form in the API and the settings, and a boxoffice.Voucher, an "entry", is the
-// form in the voucher list. An entry that is Withdrawn hides the settings' voucher with the same code. OverridesVouchers says that the
-// list has entries for vouchers of the settings.
-//
-// A txn.View is a read of the event with the number v.No, and ref is this node's cached copy of the event.
-
-// Max is the maximum number of an event's vouchers, besides those in its settings.
+// Max does not count the vouchers in the settings.
 const Max = 200_000
 
-// SetTerms fills in a claim's terms from the voucher whose code is t.Voucher. It returns false if the event has no such voucher.
+// SetTerms fills in a claim's terms from the voucher whose code is t.Voucher.
 func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err error) {
 	own, found := ref.Settings.Vouchers[t.Voucher]
 	t.VoucherUses = uint32(own.Uses)
@@ -40,7 +30,6 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 		return true, nil
 	}
 
-	// The voucher list may have the code, or override the settings.
 	code := t.Voucher
 	var v boxoffice.Voucher
 	listed := false
@@ -52,8 +41,7 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 	return found, err
 }
 
-// Find returns the voucher with a code, or false if there is none. The code must be normalized by pricing.Code. The caller may change
-// the result.
+// Find needs a code that is normalized by pricing.Code. The caller may change the result.
 func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
 		return voucherOf(v, &entry), !entry.Withdrawn
@@ -66,7 +54,6 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	return own, found
 }
 
-// Entry returns the voucher with a code in the form in which the log stores vouchers.
 func Entry(v txn.View, code string) (boxoffice.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
 		return entry, !entry.Withdrawn
@@ -77,7 +64,6 @@ func Entry(v txn.View, code string) (boxoffice.Voucher, bool) {
 	return entry, found
 }
 
-// Any reports whether the event has a voucher that was not withdrawn.
 func Any(v txn.View) bool {
 	if len(v.Settings.Vouchers) > 0 && !v.OverridesVouchers {
 		return true
@@ -91,7 +77,6 @@ func Any(v txn.View) bool {
 	return v.Office.VoucherEntries(v.No) > len(v.Settings.Vouchers)
 }
 
-// voucherOf converts an entry of the voucher list to the API's form.
 func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 	v := pricing.Voucher{
 		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),
@@ -106,12 +91,10 @@ func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 	return v
 }
 
-// limitsOf returns the limits of one of an event's vouchers in the form of the log.
 func limitsOf(ref *catalog.Event, v *pricing.Voucher) boxoffice.VoucherLimits {
 	limits := settings.VoucherLimits(v)
 	if v.Scope == eventspec.ScopeSeries {
-		// A voucher that counts its uses over a whole series is tied to the series by a hash. The lowest bit is set, because 0 means
-		// that the voucher counts for one event.
+		// The lowest bit is set, because 0 means that the voucher counts for one event.
 		id := input.HalfFingerprint(ref.Settings.Series, strconv.Itoa(int(ref.SeriesNo)))
 		limits.Series = binary.LittleEndian.Uint64(id[:]) | 1
 	}
@@ -129,7 +112,6 @@ func Usage(v txn.View, one *pricing.CodedVoucher) boxoffice.Usage {
 	return used
 }
 
-// entryOf returns a checked voucher in the form of the log.
 func entryOf(ref *catalog.Event, code string, v pricing.Voucher) boxoffice.Voucher {
 	entry := boxoffice.Voucher{Code: code, Percent: uint32(v.Percent), Uses: uint32(v.Uses), Limits: limitsOf(ref, &v)}
 	if v.Amount != nil {
@@ -139,15 +121,14 @@ func entryOf(ref *catalog.Event, code string, v pricing.Voucher) boxoffice.Vouch
 	return entry
 }
 
-// Page returns up to limit vouchers after a cursor, and the next cursor, which is empty at the end. Those of the settings come
-// first, by code, and then the others in the order in which they were added.
+// Page returns the vouchers after a cursor, and the next cursor, which is empty at the end. Those of the settings come first, by
+// code, and then the others in the order added.
 func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, next string, err error) {
 	afterCode, afterEntry, err := parseCursor(cursor)
 	if err != nil {
 		return nil, "", err
 	}
 
-	// List the vouchers of the settings, unless the cursor is already in the voucher list.
 	if afterEntry == 0 {
 		for _, code := range input.SortedKeys(v.Settings.Vouchers) {
 			if voucher, valid := Find(v, code); valid && code > afterCode {
@@ -160,7 +141,6 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 		}
 	}
 
-	// Continue with the vouchers that are only in the list.
 	for n, entry := range v.Office.Vouchers(v.No, afterEntry) {
 		if _, inSettings := v.Settings.Vouchers[entry.Code]; !inSettings && !entry.Withdrawn {
 			if len(page) == limit {
@@ -173,12 +153,9 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 	return page, "", nil
 }
 
-// codeCursor is the prefix of a cursor whose page ended among the vouchers of the settings. The code of the page's last voucher follows
-// it. If the page ended in the voucher list, the cursor is just the number of its last entry.
+// codeCursor precedes the last code of a page that ended in the settings. Any other cursor is the number of the page's last entry.
 const codeCursor = "c"
 
-// parseCursor returns where the previous page ended: at the settings' voucher with this code if n is 0, and otherwise at entry n of the
-// voucher list.
 func parseCursor(cursor string) (code string, n uint32, _ error) {
 	if encoded, ok := strings.CutPrefix(cursor, codeCursor); ok || cursor == "" {
 		if code, err := base64.RawURLEncoding.DecodeString(encoded); err == nil {
@@ -190,7 +167,6 @@ func parseCursor(cursor string) (code string, n uint32, _ error) {
 	return "", 0, input.ErrCursor
 }
 
-// CheckCurrency rejects a new currency of an event whose voucher list has amounts in another one.
 func CheckCurrency(v txn.View, currency string) error {
 	for _, entry := range v.Office.Vouchers(v.No, 0) {
 		if !entry.InSettings && entry.Percent == 0 && string(entry.Currency[:]) != currency {

@@ -14,11 +14,10 @@ import (
 	"time"
 )
 
-// This file decides which IP addresses webhooks may connect to, to prevent server-side request forgery (SSRF). A hook from the
-// operator's configuration is trusted to say whether it may reach private addresses. A venue's hook is untrusted, and may reach only
-// public addresses and the operator's Networks.
+// Webhooks may connect only to certain addresses, to prevent server-side request forgery. A hook from the operator's
+// configuration is trusted to say whether it may reach private addresses. A venue's hook is untrusted, and may reach only public
+// addresses and the operator's Networks.
 
-// ErrForbiddenAddress means that the hook's host name leads to an address that webhooks may not be sent to.
 var ErrForbiddenAddress = errors.New("hooks: the address is not public")
 
 // notPublic lists the special-purpose ranges of IANA that netip's predicates do not cover, and the IPv6 ranges that embed an arbitrary
@@ -52,8 +51,7 @@ func isPublic(a netip.Addr) bool {
 	return a.IsGlobalUnicast() && !a.IsPrivate() && !slices.ContainsFunc(notPublic, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// allows reports whether a connection to an address is allowed. plain means http, which is
-// allowed only within this machine.
+// allows permits plain http only within this machine.
 func (h *Hook) allows(a netip.Addr, plain bool) bool {
 	switch {
 	case plain:
@@ -64,11 +62,11 @@ func (h *Hook) allows(a netip.Addr, plain bool) bool {
 	return isPublic(a)
 }
 
-// Networks are the networks that an operator has opened to untrusted hooks: those whose URLs the organizers choose.
+// Networks are the networks that an operator has opened to untrusted hooks.
 type Networks []netip.Prefix
 
-// allows reports whether an untrusted hook may connect to an address. own lists this machine's addresses. They are treated as private
-// even if they are public, because the node's operations port trusts connections from them.
+// allows treats this machine's addresses, own, as private even if they are public, because the node's operations port trusts
+// connections from them.
 func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 	a = a.Unmap().WithZone("")
 	switch {
@@ -83,19 +81,17 @@ func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 	})
 }
 
-// allowsHere reports whether an untrusted hook may connect to an address, given this machine's present addresses. If those cannot be
-// listed, only the opened networks are allowed.
+// allowsHere allows only the opened networks if this machine's addresses cannot be listed.
 func (n Networks) allowsHere(a netip.Addr, plain bool) bool {
 	own, err := net.InterfaceAddrs()
 	if err != nil {
-		// Treat the address as one of this machine's, so that only an opened network can allow it.
 		own = []net.Addr{&net.IPNet{IP: a.AsSlice()}}
 	}
 	return n.allows(a, plain, own)
 }
 
-// CheckURL returns what is wrong with the URL of an untrusted hook. It does not resolve the host name, because the result would reveal
-// names in the operator's network. The address is checked later, at every connection.
+// CheckURL validates an untrusted hook's URL. It does not resolve the host, because the result would reveal names in the
+// operator's network. Each connection checks the address.
 func (n Networks) CheckURL(text string) error {
 	if err := (&Hook{URL: text}).checkURL(); err != nil {
 		return err
@@ -111,8 +107,8 @@ func (n Networks) CheckURL(text string) error {
 	return nil
 }
 
-// isPlaceholder reports whether a URL's host is in a top-level domain that never exists publicly (RFC 2606), as in the examples
-// of the documentation. Only a private resolver could know it.
+// isPlaceholder reports whether a URL is in a top-level domain that never exists publicly (RFC 2606), as in the documentation's
+// examples. Only a private resolver could know it.
 func isPlaceholder(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && slices.Contains([]string{".example", ".invalid"}, path.Ext(strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))))
@@ -120,15 +116,13 @@ func isPlaceholder(text string) bool {
 
 type dialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 
-// dialNowhere is a dialFunc that refuses every connection.
 func dialNowhere(_ context.Context, network, addr string) (net.Conn, error) {
 	return nil, &net.OpError{Op: "dial", Net: network, Err: fmt.Errorf("%w: %s", ErrForbiddenAddress, addr)}
 }
 
-// isPlain reports whether the hook uses http without TLS.
 func (h *Hook) isPlain() bool { return strings.HasPrefix(strings.ToLower(h.URL), "http:") }
 
-// dialer returns a dial function that checks each address to which a name was resolved, just before it connects there.
+// dialer checks each resolved address just before it connects there.
 func dialer(allows func(a netip.Addr, plain bool) bool, plain bool) dialFunc {
 	d := &net.Dialer{
 		Timeout: dialTimeout, KeepAlive: 30 * time.Second,

@@ -10,23 +10,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file makes one attempt to send the message for a change in the feed, and classifies the result. The receiver, d.to, is a
-// webhook or the mail server. Its "gate" holds messages back while the receiver is down. Each attempt needs a permit from the gate,
-// and returns it with what it has learnt: the receiver is up, it is down, or nothing was sent (Drop).
-
-// attempt composes the message for a change, and sends it once. item is nil if the receiver needs no message, or if the booking could
-// not be read, which err then reports. It uses up the permit in either case.
+// attempt composes a change's message and sends it once. item is nil if none is needed, or if composing fails with err. The
+// permit is used up in any case.
 func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
 	entry := &Entry{feed, *change}
 	if d.to.isMail() {
-		// Send one message about a booking at a time, so that a retry cannot race with the booking's next message. A fixed set of locks
-		// is shared. The lock is chosen by the booking's number or, for news of an event, by About, the number of what the news concerns.
 		bookingLock := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
 		bookingLock.Lock()
 		defer bookingLock.Unlock()
 		item, err = d.outbox.Mail(ctx, entry)
 	} else {
-		// d.to.whole is the set of events that the receiver's messages may describe.
 		item, err = d.outbox.Message(ctx, entry, d.to.whole)
 	}
 	if err != nil || item == nil {
@@ -36,10 +29,9 @@ func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change
 	return item, d.send(ctx, permit, item), nil
 }
 
-// sendResult is the result of sending a message.
 type sendResult struct {
 	accepted bool
-	gone     bool   // the receiver responded with 410, and wants no more messages
+	gone     bool
 	refused  bool   // the receiver is up, and would refuse the message again
 	suspect  bool   // the message itself may cause the failure
 	held     bool   // the receiver is down, and its gate delays the next try
@@ -47,7 +39,6 @@ type sendResult struct {
 	err      error
 }
 
-// send sends a message once, and tells the receiver's gate whether the receiver is up.
 func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res sendResult) {
 	var err error
 	if d.to.isMail() {
@@ -59,8 +50,7 @@ func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res 
 	}
 	res.err = err
 
-	// Work out whether the message itself may be at fault. Refuses means a 4xx status that a retry would get again, and Fails means an
-	// error such as 5xx. Without a response, the message is suspect unless the connection itself could not be made.
+	// Without a response, the message is suspect unless no connection could be made.
 	var response *AnswerError
 	var rejected *mail.RejectedError
 	switch {
@@ -75,7 +65,7 @@ func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res 
 		res.suspect = !Unreachable(err)
 	}
 
-	// Count the result, and tell the gate. A receiver that refuses a message is up.
+	// A receiver that refuses a message is up.
 	switch {
 	case err == nil:
 		res.accepted = true

@@ -5,12 +5,9 @@ import (
 	"time"
 )
 
-// Backoff holds the shortest and the longest delay between attempts.
 type Backoff struct{ Min, Max time.Duration }
 
-// Next returns how long to wait after try number try (from 0) has failed: Min, doubled each
-// time up to Max, less a random part of up to half. The random part spreads the messages that
-// wait for a receiver, so that they do not all arrive at once.
+// Next returns the delay after a failed try, counted from 0. The jitter keeps waiting messages from all arriving at once.
 func (b Backoff) Next(try int) time.Duration {
 	d := b.Min
 	for ; try > 0 && d < b.Max; try-- {

@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lets operators list dead letters, and resend or drop them. A dead letter is a message that its receiver kept rejecting, so
-// that delivery went on without it ("aside" in package shard). Each Raft group stores its own, by "subscriber", which is the id of a
-// webhook or of the mail server. A parameter named hooks lists such ids.
-
 // Failed is a dead-lettered message.
 type Failed struct {
 	Hook int // index among the hooks that were asked for
@@ -29,18 +25,17 @@ type Failed struct {
 	position           failedPosition
 }
 
-// failedPosition is a dead letter's sort key across all groups and receivers. Callers get it in cursors, and must not learn the feed's
-// sequence numbers from it. So it identifies the change by parts of the message's id, which callers see anyway.
+// failedPosition sorts dead letters across groups and receivers. Cursors must not reveal the feed's sequence numbers, so it uses
+// parts of the message's id, which callers see anyway.
 type failedPosition struct {
 	since int64 // when the message was dead-lettered, in unix ms
 	group int
-	hook  int    // Failed.Hook
+	hook  int
 	at    int64  // the time of the change; 0 if the message's id does not contain it
 	tail  uint64 // the last 8 bytes of the message's id
 }
 
-// setPosition computes the dead letter's sort key. A message's id contains the time of its change only if the feed already had its
-// secret key at that change.
+// setPosition uses the change's time only if the message's id contains it.
 func (f *Failed) setPosition() {
 	id := f.id()
 	f.position = failedPosition{since: f.Aside.Since, group: f.Group, hook: f.Hook, tail: binary.BigEndian.Uint64(id[9:])}
@@ -56,7 +51,7 @@ func (p failedPosition) compare(q failedPosition) int {
 // failedList names this list in cursors, so that another list's cursor is rejected.
 const failedList = "failed messages"
 
-// These are the sizes in bytes of a cursor without and with the field at.
+// The sizes of a cursor without and with at.
 const (
 	shortCursor = 18
 	longCursor  = 26
@@ -73,8 +68,6 @@ func (p failedPosition) seal() string {
 	return publicid.SealPosition(b, failedList)
 }
 
-// CheckFailedPosition returns input.ErrCursor unless text is empty, or a position that Failed
-// returned as next.
 func CheckFailedPosition(text string) error {
 	_, err := parseFailedPosition(text)
 	return err
@@ -96,16 +89,14 @@ func parseFailedPosition(text string) (p failedPosition, err error) {
 	return p, nil
 }
 
-// Failed returns up to limit dead-lettered messages of some subscribers within a scope, oldest first. after is the value of next from an
-// earlier call, or empty to start. next is empty if there are no more. incomplete says that a group has halted.
-// Failed returns input.ErrCursor, or an error of the read.
+// Failed returns a page of the dead letters of some subscribers, oldest first. next is empty at the end. incomplete says that a
+// group has halted. A bad cursor is input.ErrCursor.
 func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Identity, after string, limit int) (found []Failed, next string, incomplete bool, err error) {
 	from, err := parseFailedPosition(after)
 	if err != nil {
 		return nil, "", false, err
 	}
 
-	// Merge the groups' dead letters that follow the cursor. Keep one more than fits, to learn whether there is a next page.
 	incomplete, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		more, err := o.deadLetters(group, hooks)
 		more = slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 || !scope.Reaches(f.EventID) })
@@ -122,7 +113,6 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Ide
 		next = found[limit-1].position.seal()
 	}
 
-	// Look up the public ids of the page's bookings.
 	for i := range found {
 		if f := &found[i]; f.Booking != 0 {
 			ref, err := o.Catalog.ByNumber(ctx, f.Group, f.Event)
@@ -135,7 +125,7 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Ide
 	return found, next, incomplete, nil
 }
 
-// deadLetters returns the dead letters of some subscribers in a group, without their BookingID.
+// deadLetters leaves BookingID empty.
 func (o *Outbox) deadLetters(group int, hooks [][16]byte) (all []Failed, err error) {
 	err = o.Replicas.Reader(group).View(func(s *shard.State) {
 		feed := feedOf(group, s)
@@ -154,10 +144,9 @@ func (o *Outbox) deadLetters(group int, hooks [][16]byte) (all []Failed, err err
 // Choice selects dead-lettered messages: those with these ids, or all if it is nil.
 type Choice []messageID
 
-// Choose validates a request's message_ids and all.
 func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 	switch {
-	case all == (len(messageIDs) > 0): // both are given, or neither
+	case all == (len(messageIDs) > 0):
 		return nil, input.Invalid("message_ids", "give either message_ids or all")
 	case len(messageIDs) > input.MaxPage:
 		return nil, input.Invalid("message_ids", "has %d messages, at most %d are allowed", len(messageIDs), input.MaxPage)
@@ -172,12 +161,11 @@ func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 	return c, nil
 }
 
-// ResendOrDrop changes the selected dead letters of some subscribers. If step is shard.AsideRetry, it queues them to be sent again. If
-// it is shard.AsideDrop, it removes them from the list. It returns how many it changed, and an error if a write fails. A halted group is
-// an error too, but only after the other groups have been changed.
+// ResendOrDrop applies shard.AsideRetry or shard.AsideDrop to the selected dead letters. A halted group is an error, but only
+// after the other groups have been changed.
 func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choice, step shard.AsideStep) (changed int, err error) {
 	var halted error
-	for group := 1; group < o.Replicas.Groups(); group++ { // group 0, the directory, has no feed
+	for group := 1; group < o.Replicas.Groups(); group++ {
 		if which != nil && !slices.ContainsFunc(which, func(id messageID) bool { return id.group() == group }) {
 			continue
 		}
@@ -198,7 +186,6 @@ func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choic
 	return changed, replicas.AfterSteps(changed, halted)
 }
 
-// stepCommands returns the commands that retry or drop a group's selected messages, as step says.
 func (o *Outbox) stepCommands(group int, hooks [][16]byte, which Choice, step shard.AsideStep) (commands []shard.SetAside) {
 	all, _ := o.deadLetters(group, hooks) // if the replica has halted, there is nothing to do
 	for i := range all {

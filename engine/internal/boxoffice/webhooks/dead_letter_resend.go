@@ -8,13 +8,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file sends dead letters again. A dead letter is a change of a Raft group's feed whose message the receiver, d.to, kept
-// rejecting, so that delivery went on without it ("aside" in package shard). An operator, or the automatic retry of mail, queues it
-// for a retry in the group's log. An outgoing is one change with the state of its attempts, and its result is resultOpen until the
-// attempts are over. A receiver is "gone" when it wants no more messages.
-
-// resendLoop sends the messages that operators want sent again, in parallel with new ones, until ctx
-// ends. It tries each of them once in turn, so that one that still fails does not block the others.
+// resendLoop sends the dead letters that are queued for a retry, in parallel with new messages. It tries each once in turn, so
+// that one that still fails does not block the others.
 func (d *delivery) resendLoop(ctx context.Context) {
 	var pending []*outgoing
 	var retries retryCount
@@ -34,15 +29,14 @@ func (d *delivery) resendLoop(ctx context.Context) {
 	}
 }
 
-// retryCount tells resendLoop whether a dead letter has been queued for a retry: the value changes each time. It includes the
-// *shard.State that n was read from, because a snapshot replaces the state and restarts the count.
+// retryCount changes whenever a dead letter is queued for a retry. It includes the state, because a snapshot replaces that and
+// restarts the count.
 type retryCount struct {
 	of *shard.State
 	n  uint64
 }
 
-// changesToResend returns the dead letters that must be sent again. before is the list of the previous round, whose unfinished changes
-// keep their retry state.
+// changesToResend keeps the retry state of the unfinished changes in before.
 func (d *delivery) changesToResend(before []*outgoing) (all []*outgoing) {
 	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {
 		for a := range s.AsideChanges(d.to.id) {
@@ -60,7 +54,6 @@ func (d *delivery) changesToResend(before []*outgoing) (all []*outgoing) {
 	return all
 }
 
-// resend tries one change once. If the receiver accepts it, resend removes it from the dead-letter list.
 func (d *delivery) resend(ctx context.Context, out *outgoing) {
 	if ctx.Err() != nil || d.to.gone.Load() {
 		return

@@ -11,14 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file gives the changes in a Raft group's feed the ids and the type names that receivers see. The feed lists the changes of
-// bookings and events, each with a rising sequence number, Seq. A restore from a backup reuses sequence numbers, so it begins a new
-// "era", and only an era and a Seq together identify a change.
-
-// Feed identifies the feed of one group.
 type Feed struct {
 	Group int
-	Era   uint64         // changes after a restore from a backup
+	Era   uint64         // changes with a restore, which reuses sequence numbers
 	key   shard.FeedKey  // hides sequence numbers from readers who may see only some events
 	past  *shard.PastEra // the eras before restores, so that older changes keep their ids
 }
@@ -27,7 +22,6 @@ func feedOf(group int, s *shard.State) Feed {
 	return Feed{group, s.FeedEra(), s.FeedKey(), s.PastEras()}
 }
 
-// Entry is a change in the feed of one group.
 type Entry struct {
 	Feed
 	inventory.FeedEntry
@@ -48,7 +42,6 @@ const (
 )
 
 func (e *Entry) id() (id messageID) {
-	// Build the first form. It is the result if the change is older than the feed's key.
 	id[0] = byte(e.Group)
 	binary.BigEndian.PutUint64(id[1:], e.past.EraOf(e.Seq, e.Era))
 	binary.BigEndian.PutUint64(id[9:], e.Seq)
@@ -56,7 +49,7 @@ func (e *Entry) id() (id messageID) {
 		return id
 	}
 
-	// Turn it into the second form. The time is shifted into bytes 1 to 6, and the MAC fills the rest.
+	// The time is shifted into bytes 1 to 6, and the MAC fills the rest.
 	mac := hmac.New(sha256.New, e.key.Secret[:])
 	mac.Write(id[:])
 	id[0] |= keyedID
@@ -65,15 +58,13 @@ func (e *Entry) id() (id messageID) {
 	return id
 }
 
-// ID returns the change's id.
 func (e *Entry) ID() string { return e.id().String() }
 
 func (id messageID) group() int { return int(id[0] &^ keyedID) }
 
 func (id messageID) String() string { return messagePrefix + publicid.Encoding.EncodeToString(id[:]) }
 
-// parseMessageID reverses messageID.String. It rejects other spellings of an id, and an id that ends in eight zero bytes, since no
-// change has the Seq 0.
+// parseMessageID rejects other spellings of an id, and the Seq 0, which no change has.
 func parseMessageID(text string) (id messageID, ok bool) {
 	b, err := publicid.Encoding.DecodeString(strings.TrimPrefix(text, messagePrefix))
 	copy(id[:], b)
@@ -104,5 +95,4 @@ var typeNames = map[inventory.ChangeKind]string{
 	inventory.NewsAdmitted:       "queue.admitted",
 }
 
-// Type returns the name of the kind of change in the API.
 func (e *Entry) Type() string { return typeNames[e.Kind] }

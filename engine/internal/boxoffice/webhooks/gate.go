@@ -10,12 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// Gate decides when messages may be sent to a receiver, for all goroutines that send to it. While the receiver is up,
-// all may send. While it is down, one message at a time is tried, with exponential backoff. A message that has not been
-// tried yet comes first and skips the backoff, because the failure may be due to one message and not to the receiver.
-// The first response that shows that the receiver is up lets all messages go at once.
-//
-// Its methods may be called from any goroutine. Its times are readings of the monotonic clock jobs.Now.
+// Gate decides when messages may be sent to a receiver. While the receiver is down, one message at a time is tried, with
+// exponential backoff. A "fresh" message, which has not been tried yet, comes first and skips the backoff, because the failure
+// may be due to one message. The first sign that the receiver is up lets all messages go. A Gate is safe for concurrent use.
 type Gate struct {
 	pause Backoff
 	jobs  *jobs.Scheduler // of the tasks that call Enter
@@ -25,35 +22,32 @@ type Gate struct {
 	nextTry   time.Duration // while it is down: the earliest time to retry a message that has failed
 	notBefore time.Duration // the receiver wants to get no messages until then
 	trying    bool          // while it is down: a try is in progress
-	waiting   []*waiter     // waiting messages, in the order in which they came
-	changes   uint64        // counts the changes of the receiver's state, so that outdated responses can be recognized
+	waiting   []*waiter
+	changes   uint64 // counts the changes of state, to recognize outdated responses
 }
 
-// waiter is a message that waits in Enter.
 type waiter struct {
-	fresh  bool // the message has not been tried yet
+	fresh  bool
 	sleep  *jobs.Waiter
 	until  time.Duration // when to call admit again
 	permit Permit        // set by letIn; until then its gate is nil
 }
 
-// triesBeforeAlert is how many attempts in a row must fail before a warning is logged. A short outage, or one message
-// that fails, is not worth one.
+// triesBeforeAlert keeps a short outage, or one failing message, from causing a warning.
 const triesBeforeAlert = 4
 
 // Permit is permission to send one message. The caller must call exactly one of its methods, once.
 type Permit struct {
 	gate  *Gate
-	fresh bool   // the message has not been tried before
-	alone bool   // the receiver is down, and this is the only try
+	fresh bool
+	alone bool   // the only try while the receiver is down
 	since uint64 // Gate.changes when the try began
 }
 
-// NewGate returns the gate of a receiver. pause is the backoff while the receiver is down.
+// NewGate returns a gate whose backoff during an outage is pause.
 func NewGate(pause Backoff, s *jobs.Scheduler) *Gate { return &Gate{pause: pause, jobs: s} }
 
-// Enter waits until a message may be sent. fresh means that it has not been tried yet. Enter returns
-// false if ctx has ended.
+// Enter waits until a message may be sent. It returns false if ctx has ended.
 func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -61,7 +55,6 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 		return Permit{gate: g, fresh: fresh, since: g.changes}, ctx.Err() == nil
 	}
 
-	// The receiver is down. Join the waiting messages, and sleep until this message is let in or its backoff is over.
 	w := &waiter{fresh: fresh, sleep: g.jobs.NewWaiter()}
 	g.waiting = append(g.waiting, w)
 	for ctx.Err() == nil {
@@ -76,7 +69,6 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 		g.mu.Lock()
 	}
 
-	// ctx has ended, so give the turn to the next message.
 	if i := slices.Index(g.waiting, w); i >= 0 {
 		g.waiting = slices.Delete(g.waiting, i, i+1)
 	} else {
@@ -86,22 +78,20 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 	return Permit{}, false
 }
 
-// EnterIfUp returns a permit for a message that has not been tried yet, without waiting. It returns false while the receiver is down.
+// EnterIfUp is Enter for a fresh message, but fails instead of waiting.
 func (g *Gate) EnterIfUp() (Permit, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return Permit{gate: g, fresh: true, since: g.changes}, g.failed == 0
 }
 
-// IsUp reports whether all messages may be sent now.
 func (g *Gate) IsUp() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.failed == 0
 }
 
-// Up tells the gate that the receiver is up, because it responded normally, even if it rejected the message. back is true if the
-// outage was long enough for a warning.
+// Up reports a normal response, even a rejection. back is true if the outage was long enough for a warning.
 func (p Permit) Up() (back bool) {
 	g := p.gate
 	g.mu.Lock()
@@ -118,12 +108,8 @@ func (p Permit) Up() (back bool) {
 	return back
 }
 
-// Down tells the gate that the receiver did not respond, or responded that it is unavailable. wait is how long it asked to get no
-// messages, or 0.
-//
-// held is true if the gate is now closed, so that the caller's next Enter does the waiting. It is false if the receiver has responded
-// to other messages meanwhile, and the caller must then back off by itself. alert is true when the receiver has been down for so long
-// that operators should be warned.
+// Down reports that the receiver is unavailable. wait is how long it asked to get no messages, or 0. Unless held, other messages
+// have got through meanwhile, and the caller must back off by itself. alert is true when operators should be warned.
 func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	g := p.gate
 	g.mu.Lock()
@@ -132,8 +118,8 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	now := g.jobs.Now()
 	failedBefore := g.failed
 
-	// Concurrent failures count once: the first one changes the state, which makes the others outdated. While the receiver is down, the
-	// failure of a fresh message does not lengthen the backoff.
+	// Concurrent failures count once: the first makes the others outdated. A fresh message's failure does not lengthen an
+	// outage's backoff.
 	isOutdated := p.since != g.changes
 	isFreshInOutage := p.fresh && failedBefore > 0
 	counts := !isOutdated && !isFreshInOutage
@@ -142,7 +128,6 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 		g.failed++
 	}
 
-	// Respect the receiver's request to wait, with some jitter.
 	if wait > 0 {
 		wait = max(wait, g.pause.Min)
 		g.notBefore = max(g.notBefore, now+wait+rand.N(wait/10+1))
@@ -166,8 +151,7 @@ func (p Permit) Drop() {
 	p.gate.admit()
 }
 
-// Hurry ends the backoff, because there is reason to believe that the receiver is back. It does not shorten a wait that
-// the receiver has asked for.
+// Hurry ends the backoff, but not a wait that the receiver has asked for.
 func (g *Gate) Hurry() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -175,18 +159,16 @@ func (g *Gate) Hurry() {
 	g.admit()
 }
 
-// end finishes the try that p permitted. If it was the single try of an outage, another may begin.
 func (g *Gate) end(p *Permit) {
 	if p.alone {
 		g.trying = false
 	}
 }
 
-// admit lets in the messages that may be sent now. If the next one has to wait for a backoff, admit wakes it to set its
-// timer.
+// admit lets in the messages that may be sent now, or wakes the next one to set its timer.
 func (g *Gate) admit() { g.admitFor(nil) }
 
-// admitFor lets in the messages that may be sent now. self is the calling goroutine's waiter, which needs no waking, or nil.
+// admitFor is admit without waking self.
 func (g *Gate) admitFor(self *waiter) {
 	if g.failed == 0 {
 		for _, w := range g.waiting {
@@ -199,7 +181,7 @@ func (g *Gate) admitFor(self *waiter) {
 		return
 	}
 
-	// The receiver is down, so one message goes alone: the first fresh message, or else the oldest once the backoff is over.
+	// One message goes alone: the first fresh one, or else the oldest after the backoff.
 	i := slices.IndexFunc(g.waiting, func(w *waiter) bool { return w.fresh })
 	at := g.notBefore
 	if i < 0 {
@@ -219,7 +201,6 @@ func (g *Gate) admitFor(self *waiter) {
 	g.letIn(w, true)
 }
 
-// letIn gives a waiter its permit and wakes it. alone says that the receiver is down, and this is the only try.
 func (g *Gate) letIn(w *waiter, alone bool) {
 	w.permit = Permit{gate: g, fresh: w.fresh, alone: alone, since: g.changes}
 	w.sleep.Wake()

@@ -17,30 +17,26 @@ const (
 	maxURL     = 2048
 	maxSecrets = 2
 
-	// DefaultSetAsideAfter is the time that a SetAsideAfter of 0 stands for.
 	DefaultSetAsideAfter = 10 * time.Minute
 )
 
-// Hook is a receiver of a shop's webhooks.
 type Hook struct {
-	// URL receives the POST requests: https, or http on this machine, without user and fragment, at
-	// most 2,048 bytes. It identifies the hook: another URL is another receiver, which gets
-	// everything from the beginning.
+	// URL is https, or http on this machine. It identifies the hook: another URL is another receiver, which gets everything from
+	// the beginning.
 	URL string
-	// Secrets sign the messages. There is one, or two while one is being replaced.
+	// Secrets has one secret, or two while one is being replaced.
 	Secrets []signed.Secret
 	// Private allows an https URL that leads to this machine or into a private network.
 	Private bool
-	// RootCAs verify the receiver's certificate; nil means those of the system.
+	// RootCAs is nil for those of the system.
 	RootCAs *x509.CertPool
-	// SetAsideAfter is how long a message that the receiver rejects blocks the later ones before it is dead-lettered. 0
-	// means 10 min, and a negative value means forever.
+	// SetAsideAfter is how long a rejected message blocks later ones. 0 means DefaultSetAsideAfter, and a negative value forever.
 	SetAsideAfter time.Duration
-	// News also sends event notifications, which are not about one booking.
+	// News also sends event notifications.
 	News bool
-	// Imported sends the import of a booking, too.
+	// Imported also sends the import of a booking.
 	Imported bool
-	// Venues limits the hook to these venues; empty: all venues.
+	// Venues is empty for all venues.
 	Venues []string
 }
 
@@ -59,7 +55,7 @@ func (h *Hook) Host() string {
 	return u.Host
 }
 
-// Check returns what is wrong with the hook. The error does not contain the URL's path.
+// Check returns an error that does not contain the URL's path.
 func (h *Hook) Check() error {
 	if err := h.checkURL(); err != nil {
 		return err

@@ -12,13 +12,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file starts the delivery of mail, and looks after the mail that has failed. The mail server is a receiver of a Raft group's
-// feed of changes, like a shop's webhook. But its messages go to different people, so their order does not matter (mail_queue.go).
-//
-// A message that the server rejects becomes a "dead letter" without another attempt: it is listed in the log (shard.SetAside), and
-// delivery goes on. If the rejection was temporary, the message is "deferred", and retried from that list. A "run" is a sequence of
-// unexplained rejections. A long run suggests that the server rejects the account and not the messages, so its messages count as
-// deferred too.
+// The mail server is a receiver whose messages go to different people, so their order does not matter. A rejected message is
+// dead-lettered at once. If the rejection was temporary, the message is "deferred", and retried from that list.
 
 // MailSubscriber is the id under which the logs store the position and the dead letters of mail.
 var MailSubscriber = [16]byte{'m', 'a', 'i', 'l'}
@@ -30,15 +25,13 @@ const (
 	rejectedMailKept = 7 * 24 * time.Hour
 	// mailHopelessAfter is the age at which a deferred message is worth no more than a rejected one.
 	mailHopelessAfter = 24 * time.Hour
-	// maxUnreadable limits the attempts to compose a message, which are a second apart. The message is then dead-lettered, so that later
-	// messages can go on.
+	// maxUnreadable limits the attempts to compose a message, which are a second apart, before it is dead-lettered.
 	maxUnreadable = 10
 )
 
-// RetriesMail reports whether a message that failed with this SMTP reply code, or 0 for no reply, is retried automatically.
+// RetriesMail takes an SMTP reply code, or 0 for no reply.
 func RetriesMail(code int) bool { return code < 500 }
 
-// newMailReceiver returns the receiver for the mail server. It gets all kinds of change, and dead-letters a rejected message at once.
 func (o *Outbox) newMailReceiver() *receiver {
 	r := o.newReceiver(MailSubscriber, &Hook{News: true, Imported: true}, nil)
 	r.log = o.Logger
@@ -46,7 +39,6 @@ func (o *Outbox) newMailReceiver() *receiver {
 	return r
 }
 
-// startMail starts the delivery of a group's mail, and the job that looks after its dead letters.
 func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	if o.mail == nil {
 		return
@@ -55,15 +47,14 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	d.mail = &mailQueue{d: d}
 	term.Go(func() { d.run(term.Context()) })
 
-	// Check every second whether the dead letters need a review: because one is due, or because there are new ones. The job returns
-	// jobs.Never because it needs no call before the next interval.
-	var due int64                // the time of the next review, in unix ms
-	var newest *deadLetterRecord // the last dead letter at the previous review
+	// Review the dead letters when one is due, or when there are new ones.
+	var due int64
+	var newest *deadLetterRecord
 	term.Poll(time.Second, func() time.Duration {
 		last := o.mail.lastDeadLetter.Load()
 		now := o.Replicas.Reader(group).Now()
 		if !o.mail.delivers[group].Load() {
-			return jobs.Never // the delivery has not started yet
+			return jobs.Never
 		}
 		deferred := d.deferLongRuns(term.Context())
 		if deferred || now >= due || last != newest {
@@ -74,15 +65,13 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	})
 }
 
-// reviewDeadMail retries deferred messages and drops rejected ones when their time has come. It returns when to call it again.
-// Both times are in unix ms of log time.
+// reviewDeadMail retries deferred messages and drops rejected ones when they are due. Both times are in unix ms of log time.
 func (d *delivery) reviewDeadMail(ctx context.Context, now int64) (next int64) {
 	next = now + time.Minute.Milliseconds()
 	letters, _ := d.outbox.deadLetters(d.group, [][16]byte{MailSubscriber}) // a halted replica has none
 	for i := range letters {
 		dead := &letters[i].Aside
 
-		// Decide what happens to the message, and how long after its last failure.
 		step := shard.AsideDrop
 		wait := rejectedMailKept
 		if RetriesMail(int(dead.Status)) {
@@ -90,7 +79,7 @@ func (d *delivery) reviewDeadMail(ctx context.Context, now int64) (next int64) {
 			wait = min(max(ageAtFailure(dead), minMailBackoff), maxMailBackoff)
 		}
 		switch due := dead.Since + wait.Milliseconds(); {
-		case dead.Retry: // it is already queued for a retry
+		case dead.Retry:
 		case due > now:
 			next = min(next, due)
 		default:
@@ -119,8 +108,8 @@ func (l *doubtfulLetters) add(seq uint64, run *rejectionRun) {
 	l.list = append(l.list, doubtfulLetter{seq, run})
 }
 
-// takeLong removes and returns the letters whose run has become long. It also removes the letters whose run has ended while it was still
-// short, since their rejections are final.
+// takeLong removes and returns the letters whose run has become long. It drops those whose run has ended short, since their
+// rejections are final.
 func (l *doubtfulLetters) takeLong() (long []doubtfulLetter) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -135,8 +124,7 @@ func (l *doubtfulLetters) takeLong() (long []doubtfulLetter) {
 	return long
 }
 
-// deferLongRuns handles the messages that were rejected early in a run, before it became long. They were dead-lettered as permanent
-// failures, so it changes their status to a temporary one, and they are retried. It reports whether there were any.
+// deferLongRuns makes the rejections from early in a long run temporary, and reports whether there were any.
 func (d *delivery) deferLongRuns(ctx context.Context) bool {
 	long := d.mail.doubtful.takeLong()
 	for _, letter := range long {
@@ -147,13 +135,12 @@ func (d *delivery) deferLongRuns(ctx context.Context) bool {
 	return len(long) > 0
 }
 
-// ageAtFailure returns the time between a change and the failure of its message.
 func ageAtFailure(a *shard.AsideInfo) time.Duration {
 	return time.Duration(a.Since-a.At) * time.Millisecond
 }
 
-// setUnreadableMailAside counts a failure to compose a message, as when one of its booking's events is in a halted group. It
-// dead-letters a mail if the failure is unlikely to clear soon, and reports whether it did.
+// setUnreadableMailAside counts a failure to compose a message. It dead-letters a mail if the failure is unlikely to clear soon,
+// and reports whether it did.
 func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool {
 	out.unreadable++
 	mayClearSoon := out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted)

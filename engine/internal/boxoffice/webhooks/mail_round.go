@@ -5,23 +5,17 @@ import (
 	"sync"
 )
 
-// This file sends one round of mail: a few messages, concurrently, with the venues taking turns. A "letter" is a change of the feed
-// that may need a message, and the message is written only when its turn comes. The gate gives a permit for each attempt while the
-// mail server is up.
-
-// round sends the next few messages of a queue, several at a time.
 type round struct {
 	q *mailQueue
 
 	mu       sync.Mutex // guards the queue's letters and turns too
-	messages int        // messages that were sent, or are in flight
-	changes  int        // letters that were taken from the queue, including those that needed no message
+	messages int        // sent or in flight
+	changes  int        // taken, including those that needed no message
 	failed   []*letter  // letters whose message could not be written, or met an outage
 }
 
-// sendRound sends the messages whose turn it is, while the server is up. A letter that fails without being rejected is queued for
-// another round. After enoughTries attempts it leaves the rounds, and the queue retries it by itself when it has become the oldest
-// letter.
+// sendRound sends while the server is up. A letter that fails without a rejection is queued again. After enoughTries attempts it
+// leaves the rounds, and is retried alone once it is the oldest.
 func (q *mailQueue) sendRound(ctx context.Context) {
 	r := &round{q: q}
 	var senders sync.WaitGroup
@@ -36,9 +30,8 @@ func (q *mailQueue) sendRound(ctx context.Context) {
 	}
 }
 
-// send is one of the round's senders. It sends letters until the round ends or the server is down.
 func (r *round) send(ctx context.Context) {
-	var unused *letter // this sender's previous letter, if no message was sent for it
+	var unused *letter
 	for ctx.Err() == nil {
 		permit, up := r.q.d.to.gate.EnterIfUp()
 		if !up {
@@ -50,7 +43,6 @@ func (r *round) send(ctx context.Context) {
 			return
 		}
 
-		// item is nil if no message was sent: the change needs none, or err says why it could not be composed.
 		item, res, err := r.q.d.attempt(ctx, permit, r.q.feed, &l.FeedEntry)
 		r.record(l, item, &res, err)
 		unused = nil
@@ -60,8 +52,8 @@ func (r *round) send(ctx context.Context) {
 	}
 }
 
-// take returns the next letter, or nil at the end of the round. unused is the sender's previous letter if that needed no message, and
-// otherwise nil. Its venue then keeps the turn, so that its tickets do not wait behind thousands of check-ins.
+// take returns the next letter, or nil at the end of the round. unused is the sender's previous letter if that needed no message.
+// Its venue keeps the turn, so that its tickets do not wait behind thousands of check-ins.
 func (r *round) take(unused *letter) *letter {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,8 +77,6 @@ func (r *round) take(unused *letter) *letter {
 	return nil
 }
 
-// pop removes the next letter from the queue: from the venue of unused if that has more, and otherwise from the venue whose turn it
-// is.
 func (r *round) pop(unused *letter) (*letter, bool) {
 	if unused != nil && r.q.turns.LenOf(unused.venue) > 0 {
 		return r.q.turns.PopOf(unused.venue)
@@ -94,8 +84,6 @@ func (r *round) pop(unused *letter) (*letter, bool) {
 	return r.q.turns.Pop()
 }
 
-// record stores the result of an attempt in the letter. item is the message, or nil if there was none. unreadable is the error if the
-// message could not be composed.
 func (r *round) record(l *letter, item *Message, res *sendResult, unreadable error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

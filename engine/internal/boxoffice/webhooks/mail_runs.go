@@ -8,10 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file detects a "run" of rejected mail. A mail server that rejects the whole account may do so with an unfamiliar reply, so that
-// it seems to reject one message after the other. But a visitor can cause the same with many wrong addresses. A long run therefore
-// never stops mail: each new message is still tried. The run only turns its own rejections into deferrals, so that those messages are
-// retried (mail_waiting.go).
+// A mail server that rejects the whole account may do so with an unfamiliar reply, which looks like a "run" of rejected messages.
+// But a visitor can cause the same with many wrong addresses. So a long run never stops mail, and only turns its own rejections
+// into deferrals.
 
 const (
 	// longRun is how many unexplained rejections in a row may mean that the account is rejected.
@@ -26,10 +25,9 @@ type rejectionRun struct {
 	ended  atomic.Bool
 }
 
-// isLong reports whether the run puts the account in doubt. r may be nil.
+// isLong accepts a nil r.
 func (r *rejectionRun) isLong() bool { return r != nil && r.length.Load() >= longRun }
 
-// rejectionInRun is the error of a message that is part of a run.
 type rejectionInRun struct {
 	*mail.RejectedError
 	run *rejectionRun
@@ -43,8 +41,7 @@ type RejectionRuns struct {
 	current *rejectionRun // nil after a message was accepted
 }
 
-// Note takes the result of mail.Sender.Send, and returns the error to pass on, which is a deferral during a long run. becameLong
-// is true once for each long run.
+// Note turns the result of mail.Sender.Send into a deferral during a long run. becameLong is true once for each such run.
 func (r *RejectionRuns) Note(result error) (becameLong bool, _ error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -66,7 +63,6 @@ func (r *RejectionRuns) Note(result error) (becameLong bool, _ error) {
 	return length == longRun, &rejectionInRun{rejected, r.current}
 }
 
-// runOf returns the run that an error is part of, or nil.
 func runOf(err error) *rejectionRun {
 	if inRun, ok := errors.AsType[*rejectionInRun](err); ok {
 		return inRun.run

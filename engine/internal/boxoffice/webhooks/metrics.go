@@ -6,11 +6,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// resultCounters counts the results of deliveries to one receiver.
 type resultCounters struct{ delivered, failed, gone, deadLetter prometheus.Counter }
 
-// register creates the metrics. Their labels use a hook's number, because its URL may contain a
-// secret.
+// register labels the metrics with a hook's number, because its URL may contain a secret.
 func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	o.results = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "hook_deliveries_total",
@@ -39,7 +37,6 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	return add(all...)
 }
 
-// counters returns the counters whose label "hook" has the given value.
 func (o *Outbox) counters(hook string) resultCounters {
 	by := func(result string) prometheus.Counter { return o.results.WithLabelValues(hook, result) }
 	return resultCounters{by("delivered"), by("failed"), by("gone"), by("set_aside")}

@@ -12,35 +12,29 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file encodes the cursor with which a shop reads the feed of booking changes. The cursor holds one Position for each Raft group.
-// A reader who may see only some events gets encrypted positions, because the sequence numbers would reveal other organizers' sales.
-
 // Position is how far a reader has read a group's feed.
 type Position struct {
 	Era uint64 // changes after a restore from a backup
-	Seq uint64 // the sequence number of the last change that was read; 0 at the start
-	// Encrypted means that Era and Seq together are the ciphertext of a position, by the feed's key.
+	Seq uint64
+	// Encrypted means that Era and Seq together are one AES block, encrypted with the feed's key.
 	Encrypted bool
 }
 
 // unread is the position of a new reader in a halted group, whose era is unknown. It stands for the start of the feed.
 var unread = Position{Era: math.MaxUint64}
 
-// encrypt returns the position for a reader that must not learn its Seq.
 func (p Position) encrypt(key *shard.FeedKey) Position {
-	// A position from before the feed got its encryption key stays as it is.
 	if !key.Covers(p.Seq) {
 		return p
 	}
 	return p.transform(key, cipher.Block.Encrypt)
 }
 
-// decrypt reverses encrypt. With another key, the result has an era that no feed has.
+// decrypt with another key gives an era that no feed has.
 func (p Position) decrypt(key *shard.FeedKey) Position { return p.transform(key, cipher.Block.Decrypt) }
 
-// transform encrypts or decrypts Era and Seq as one AES block, and flips Encrypted.
 func (p Position) transform(key *shard.FeedKey, with func(c cipher.Block, dst, src []byte)) Position {
-	c, _ := aes.NewCipher(key.Secret[:]) // the length is valid
+	c, _ := aes.NewCipher(key.Secret[:])
 	b := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, p.Era), p.Seq)
 	with(c, b, b)
 	return Position{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), !p.Encrypted}
@@ -53,7 +47,6 @@ const (
 	encryptedFeedList = "encrypted feed"
 )
 
-// FormatPositions returns the text for a reader's position in all groups.
 func FormatPositions(at []Position) string {
 	var b []byte
 	var mask uint64
@@ -69,7 +62,6 @@ func FormatPositions(at []Position) string {
 	return publicid.SealPosition(slices.Concat(binary.AppendUvarint(nil, mask), b), encryptedFeedList)
 }
 
-// ParsePositions reverses FormatPositions.
 func ParsePositions(text string) (at []Position, ok bool) {
 	var mask uint64
 	b, ok := publicid.OpenPosition(text, feedList)
@@ -85,8 +77,7 @@ func ParsePositions(text string) (at []Position, ok bool) {
 	return at, ok && len(b) == 0
 }
 
-// uvarint reads a number from the start of b, and returns it with the rest of b. It takes and returns ok so that calls can be chained:
-// after one failure, all later calls fail.
+// uvarint takes and returns ok so that calls can be chained.
 func uvarint(b []byte, ok bool) (uint64, []byte, bool) {
 	v, n := binary.Uvarint(b)
 	if !ok || n <= 0 {

@@ -16,36 +16,27 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lets a shop poll for the changes of its bookings, instead of receiving webhooks. Each Raft group has its own feed of
-// changes, numbered by Seq. A Reader merges the feeds, and its position holds one Seq for each group. A restore from a backup begins a
-// new "era", in which old positions are invalid.
-//
-// A group "halts" when its replica can no longer be read. The reader then "stalls" in that group: it keeps its position there, and
-// goes on with the other groups. replicas.SkipHalted turns such an error into that flag. Group 0, the directory, has no feed, so index
-// i stands for group i+1.
-
 // ErrReset says that a position is from before a restore from a backup.
 var ErrReset = errors.New("usher: the cluster was restored from a backup: read the feed from the beginning")
 
-// Reader reads the changes of the events in a scope from the feeds of all groups. If the scope is limited, its position is
-// encrypted, because sequence numbers would reveal other organizers' sales. Use it from one goroutine.
+// Reader merges the feeds of all groups, for the events in a scope. If the scope is limited, its position is encrypted, because
+// sequence numbers would reveal other organizers' sales. In a halted group it "stalls": it keeps its position there, and goes on
+// with the others. Use it from one goroutine.
 type Reader struct {
 	replicas *replicas.Set
-	groups   []groupReader // at index i for group i+1
+	groups   []groupReader // index i is group i+1, since the directory has no feed
 }
 
-// groupReader is a reader's state in one group.
 type groupReader struct {
-	view                          // filters the feed to the reader's scope
-	feed    Feed                  // the feed's era and encryption key, as last read
+	view
+	feed    Feed
 	at      Position              // the last change returned; it stays encrypted only while this replica lacks the key
-	entries []inventory.FeedEntry // the entries that were read; those from index next on are not returned yet
+	entries []inventory.FeedEntry // those from index next on are not returned yet
 	next    int
-	stalled bool // a group has halted, so the reader stays at its position
+	stalled bool
 }
 
-// NewReader returns a reader that starts after a position from Reader.Position, or at the beginning
-// if after is empty. It returns input.ErrCursor, ErrReset, or an error of the read.
+// NewReader starts after a result of Reader.Position, or at the beginning. Its errors include input.ErrCursor and ErrReset.
 func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader, error) {
 	r := &Reader{replicas: set, groups: make([]groupReader, set.Groups()-1)}
 	at, ok := ParsePositions(after)
@@ -60,8 +51,7 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 			return nil, err
 		}
 
-		// Start at the cursor's position. Without one, start at the beginning of the present era, which a halted group cannot tell
-		// yet.
+		// Without a cursor, start with the present era, which a halted group cannot tell yet.
 		g.scope = scope
 		g.at = unread
 		if after != "" {
@@ -74,9 +64,8 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 			g.at = Position{Era: g.feed.Era}
 		}
 
-		// A reader with a limited scope is given encrypted positions. If it sends an unencrypted one, it may be guessing, to learn
-		// sequence numbers. So the position is moved back to where encryption began. The position may also be genuine, from a time when
-		// the reader could see all events. That reader just gets some changes twice.
+		// A limited reader with an unencrypted position may be guessing, to learn sequence numbers, so move it back to where
+		// encryption began. If the position is from a time when it could see all events, it just gets some changes twice.
 		if key := &g.feed.key; scope.Limited() && !g.at.Encrypted && key.Covers(g.at.Seq) {
 			g.at.Seq = key.After
 		}
@@ -87,9 +76,8 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 	return r, nil
 }
 
-// check records the feed's present identity, and decrypts the position if the key is known. It returns ErrReset if the position
-// belongs to another era. It is called at each read, because a snapshot may have replaced the replica's state with that of another
-// era.
+// check decrypts the position if the key is known, and returns ErrReset if it is of another era. Each read calls it, because a
+// snapshot may have replaced the replica's state.
 func (g *groupReader) check(feed Feed) error {
 	g.feed = feed
 	if g.at.Encrypted && !feed.key.IsZero() {
@@ -101,7 +89,6 @@ func (g *groupReader) check(feed Feed) error {
 	return nil
 }
 
-// Position returns the reader's position, for a later NewReader.
 func (r *Reader) Position() string {
 	at := make([]Position, len(r.groups))
 	for i := range r.groups {
@@ -114,8 +101,7 @@ func (r *Reader) Position() string {
 	return FormatPositions(at)
 }
 
-// AwaitFreshness waits until every group is as new as the context asks for. If this replica has not
-// reached the reader's position in a group, it gets up to wait to catch up.
+// AwaitFreshness waits until every group is as new as ctx asks. A replica behind the reader's position gets up to wait to catch up.
 func (r *Reader) AwaitFreshness(ctx context.Context, wait time.Duration) error {
 	for i := range r.groups {
 		if g := &r.groups[i]; !g.stalled {
@@ -127,7 +113,6 @@ func (r *Reader) AwaitFreshness(ctx context.Context, wait time.Duration) error {
 	return nil
 }
 
-// awaitGroup waits until this replica of a group is as fresh as ctx demands, and has reached the reader's position if it can.
 func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) error {
 	if err := r.replicas.AwaitFreshness(ctx, group); err != nil {
 		return err
@@ -139,8 +124,8 @@ func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) 
 	return err
 }
 
-// Stall puts the reader back before an entry that Next has returned, but that cannot be described because a group has halted. It
-// reads no more of the entry's group. The caller must drop the later entries of that group too.
+// Stall puts the reader back before an entry that cannot be described because a group has halted, and stops reading the entry's
+// group. The caller must drop that group's later entries too.
 func (r *Reader) Stall(e *Entry) {
 	g := &r.groups[e.Group-1]
 	g.at.Seq = e.Seq - 1
@@ -155,16 +140,14 @@ func (r *Reader) PutBack(entries []Entry) {
 	}
 }
 
-// Stalled reports whether the reader reads no more of a group, because it or another one has halted.
 func (r *Reader) Stalled(group int) bool { return r.groups[group-1].stalled }
 
-// Incomplete reports whether the reader is stalled in any group.
 func (r *Reader) Incomplete() bool {
 	return slices.ContainsFunc(r.groups, func(g groupReader) bool { return g.stalled })
 }
 
-// ahead reports whether the reader's position is beyond the end of this replica's feed. A position that is still encrypted counts as
-// ahead, because the replica has yet to receive the key.
+// ahead reports whether the position is beyond this replica's feed. An encrypted one is, because the replica has yet to receive
+// the key.
 func (r *Reader) ahead(group int) (bool, error) {
 	var feed Feed
 	var end uint64
@@ -179,9 +162,8 @@ func (r *Reader) ahead(group int) (bool, error) {
 	return g.at.Encrypted || g.at.Seq > end, err
 }
 
-// reach lets this replica catch up with the leader, for a position that is ahead of it. If the leader does not respond in time, reach
-// returns nil, and the reader sees no new changes. If the position is still ahead after catching up, it must be from before a restore,
-// and reach returns ErrReset.
+// reach catches up for a position that is ahead. If the leader is silent, the reader just sees no new changes. A position that is
+// still ahead afterwards must be from before a restore.
 func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error {
 	if replicas.LevelOf(ctx) == replicas.Local {
 		return nil
@@ -202,9 +184,7 @@ func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error
 	return err
 }
 
-// Next returns up to limit changes of all groups. Each group's changes are in order, and those of
-// different groups are sorted by time, as far as the groups' clocks agree. more reports that there
-// are more changes now.
+// Next returns up to limit changes. Each group's are in order, and groups are merged by time, as far as their clocks agree.
 func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
 	for i := range r.groups {
 		if err := r.read(i, limit+1); err != nil {
@@ -212,7 +192,7 @@ func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
 		}
 	}
 
-	// Merge the groups' changes, oldest first. One change more than limit was read, so any that are left show that there are more.
+	// One change more than limit was read, so any that are left show that there are more.
 	for range limit {
 		i := oldest(r.groups)
 		if i < 0 {
@@ -226,7 +206,6 @@ func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
 	return entries, oldest(r.groups) >= 0, nil
 }
 
-// read reads the next changes of a group.
 func (r *Reader) read(i, limit int) (err error) {
 	g := &r.groups[i]
 	g.entries = g.entries[:0]
@@ -242,7 +221,6 @@ func (r *Reader) read(i, limit int) (err error) {
 	return cmp.Or(replicas.SkipHalted(halted, &g.stalled), err)
 }
 
-// oldest returns the index of the group whose next change is the oldest, or -1 if there are no changes.
 func oldest(groups []groupReader) int {
 	best := -1
 	bestTime := int64(0)

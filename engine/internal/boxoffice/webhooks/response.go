@@ -15,14 +15,9 @@ import (
 	"unicode"
 )
 
-// This file interprets a webhook receiver's HTTP response: whether the message was accepted, whether a retry can help, and how long to
-// wait. It also extracts a short text for operators, without any secrets that the receiver has echoed.
-
 const (
-	// MaxWait is the longest wait that a receiver can ask for with Retry-After. Without this limit, a
-	// receiver that asks for a year would get no message for a year.
-	MaxWait = time.Hour
-	// maxResponseText is how many bytes of a response's text an error includes.
+	// MaxWait caps Retry-After, or a receiver that asks for a year would get no message for a year.
+	MaxWait         = time.Hour
 	maxResponseText = 200
 )
 
@@ -32,14 +27,12 @@ var ErrGone = errors.New("hooks: the receiver responded with 410 (Gone) and want
 // AnswerError is the response of a receiver that did not accept a message.
 type AnswerError struct {
 	Status int
-	// Wait is how long the receiver wants to get no messages (Retry-After), at most MaxWait. It is 0
-	// if the receiver does not say.
+	// Wait is the Retry-After, at most MaxWait, or 0.
 	Wait time.Duration
 	// Said is the beginning of the response's body, in one line. It is empty if the body is not text.
 	Said string
 }
 
-// Error returns the status and what the receiver said.
 func (e *AnswerError) Error() string {
 	text := fmt.Sprintf("the receiver responded with %d", e.Status)
 	if e.Status/100 == 3 {
@@ -51,8 +44,7 @@ func (e *AnswerError) Error() string {
 	return text
 }
 
-// Refuses reports whether the receiver refuses this message and would refuse it again. This is so for 4xx, except 408,
-// 409, 425, 429 and any response with a Retry-After, which ask for a retry.
+// Refuses reports whether the receiver would refuse this message again.
 func (e *AnswerError) Refuses() bool {
 	switch e.Status {
 	case http.StatusRequestTimeout, http.StatusConflict, http.StatusTooEarly, http.StatusTooManyRequests:
@@ -61,9 +53,8 @@ func (e *AnswerError) Refuses() bool {
 	return e.Status/100 == 4 && e.Wait == 0
 }
 
-// Fails reports whether the message may be the cause of a failure at the receiver. This is so for 5xx, which a faulty
-// receiver or a proxy sends, and for 408, 409 and 425. A response that says how long to wait (429, or any with a
-// Retry-After) is about the receiver alone.
+// Fails reports whether the message may have caused the failure, as with a 5xx. A response that asks to wait is about the
+// receiver alone.
 func (e *AnswerError) Fails() bool {
 	asksToWait := e.Status == http.StatusTooManyRequests || e.Wait != 0
 	return e.Status/100 >= 4 && !asksToWait && !e.Refuses()
@@ -75,7 +66,6 @@ func Unreachable(err error) bool {
 	return errors.As(err, &op) && op.Op == "dial"
 }
 
-// errorOf returns the error that a response means, or nil if the receiver accepted the message.
 func errorOf(res *http.Response, now time.Time) error {
 	switch {
 	case res.StatusCode/100 == 2:
@@ -86,8 +76,7 @@ func errorOf(res *http.Response, now time.Time) error {
 	return &AnswerError{Status: res.StatusCode, Wait: retryAfter(res.Header, now), Said: responseText(res)}
 }
 
-// retryAfter reads the Retry-After header: seconds, or a date. It compares a date with the response's own Date, because
-// the receiver's clock may differ from this node's. It returns 0 for any other value.
+// retryAfter compares a date with the response's own Date, because the receiver's clock may differ. It returns 0 for an invalid value.
 func retryAfter(h http.Header, now time.Time) time.Duration {
 	text := strings.TrimSpace(h.Get("Retry-After"))
 	if seconds, err := strconv.ParseUint(text, 10, 64); err == nil || errors.Is(err, strconv.ErrRange) {
@@ -103,8 +92,7 @@ func retryAfter(h http.Header, now time.Time) time.Duration {
 	return min(max(until.Sub(now), 0), MaxWait)
 }
 
-// responseText returns the beginning of a response's body, without what it echoes of the secrets that it was sent. It
-// skips HTML, whose first bytes say little.
+// responseText skips HTML, whose first bytes say little.
 func responseText(res *http.Response) string {
 	switch kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")); kind {
 	case "text/plain", "application/json", "application/problem+json":
@@ -131,15 +119,14 @@ func responseText(res *http.Response) string {
 
 const (
 	hidden = "[hidden]"
-	// minToken is the length from which a segment of a URL may be a secret, in bytes. To hide shorter ones could make the
-	// text unreadable.
+	// minToken is the length from which a piece of a URL may be a secret. Hiding shorter ones could make the text unreadable.
 	minToken = 12
 )
 
 var secretText = regexp.MustCompile(`whsec_[\w+/=]+`)
 
-// withoutSecrets replaces the secrets in a response's text with "[hidden]". It hides webhook secrets, and the path and query of the
-// request's URL. Those may contain a token, and many servers repeat them in a "not found" message.
+// withoutSecrets hides webhook secrets, and the path and query of the request's URL. Those may contain a token, and many servers
+// repeat them in a "not found" message.
 func withoutSecrets(text string, r *http.Request) string {
 	text = secretText.ReplaceAllString(text, hidden)
 	if r == nil {

@@ -20,12 +20,11 @@ const (
 	dialTimeout = 10 * time.Second
 	// responseLimit is how many bytes of a response are read, so that its connection can be used again.
 	responseLimit = 64 << 10
-	// connections is how many idle connections to one receiver are kept. Each group has one delivery in
-	// progress, and there may be 64 groups.
+	// connections is how many idle ones to a receiver are kept: one for each of up to 64 groups.
 	connections = 64
 )
 
-// Sender sends to one hook. Its methods may be called from any goroutine.
+// Sender sends to one hook. It is safe for concurrent use.
 type Sender struct {
 	url     string
 	secrets atomic.Pointer[[]signed.Secret]
@@ -33,7 +32,7 @@ type Sender struct {
 	client  *http.Client
 }
 
-// NewSender returns a sender for a hook that has passed Check. Each call of Send may take up to timeout.
+// NewSender needs a hook that has passed Check.
 func NewSender(h Hook, timeout time.Duration) *Sender {
 	return newSender(h, dialer(h.allows, h.isPlain()), timeout)
 }
@@ -61,7 +60,6 @@ func newSender(h Hook, dial dialFunc, timeout time.Duration) *Sender {
 	return s
 }
 
-// Replace makes later calls of Send sign with other secrets, one or two.
 func (s *Sender) Replace(secrets []signed.Secret) error {
 	if err := checkSecrets(secrets); err != nil {
 		return err
@@ -71,9 +69,8 @@ func (s *Sender) Replace(secrets []signed.Secret) error {
 	return nil
 }
 
-// Send sends a message once. It returns nil if the receiver accepted the message (2xx), ErrGone if it wants no more
-// messages, and an *AnswerError for any other response. After any other error there was no response, and the receiver
-// may or may not have the message. Errors do not contain the URL.
+// Send sends a message once. It returns nil for 2xx, ErrGone, or an *AnswerError. After any other error, the receiver may or may
+// not have the message. Errors do not contain the URL.
 func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -99,10 +96,8 @@ func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte)
 	return err
 }
 
-// Close closes the connections that are not in use.
 func (s *Sender) Close() { s.client.CloseIdleConnections() }
 
-// withoutURL returns the error of a request without its URL.
 func withoutURL(err error) error {
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		return u.Err

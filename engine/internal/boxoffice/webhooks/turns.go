@@ -3,7 +3,6 @@ package webhooks
 // MailRank says how urgent a message is among those of its venue. Lower ranks are sent first.
 type MailRank uint8
 
-// The ranks.
 const (
 	RankExpiring MailRank = iota // codes, links and offers of a waiting list, which last only minutes
 	RankPaid                     // paid tickets that their buyer does not have yet
@@ -12,25 +11,22 @@ const (
 	mailRanks
 )
 
-// Turns is a queue in which venues take turns. A venue's items leave by rank, and then in the order in which they came. The zero
-// value is empty. It is not safe for concurrent use.
+// Turns is a queue in which venues take turns. A venue's items leave by rank, and then in order. The zero value is empty. It is
+// not safe for concurrent use.
 type Turns[T any] struct {
 	byVenue map[string]*venueQueue[T]
 	order   []*venueQueue[T] // the first has the next turn; PopOf may have emptied some
 	count   int
 }
 
-// venueQueue holds the items of one venue.
 type venueQueue[T any] struct {
 	venue  string
 	byRank [mailRanks][]T
 	count  int
 }
 
-// Len returns the number of items.
 func (t *Turns[T]) Len() int { return t.count }
 
-// LenOf returns the number of a venue's items.
 func (t *Turns[T]) LenOf(venue string) int {
 	if queue := t.byVenue[venue]; queue != nil {
 		return queue.count
@@ -38,7 +34,6 @@ func (t *Turns[T]) LenOf(venue string) int {
 	return 0
 }
 
-// Push adds an item.
 func (t *Turns[T]) Push(venue string, rank MailRank, item T) {
 	if t.byVenue == nil {
 		t.byVenue = make(map[string]*venueQueue[T])
@@ -54,7 +49,6 @@ func (t *Turns[T]) Push(venue string, rank MailRank, item T) {
 	t.count++
 }
 
-// Pop removes the next item of the venue whose turn it is. It returns false if the queue is empty.
 func (t *Turns[T]) Pop() (item T, ok bool) {
 	for len(t.order) > 0 {
 		queue := t.order[0]
@@ -68,7 +62,7 @@ func (t *Turns[T]) Pop() (item T, ok bool) {
 	return item, false
 }
 
-// PopOf removes a venue's next item, out of turn. It returns false if the venue has none.
+// PopOf removes a venue's next item, out of turn.
 func (t *Turns[T]) PopOf(venue string) (item T, ok bool) {
 	queue := t.byVenue[venue]
 	if queue == nil {

@@ -13,21 +13,15 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Organizers can give a venue its own webhooks through the API. The directory (Raft group 0) stores them. This file keeps a
-// "receiver", the state for delivering to one webhook, for each of them, and replaces it when the webhook changes.
-
-// directoryGroup is the number of the directory's Raft group.
 const directoryGroup = 0
 
-// WebhookPrefix begins the public id of a venue's webhook.
 const WebhookPrefix = "wh_"
 
-// WebhookID returns the public id of a venue's webhook.
 func WebhookID(w *directory.Webhook) string {
 	return WebhookPrefix + publicid.Encoding.EncodeToString(w.ID[:])
 }
 
-// venueHooks are the receivers of the directory's webhooks at one moment. A webhook that changes gets a new receiver.
+// venueHooks are the receivers of the venues' webhooks at one moment. A webhook that changes gets a new receiver.
 type venueHooks struct {
 	byID     map[[16]byte]*receiver
 	byVenue  map[string][]*receiver
@@ -38,7 +32,6 @@ func newVenueHooks() *venueHooks {
 	return &venueHooks{map[[16]byte]*receiver{}, map[string][]*receiver{}, make(chan struct{})}
 }
 
-// Integrations returns the venues' integrations, including their webhooks, as this replica of the directory has them.
 func (o *Outbox) Integrations() (x directory.Integrations, err error) {
 	err = o.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { x = d.Integrations() })
 	return x, err
@@ -59,7 +52,6 @@ func (o *Outbox) WatchVenues() {
 	})
 }
 
-// setVenueHooks replaces the set of receivers. A webhook that has not changed keeps its receiver.
 func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 	old := o.venues.Load()
 	next := newVenueHooks()
@@ -72,14 +64,13 @@ func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 		next.byVenue[w.Venue] = append(next.byVenue[w.Venue], r)
 	}
 
-	// Publish the new set, and wake each group's fanout, the goroutine that starts and stops the deliveries to these receivers.
+	// Wake each group's fanout.
 	o.venues.Store(next)
 	close(old.replaced)
 	for group := 1; group < o.Replicas.Groups(); group++ {
 		o.Replicas.Changes.Raise(group)
 	}
 
-	// Close the connections of the receivers that were replaced or removed.
 	for id, r := range old.byID {
 		if next.byID[id] != r {
 			r.sender.Close()
@@ -87,7 +78,7 @@ func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 	}
 }
 
-// newVenueReceiver returns the receiver of a webhook. before is that of its previous revision, or nil.
+// newVenueReceiver takes the receiver of the previous revision, or nil.
 func (o *Outbox) newVenueReceiver(w *directory.Webhook, before *receiver) *receiver {
 	h := Hook{URL: w.URL, News: w.News, Imported: w.Imported, Venues: []string{w.Venue}}
 	for _, text := range []string{w.Secret, w.OldSecret} {
@@ -112,15 +103,14 @@ func (o *Outbox) newVenueReceiver(w *directory.Webhook, before *receiver) *recei
 	return r
 }
 
-// expireOldSecret stops signing with the previous secret once the overlap after a rotation is over.
 func (r *receiver) expireOldSecret(now time.Time) {
 	if r.lastingSecrets != nil && now.UnixMilli() >= r.webhook.OldUntil {
 		_ = r.sender.Replace(r.lastingSecrets) // they are valid
 	}
 }
 
-// OldestPending returns the time of the oldest change that a venue's webhook subscribes to, and that the logs do not record as
-// delivered or as dead-lettered, in unix ms; 0 if there is none. Halted groups do not count.
+// OldestPending returns the unix ms of the oldest change that the logs show as still due to a venue's webhook, or 0. Halted
+// groups do not count.
 func (o *Outbox) OldestPending(ctx context.Context, w *directory.Webhook) (at int64, err error) {
 	_, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		var delivered uint64
