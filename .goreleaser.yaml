@@ -1,5 +1,5 @@
 # deploy/package/release runs GoReleaser with this file, after it has filled deploy/package/staged.
-# See docs/internals/releasing.md.
+# See CONTRIBUTING.md#releases.
 version: 2
 project_name: usher
 

@@ -1,4 +1,4 @@
-# Builds the release of a tag: a draft on GitHub, and the container image. See docs/internals/releasing.md.
+# Builds the release of a tag: a draft on GitHub, and the container image. See CONTRIBUTING.md#releases.
 name: Release
 
 on:

@@ -29,7 +29,6 @@ func TestGuides(t *testing.T) {
 	instead := map[string][]string{
 		"waiting-room.md": {"+90 seconds", "+12 seconds"}, // until the sale begins
 		"go.md":           {"go get github.com/usherhq/usher/transport@latest", useClone},
-		"shop.md":         {"npm init", "export npm_config_offline=true npm_config_update_notifier=false && npm init"},
 		"payments.md":     {"--stripe-key-file", "--stripe-url " + stripe.URL + " --stripe-key-file"},
 	}
 	instead["hotel.md"] = instead["go.md"]

@@ -6,7 +6,7 @@ info:
   license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0'}
   description: |
     A single websocket at `/v1/live`, on any node or gateway, streams changes to seats, a stock's counts, an event's settings, a holder's tickets, holds and
-    waiting room places. It also accepts [API calls](#calls). [The JavaScript client](/docs/reference/javascript-client#live-updates) implements everything on this page,
+    waiting room places. It also accepts [API calls](#calls). [The JavaScript client](/docs/reference/components#live-updates) implements everything on this page,
     so read on only if you are writing your own client. The protocol is also described in [AsyncAPI 3](/asyncapi.json).
 
     ```text
@@ -50,7 +50,7 @@ info:
     or is unpublished, or if a package is deleted or has no nights left. There is no heat.
 
     Each map counts as one subscription of its websocket. One that nobody follows yet also needs room in your share of a
-    [budget](/docs/reference/limits#live-maps), or the response is `overloaded`.
+    [budget](/docs/reference/guarantees#live-maps), or the response is `overloaded`.
 
     ## Counts of a stock
 
@@ -67,7 +67,7 @@ info:
 
     ## Update rate
 
-    You get up to 20 deltas a second. When a server has more subscribers than its [budget for frames](/docs/reference/limits#live-maps)
+    You get up to 20 deltas a second. When a server has more subscribers than its [budget for frames](/docs/reference/guarantees#live-maps)
     can serve at that rate, they take turns, and get fewer and larger deltas. No change is lost. Changes of the heat wait for your turn
     too, so several can arrive together.
 
@@ -169,7 +169,7 @@ info:
 
     Standing areas are sent in a [text frame](#standing-areas) immediately after their snapshot or delta. After `recovered`, the
     changes are followed by all areas, because the connection may have dropped before you received the latest counts. In JavaScript,
-    [`decodeFrame`](/docs/reference/javascript-client#custom-websocket-clients) decodes binary frames.
+    [`decodeFrame`](/docs/reference/components#live-updates) decodes binary frames.
 
     ## Close codes
 
@@ -177,7 +177,7 @@ info:
 
     | code | |
     |---|---|
-    | 4000 | the node is shutting down, or a long frame exceeded the caller's [share of memory](/docs/reference/limits#shared-budgets) |
+    | 4000 | the node is shutting down, or a long frame exceeded the caller's [share of memory](/docs/reference/guarantees#shared-budgets) |
     | 4408 | the client is reading too slowly: its 1 MiB queue overflowed twice within a minute. On the first overflow, the queued frames are replaced by a snapshot |
     | 4500 | the client sent 16 malformed frames other than calls, or a binary frame |
     | 4501 | the [session](/docs/api/sessions) in which the websocket was opened has ended |
@@ -199,7 +199,7 @@ channels:
   live:
     address: /v1/live
     title: Live updates
-    description: 'The subprotocol is `usher.v1.json` (the default) or `usher.v1.bin`. A holder who is admitted or near the front also offers `usher.ticket.` followed by the queue ticket, to get into a [full server](/docs/reference/limits#when-websockets-run-out).'
+    description: 'The subprotocol is `usher.v1.json` (the default) or `usher.v1.bin`. A holder who is admitted or near the front also offers `usher.ticket.` followed by the queue ticket, to get into a [full server](/docs/reference/guarantees#when-websockets-run-out).'
     servers: [{$ref: '#/servers/node'}]
     bindings: {ws: {method: GET}}
     messages:
@@ -324,13 +324,13 @@ operations:
       | calls in flight | 1,024, totalling 4 MiB. The server reads further frames when a call completes. If none completes within a second, further calls get 503 `overloaded` until one does |
       | size | the same as for an [HTTP body](/docs/api/errors#too_large) (413 `too_large`). A frame over 2 MiB closes the websocket |
       | HTTP only | [uploads, streams and anything other than JSON](/docs/api/errors#http_only) |
-      | a client that stops reading | is disconnected after 5 s, or sooner if its unread responses exceed its [share of memory](/docs/reference/limits#shared-budgets) |
+      | a client that stops reading | is disconnected after 5 s, or sooner if its unread responses exceed its [share of memory](/docs/reference/guarantees#shared-budgets) |
 
       - **Invalid frames** get 400 `bad_request`, with the invalid field in `field`. The response has no `id` if the call had none,
         or used one that is already in flight.
       - **Holder.** If the handshake has a `Usher-Holder` header, for example from an authenticating proxy, all calls act for that
         holder. A proxy that allows only some API paths cannot filter websocket calls; disable them with
-        [`--no-calls`](/docs/operations/server#flags).
+        [`--no-calls`](/docs/reference/configuration#callers).
       - **On shutdown**, a node rejects new calls with 503 `closing`, completes those in flight within 15 s, and closes with code
         4000. A call that got no response may have taken effect, so retry it with the same idempotency key.
       - **Nodes with `--no-calls`** respond to the first call with the error `bad_request`. Fall back to HTTP.

@@ -24,10 +24,10 @@ paths:
         - **Holder.** A `Usher-Holder` header on the batch applies to all its calls.
         - **Limits.** The request can be at most 8 MiB, and each body has the same limit as in a separate request. Calls that cannot
           start within 20 s, or after 64 MiB of results, return 503 `overloaded` and have no effect. So do calls whose results exceed the
-          caller's [share of memory](/docs/reference/limits#shared-budgets).
+          caller's [share of memory](/docs/reference/guarantees#shared-budgets).
         - **Some operations** cannot be batched. See [`http_only`](/docs/api/errors#http_only).
         - **Proxies.** A proxy that allows only some API paths cannot see inside a batch. In that case, disable batches with
-          [`--no-calls`](/docs/operations/server#flags); this endpoint then returns 404.
+          [`--no-calls`](/docs/reference/configuration#callers); this endpoint then returns 404.
       parameters:
       - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/CheckAnswer'}

@@ -112,7 +112,7 @@ tags:
     | `paying` | `pending` | the provider has not responded, or is waiting for the buyer. `expires_at` is extended by up to [`--payment-grace`](/docs/operations/payments#payment-providers) (30 s) |
     | `booked` | `succeeded` | `booking_id` identifies the booking |
     | `released` | `declined` | `reason` is the human-readable cause and `decline_code` the machine-readable one. The seats are back on sale |
-    | `held` | `declined` | the same, but the decline was temporary, or the event has `keep_after_decline`. The buyer can [pay again](/docs/operations/payments#retry-after-a-decline) |
+    | `held` | `declined` | the same, but the decline was temporary, or the event has `keep_after_decline`. The buyer can [pay again](/docs/operations/payments#declines) |
     | `held` | `failed` | `reason` is the human-readable cause. Nothing was charged. Pay again, with the same `Idempotency-Key` or a new one |
     | `expired`, `released` | `late` | the hold ended before the payment did. Usher is determining the payment's result, or whether a multi-event hold's seats can be claimed again |
     | `expired`, `released` | `succeeded`, with `"late":true` | the payment arrived while all seats were still free, so they are booked as `booking_id` |
@@ -188,7 +188,7 @@ tags:
 
     An exchange takes the tickets that the request names. If it names none, it takes all of that night's tickets, and they keep their
     `seat_id`s. Checked-in tickets cannot be exchanged. The old tickets admit until any difference is paid, and never afterwards.
-    The new ones [keep the voucher, the channel and the fees](/docs/reference/nights#exchange-for-another-night) of the sale. A night that is over needs `override`.
+    The new ones [keep the voucher, the channel and the fees](/docs/reference/series#exchange-for-another-night) of the sale. A night that is over needs `override`.
 
     A night that has ended stays in `items`, with a `status` and no seats. Only a key or token that has all `items` in its scope
     finds the booking, so do not limit a buyer's token to one event of a series. A package's fees per booking are refunded with the last night.
@@ -243,7 +243,7 @@ tags:
     `--erase-within`, 24 hours by default. The same goes for values that you replace. An [erasure](/docs/api/erasures) also removes
     the `holder_id`, covers all records of a person, and is applied again after a restore. Details sent with a payment that did not result in a booking are removed after 30 days.
 
-    The booking of a [renewal](/docs/reference/renewals#personal-data) gets last season's `buyer_name`, `email` and `language` by default.
+    The booking of a [renewal](/docs/reference/series#renewal-links-and-personal-data) gets last season's `buyer_name`, `email` and `language` by default.
 
     ## What the checkout asks for
 
@@ -290,7 +290,7 @@ tags:
     | A `booking_id`, a [code](#booking-codes), an order number or an e-mail address | That booking, or those bookings |
     | A `ticket_id`, or the text of a ticket's QR code | Its booking, also if the ticket has ended |
     | With `event_id`: a `seat_id`, or a row and a number, such as `A3` or `Stalls, row A, seat 3` | The booking that has the seat |
-    | Words or parts of words, such as `mull ada` | Bookings that have each of them in a name, the e-mail address or the order number, in [any spelling](/docs/reference/times-and-names#names) |
+    | Words or parts of words, such as `mull ada` | Bookings that have each of them in a name, the e-mail address or the order number, in [any spelling](/docs/reference/events#searching-by-name) |
 
     Without `event_id`, past events that the server has moved to its archive are searched only for exact matches and for whole words
     of names. A booking that was made more than a day after its event's `offsale_at` is sorted as if it had been made then, and an imported one by
@@ -424,7 +424,7 @@ paths:
         For staff, `q` [searches by one text](#searching), and `sort=newest` lists the newest bookings first. Neither needs another filter.
         They can be combined with `event_id`, `holder_id`, `status` and `owed` only.
 
-        JSON is paginated. The other formats stream all bookings. Beyond the caller's [share of streams](/docs/reference/limits#shared-budgets), requests get 503
+        JSON is paginated. The other formats stream all bookings. Beyond the caller's [share of streams](/docs/reference/guarantees#shared-budgets), requests get 503
         [`overloaded`](/docs/api/errors#overloaded). If a stream cannot be completed, the connection is aborted. Bookings made while
         a list is streaming may be missing from it.
 
@@ -447,7 +447,7 @@ paths:
         Without chargebacks, `net` is the sum of `price`, `booking_fee`, `for_resale` and `kept`. With `ledger=true` there is one row
         per [entry](#ledgerentry) instead, with what it adds to each total, so you can add them up by method, seller or day.
         Columns that end in `_local` repeat a time in the event's time zone, such as `2030-05-01 19:30 CEST`.
-        The [tax columns](/docs/reference/exports#tax) split `price` and `net`.
+        The [tax columns](/docs/reference/reports#tax-columns) split `price` and `net`.
 
         Use XLSX for Excel: it opens correctly in every language, and its amounts are numbers such as 45.00.
 
@@ -478,7 +478,7 @@ paths:
         schema: {type: string, minLength: 1}
       - name: name
         in: query
-        description: 'One or more words from the `buyer_name` or from one of the `names`, in any order and [any spelling](/docs/reference/times-and-names#names).'
+        description: 'One or more words from the `buyer_name` or from one of the `names`, in any order and [any spelling](/docs/reference/events#searching-by-name).'
         schema: {type: string, minLength: 1}
       - name: metadata
         in: query
@@ -546,7 +546,7 @@ paths:
       summary: Import bookings
       description: |
         Imports up to 1,000 bookings from another system, with their original order numbers and dates. Items with the same `order_reference`
-        are one order, which is imported whole or not at all. A [stay](/docs/reference/booking-files#stays-and-journeys) is one item, with `through`. The event's limits and sale period do not apply. A booking that was already imported, identified by its event
+        are one order, which is imported whole or not at all. A [stay](/docs/reference/files#stays-and-journeys) is one item, with `through`. The event's limits and sale period do not apply. A booking that was already imported, identified by its event
         and `order_reference`, is left unchanged, so after an error you can resend the same request. A spreadsheet can be
         [imported as it is](#import-a-file-of-bookings).
 
@@ -580,7 +580,7 @@ paths:
       x-right: run
       summary: Import a file of bookings
       description: |
-        Reads [another system's export](/docs/reference/booking-files), and [imports](#import-bookings) its bookings. The body is the
+        Reads [another system's export](/docs/reference/files#bookings), and [imports](#import-bookings) its bookings. The body is the
         file: CSV, .xlsx or .ods, with at most 32 MiB and 120,000 tickets. `usher bookings import` has the same options as flags.
 
         If a column or a value could change the bookings and is not understood, nothing is stored. The response is then a 400 with
@@ -588,7 +588,7 @@ paths:
         response is a preview, and nothing is recorded in the audit log.
       parameters:
       - {name: event_id, in: query, description: The event for lines that do not name one by its id., schema: {type: string}, example: 'metalist:2030-05-01:19:30'}
-      - {name: override, in: query, description: 'Also imports places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).', schema: {type: boolean, default: false}}
+      - {name: override, in: query, description: 'Also imports places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).', schema: {type: boolean, default: false}}
       - {name: dry_run, in: query, description: Validates the bookings without importing them., schema: {type: boolean, default: false}}
       - {name: currency, in: query, description: 'The currency of amounts without one, and of shared signs such as `kr`. By default, the event''s.', schema: {type: string}}
       - {name: timezone, in: query, description: 'The time zone for times without one. By default, the one that the file names, or else the event''s.', schema: {type: string}}
@@ -603,7 +603,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           text/csv:
             schema: {type: string}
@@ -1028,7 +1028,7 @@ paths:
         swap their seats. Single-seat rules and the sale period do not apply. With `event_id`, the tickets are
         [exchanged for another night](#nights-of-a-booking).
 
-        With `through`, the call [extends, shortens or shifts a stay](/docs/reference/spans#changing-a-stay), and `event_id` is its new first
+        With `through`, the call [extends, shortens or shifts a stay](/docs/reference/series#changing-a-stay), and `event_id` is its new first
         night. Only the difference is charged or refunded. The added nights must be on sale, and `seats_unavailable` lists those that are
         in the way as `event_ids`.
 
@@ -1135,7 +1135,7 @@ components:
     Readable:
       name: readable
       in: query
-      description: 'Writes CSV or XLSX [for people](/docs/reference/exports): with the console''s headings, names in place of ids, amounts such as 208.33, and the venue''s times. Its columns may change in any release.'
+      description: 'Writes CSV or XLSX [for people](/docs/reference/reports#exports): with the console''s headings, names in place of ids, amounts such as 208.33, and the venue''s times. Its columns may change in any release.'
       schema: {type: boolean}
     BOM:
       name: bom
@@ -1205,7 +1205,7 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ImportItem'}, minItems: 1, maxItems: 1000}
-        override: {type: boolean, default: false, description: 'Also imports places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Also imports places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         dry_run: {type: boolean, default: false, description: Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.}
     ImportItem:
       type: object
@@ -1216,7 +1216,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, maxItems: 1000}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
-        through: {type: string, description: 'Makes the booking a [span](/docs/reference/spans) from `event_id` through this event. Without `later_nights`, all its events have the same places.'}
+        through: {type: string, description: 'Makes the booking a [span](/docs/reference/series#spans) from `event_id` through this event. Without `later_nights`, all its events have the same places.'}
         later_nights:
           type: array
           minItems: 1
@@ -1264,7 +1264,7 @@ components:
       required: [header, field]
       properties:
         header: {type: string}
-        field: {type: string, description: 'One of the [fields](/docs/reference/booking-files#columns), `metadata` or `ignore`.'}
+        field: {type: string, description: 'One of the [fields](/docs/reference/files#columns-of-bookings), `metadata` or `ignore`.'}
         example: {type: string, description: 'The column''s first value.'}
         samples: {type: array, items: {type: string}, description: Up to three different values from its first lines.}
     Guessed:
@@ -1340,7 +1340,7 @@ components:
         method: {type: string}
         amount: {$ref: '#/components/schemas/Money', description: The price of the seats. Absent if none of them has a price.}
         reason: {type: string, description: 'A human-readable reason why the payment did not succeed.'}
-        decline_code: {type: string, description: 'Why the payment was `declined`, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
+        decline_code: {type: string, description: 'Why the payment was `declined`, if [the buyer can act on it](/docs/operations/payments#declines).'}
         late: {type: boolean, description: The payment succeeded after the hold had ended.}
         booking_id: {type: string, description: Set once the payment has succeeded.}
         next: {$ref: '#/components/schemas/NextStep', description: 'The action that the provider requires in the buyer''s browser. Only in the 202 response.'}
@@ -1367,7 +1367,7 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.'}
         series: {type: string, description: 'Set if the booking''s [nights](#nights-of-a-booking) can change alone, or be exchanged.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}
-        through: {$ref: '#/components/schemas/EventID', description: 'Of a [span](/docs/reference/spans): its last event that has not ended.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'Of a [span](/docs/reference/series#spans): its last event that has not ended.'}
         units: {type: array, items: {$ref: '#/components/schemas/AssignedUnit'}, description: 'Its [assigned](/docs/api/series#assign-rooms) rooms, by their first nights.'}
         holder_id: {type: string}
         payment_id: {type: string, description: 'The provider''s payment id. For `external` and a [confirmation](#confirm-a-hold), the shop''s `reference`.'}
@@ -1585,18 +1585,18 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Booking'}}
         next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     MoveRequest:
       type: object
       additionalProperties: false
       properties:
         event_id: {$ref: '#/components/schemas/EventID', description: 'The night of the series to [exchange](#nights-of-a-booking) the tickets for. With `through`, the new first night of the stay.'}
-        through: {$ref: '#/components/schemas/EventID', description: 'The new last night of a stay, which is [extended, shortened or shifted](/docs/reference/spans#changing-a-stay). `seats`, `areas` and `ticket_types` then apply to the nights in `event_ids`, or else [as a rule](/docs/reference/spans#by-its-ends) to the added nights. It cannot be combined with `best`.'}
-        nights: {type: array, items: {$ref: '#/components/schemas/StayNight'}, minItems: 1, maxItems: 64, description: 'All nights that a stay is [to have afterwards](/docs/reference/spans#night-by-night), in any order. It replaces `event_id`, `event_ids`, `through`, `seats`, `areas`, `ticket_types` and `best`.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'The new last night of a stay, which is [extended, shortened or shifted](/docs/reference/series#changing-a-stay). `seats`, `areas` and `ticket_types` then apply to the nights in `event_ids`, or else [as a rule](/docs/reference/series#by-its-ends) to the added nights. It cannot be combined with `best`.'}
+        nights: {type: array, items: {$ref: '#/components/schemas/StayNight'}, minItems: 1, maxItems: 64, description: 'All nights that a stay is [to have afterwards](/docs/reference/series#night-by-night), in any order. It replaces `event_id`, `event_ids`, `through`, `seats`, `areas`, `ticket_types` and `best`.'}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) whose tickets are meant. An exchange takes one.'}
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
-        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, taking [promised places](/docs/reference/room-limits#what-respects-a-promise), an exchange for a night that is over or beyond a limit per holder, and adding such nights, or nights that are not on sale, to a stay.'}
+        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, taking [promised places](/docs/reference/waiting-room#what-respects-a-promise), an exchange for a night that is over or beyond a limit per holder, and adding such nights, or nights that are not on sale, to a stay.'}
         if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}
@@ -1656,7 +1656,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Dispute'}}
         next: {type: string, description: 'Pass it as `after` for the next page. Absent on the last page.'}
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     ReissueRequest:
       type: object
       additionalProperties: false

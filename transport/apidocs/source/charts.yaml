@@ -1,7 +1,7 @@
 tags:
 - name: Charts
   description: |
-    A chart is a venue's seat map, and can be shared by many events. [Chart files](/docs/reference/chart-files) describes how
+    A chart is a venue's seat map, and can be shared by many events. [Chart files](/docs/reference/files#charts) describes how
     spreadsheets, seats.io charts and pretix plans are imported.
 paths:
   /v1/charts:
@@ -35,7 +35,7 @@ paths:
       summary: Store a chart
       description: |
         Stores a chart and returns a summary of what was imported. Check its numbers against the venue. Instead of Usher's JSON, the
-        body can be [a file](/docs/reference/chart-files#formats) exported from another application:
+        body can be [a file](/docs/reference/files#charts) exported from another application:
 
         ```sh
         curl -T hall.csv 'http://127.0.0.1:8080/v1/charts/hall?dry_run=true'
@@ -61,12 +61,12 @@ paths:
       - name: drawings
         in: query
         description: |
-          Whether to keep [drawings and display names](/docs/reference/chart-files#drawings). By default they are kept, unless the
+          Whether to keep [drawings and display names](/docs/reference/files#drawings). By default they are kept, unless the
           file is not in Usher's own format and this id already has the same chart without them.
         schema: {type: string, enum: ['true', 'false']}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
-      - {name: ranges, in: query, description: 'Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is [detected](/docs/reference/chart-files#what-usher-detects).', schema: {type: boolean}}
+      - {name: ranges, in: query, description: 'Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is [detected](/docs/reference/files#columns-of-a-chart).', schema: {type: boolean}}
       - {name: split, in: query, description: 'Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected.', schema: {type: boolean}}
       - {name: headings, in: query, description: 'Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -84,7 +84,7 @@ paths:
         schema: {type: array, maxItems: 20, items: {type: string}}
       requestBody:
         required: true
-        description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected. Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected. Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema:
@@ -262,7 +262,7 @@ paths:
           waiting list then wait for the new name, and keep their turn. A party whose category is removed, or renamed without an entry
           there, gets no offer until a chart has that name again.
         - Blocks, channels and seat prices stay with their seats. `warnings` names
-          [what is lost](/docs/reference/blocks#moving-to-another-chart), also in a dry run.
+          [what is lost](/docs/reference/events#moving-to-another-chart), also in a dry run.
         - If the event has prices, `prices` must give each new category one. A dry run lists the missing ones in `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.
@@ -336,7 +336,7 @@ components:
         seats: {type: integer, format: int64}
         standing: {type: integer, format: int64, description: Places in areas.}
         current: {type: boolean, description: New events get this version.}
-        stored_at: {type: string, format: date-time, description: 'Absent if it was stored before [cluster version](/docs/operations/upgrade) 15.'}
+        stored_at: {type: string, format: date-time, description: 'Absent if it was stored before [cluster version](/docs/operations/upgrade) 16.'}
         events: {type: integer, format: int64, description: 'How many of the caller''s events are on this version.'}
     EventMovePreview:
       type: object
@@ -406,7 +406,7 @@ components:
           type: object
           description: 'Prices for categories of the new chart. Other categories keep their prices.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
-        override: {type: boolean, default: false, description: 'Lets the new chart remove places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Lets the new chart remove places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
         dry_run: {type: boolean, default: false, description: 'Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.'}
     Chart:
@@ -418,7 +418,7 @@ components:
 
         Names are at most 128 characters. On upload, section, row and seat names can also be numbers: 14 becomes `"14"`.
 
-        A chart can include [floors and seat views](/docs/reference/chart-files#floors-and-views), and [drawings](/docs/reference/chart-files#drawings).
+        A chart can include [floors and seat views](/docs/reference/files#floors-and-views), and [drawings](/docs/reference/files#drawings).
       properties:
         name: {type: string}
         categories:
@@ -449,7 +449,7 @@ components:
       additionalProperties: false
       description: |
         Something on the seat map that is not sold. Lengths are in the unit of the seats' coordinates. Each kind has
-        [its own fields](/docs/reference/chart-files#drawings). Where a color, a stroke width or a text size is absent, the map's theme decides.
+        [its own fields](/docs/reference/files#drawings). Where a color, a stroke width or a text size is absent, the map's theme decides.
       required: [kind]
       properties:
         kind: {type: string, enum: [rect, ellipse, polygon, line, text, icon, image]}
@@ -539,7 +539,7 @@ components:
         name: {type: string}
         category: {type: string, description: One of `categories`.}
         capacity: {type: integer, format: int64, minimum: 0, maximum: 1000000, description: The number of people it can hold.}
-        units: {type: array, items: {type: string}, description: 'Names its places, such as the [rooms of one type](/docs/reference/spans#room-types): none, or at least `capacity`. Same format as a `seat_id`, and unique among the chart''s units.'}
+        units: {type: array, items: {type: string}, description: 'Names its places, such as the [rooms of one type](/docs/reference/series#room-types): none, or at least `capacity`. Same format as a `seat_id`, and unique among the chart''s units.'}
         floor: {type: string, description: 'The same as for a section.'}
         x: {type: number, description: The position of its center.}
         y: {type: number}
@@ -629,7 +629,7 @@ components:
         format: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio], description: The detected file format.}
         warnings:
           type: array
-          description: 'Up to 100 [likely errors](/docs/reference/chart-files#warnings).'
+          description: 'Up to 100 [likely errors](/docs/reference/files#charts).'
           items: {$ref: '#/components/schemas/Warning'}
         contents: {$ref: '#/components/schemas/ChartContents'}
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}
@@ -638,7 +638,7 @@ components:
         read_as: {$ref: '#/components/schemas/ChartReadAs'}
     ChartReadAs:
       type: object
-      description: 'How a spreadsheet was [interpreted](/docs/reference/chart-files#what-usher-detects). Absent for other files.'
+      description: 'How a spreadsheet was [interpreted](/docs/reference/files#columns-of-a-chart). Absent for other files.'
       properties:
         sheet: {type: string, description: 'For a workbook: the sheet that was read.'}
         sheets: {type: array, items: {type: string}, description: All sheets of the workbook.}
@@ -649,7 +649,7 @@ components:
             required: [header, field]
             properties:
               header: {type: string}
-              field: {type: string, description: 'One of the [fields](/docs/reference/chart-files#spreadsheets), or `ignore`. The parameter `column` changes it, and is required if this is empty.'}
+              field: {type: string, description: 'One of the [fields](/docs/reference/files#columns-of-a-chart), or `ignore`. The parameter `column` changes it, and is required if this is empty.'}
               samples: {type: array, items: {type: string}, description: Up to three different values from its first lines.}
         choices:
           type: array

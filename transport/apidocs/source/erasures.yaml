@@ -2,7 +2,7 @@ tags:
 - name: Erasures
   description: |
     An erasure removes the personal data of a holder, of an e-mail address, or of everybody in an event. Seats, amounts and tickets
-    stay valid. It cannot be undone. [Erase personal data](/docs/guides/erasure) is a guide, and `usher erase` makes these calls.
+    stay valid. It cannot be undone. [A guide](/docs/guides/orders#9-erase-personal-data) shows the steps, and `usher erase` makes these calls.
 
     ## What is found
 
@@ -30,7 +30,7 @@ tags:
     | Audit log entry | `holder_id`, the query and the `reason` of entries about the person, and of undone check-ins at their events whose tickets are no longer known; reasons and paths that contain the address | Time, key, address of the caller, action and status |
     | Feed, webhooks and dead letters | They store no personal data, and show the booking as it is now | |
     | [Mail](/docs/api/mail) | Queued and dead-lettered messages, and the booking's mail log. Links in earlier messages stop working | What the mail server already has |
-    | Queue ticket, in any line | The `holder_id`, `email` and `language`, which it has only in a [ballot](/docs/guides/ballot#addresses). With `event_id`, they stay if it also waits for another event that is still on sale | Its place, its request, and a keyed hash of the holder, which the proof of the draw needs. A hold that was not accepted has only that hash, and ends with the admission |
+    | Queue ticket, in any line | The `holder_id`, `email` and `language`, which it has only in a [ballot](/docs/guides/presale#addresses). With `event_id`, they stay if it also waits for another event that is still on sale | Its place, its request, and a keyed hash of the holder, which the proof of the draw needs. A hold that was not accepted has only that hash, and ends with the admission |
     | Idempotency record | It stores no personal data | Hashes of the request, for 24 hours, so that a late retry is not applied twice |
 
     Events that were [evicted from memory](/docs/operations/server#ended-events) are included. Each erased booking appears in the
@@ -50,7 +50,7 @@ tags:
 
     | the address is in | removed |
     |---|---|
-    | A field such as `imported attendee 1`, which [a file import](/docs/reference/booking-files#attendees) writes | The attendee's name on the tickets. All metadata, except the other attendees' fields and the buyer's, such as `Buyer phone` or `Billing city` |
+    | A field such as `imported attendee 1`, which [a file import](/docs/reference/files#columns-of-bookings) writes | The attendee's name on the tickets. All metadata, except the other attendees' fields and the buyer's, such as `Buyer phone` or `Billing city` |
     | A field about staff, such as `Sold by` | That field |
     | Any other field, or the attendee's name was changed since | The same metadata. All names on tickets except those of other listed attendees, since any of them may be the person's |
 

@@ -45,7 +45,7 @@ too_large:
   title: Content Too Large
   group: Requests
   of: body
-  cause: 'The body exceeds `limit` bytes. [The limit](/docs/reference/limits#limits-of-a-request) is 64 KiB for most operations.'
+  cause: 'The body exceeds `limit` bytes. [The limit](/docs/reference/guarantees#limits-of-a-request) is 64 KiB for most operations.'
   do: 'Send less per request: split up the list of seats, or the batch.'
   fields: {limit: 65536}
 unsupported_media_type:
@@ -127,7 +127,7 @@ rate_limited:
   group: Callers
   retryable: true
   of: every
-  cause: 'The key, holder or IP address has exceeded one of its [rate limits](/docs/operations/rate-limits#rate-limits). `detail` begins with the name of the limit.'
+  cause: 'The key, holder or IP address has exceeded one of its [rate limits](/docs/operations/security#rate-limits). `detail` begins with the name of the limit.'
   do: 'Wait for the time given in `Retry-After`.'
 guest_checkout_off:
   status: 403
@@ -164,7 +164,7 @@ check_required:
   status: 403
   title: A bot check is required
   group: Callers
-  cause: 'The operator has enabled [bot protection](/docs/operations/rate-limits#bot-protection). The request has no solved challenge, or the solution is invalid, expired, or for a different holder or event.'
+  cause: 'The operator has enabled [bot protection](/docs/operations/security#bot-protection). The request has no solved challenge, or the solution is invalid, expired, or for a different holder or event.'
   do: 'Solve the challenge in `check`, and retry with the solution in the `Usher-Check` header. The JavaScript client does this automatically.'
   fields: {check: {kind: verifier, verifier: turnstile, site_key: '0x4AAA'}}
 unknown_key:
@@ -313,7 +313,7 @@ settings_changed:
   status: 409
   title: The event's settings have changed
   group: Events and charts
-  cause: 'The event was updated after you read the `settings_version` that you sent as `if_version`. For a reservation, the event''s prices changed twice while the seats were being held. For the payment of a [span](/docs/reference/spans#delays-and-new-nights), another event has come between its ends.'
+  cause: 'The event was updated after you read the `settings_version` that you sent as `if_version`. For a reservation, the event''s prices changed twice while the seats were being held. For the payment of a [span](/docs/reference/series#delays-and-new-nights), another event has come between its ends.'
   do: 'Read the event again and check that your update still applies. A reservation can simply be retried. Release the hold of a span, and reserve again.'
 too_many_changes:
   status: 409
@@ -378,7 +378,7 @@ seats_unavailable:
   status: 409
   title: Seats are not available
   group: Seats
-  cause: 'A seat is taken or is not for sale. `conflicts` lists the unavailable seats; it is empty if no seats match `best`. For a span, `event_ids` lists the [events that are in the way](/docs/reference/spans#refusals).'
+  cause: 'A seat is taken or is not for sale. `conflicts` lists the unavailable seats; it is empty if no seats match `best`. For a span, `event_ids` lists the [events that are in the way](/docs/reference/series#spans).'
   do: 'Offer the buyer the seats in `alternatives`, or let Usher choose by using `"mode":"skip_locked"` or `best`. If `retryable` is true, a multi-event reservation may still release a seat, so retry immediately.'
   fields: {event_id: 'metalist:2030-05-01:19:30', version: 31, conflicts: [{seat_id: west-1-1-1, status: held}], alternatives: [[west-1-1-3, west-1-1-4]]}
 out_of_stock:
@@ -406,14 +406,14 @@ limit_exceeded:
   status: 409
   title: The holder would exceed the limit
   group: Seats
-  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked. With `at_a_time`, the limit is on what a [buyer''s token may hold at a time](/docs/api/reservations#limits-on-holds), and `has` counts only those seats. With `all_nights`, it is the [limit of a tour](/docs/reference/room-limits#one-limit-for-a-tour), and `has` counts all its nights. With `product`, it is the limit of that product in `per_product`, and `has` counts only its items.'
+  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked. With `at_a_time`, the limit is on what a [buyer''s token may hold at a time](/docs/api/reservations#limits-on-holds), and `has` counts only those seats. With `all_nights`, it is the [limit of a tour](/docs/reference/waiting-room#one-limit-for-a-tour), and `has` counts all its nights. With `product`, it is the limit of that product in `per_product`, and `has` counts only its items.'
   do: 'Request fewer seats, or release some.'
   fields: {event_id: 'metalist:2030-05-01:19:30', limit: 6, has: 5}
 places_promised:
   status: 409
   title: The free places are promised to other buyers
   group: Seats
-  cause: 'The request would leave too few places for the buyers whom a waiting room has admitted with a [guarantee](/docs/reference/room-limits#what-respects-a-promise).'
+  cause: 'The request would leave too few places for the buyers whom a waiting room has admitted with a [guarantee](/docs/reference/waiting-room#what-respects-a-promise).'
   do: 'Take at most `available` places, or wait until a turn has ended. Staff can take more with `override`.'
   fields: {event_id: 'metalist:2030-05-01:19:30', available: 2}
 not_extendable:
@@ -447,7 +447,7 @@ sold_whole:
   status: 409
   title: The table or box is only sold as a whole
   group: Seats
-  cause: 'The claim covers only part of a [table or box](/docs/reference/chart-files#tables-and-boxes) that is sold as a whole. `seat_ids` lists the remaining seats.'
+  cause: 'The claim covers only part of a [table or box](/docs/reference/files#tables-and-boxes) that is sold as a whole. `seat_ids` lists the remaining seats.'
   do: 'Add those seats to the claim. If any of them is blocked or sold, the table is unavailable.'
   fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [box-1-3, box-1-4]}
 companion_needs_accessible:
@@ -460,19 +460,19 @@ not_current_night:
   status: 409
   title: The stay does not include the current night
   group: Seats
-  cause: 'The stay has not begun, is over or cancelled, or has no place in an area with `units` on the [current night](/docs/reference/spans#the-current-night).'
+  cause: 'The stay has not begun, is over or cancelled, or has no place in an area with `units` on the [current night](/docs/reference/series#the-current-night).'
   do: 'Assign the room at arrival. Until then, keep the guest''s preference in `metadata`.'
 unit_unavailable:
   status: 409
   title: The unit is not available
   group: Seats
-  cause: 'Another booking has a [unit](/docs/reference/spans#room-types) that the request names, or all free units are excluded. Or a new chart would rename, move or remove an assigned unit.'
+  cause: 'Another booking has a [unit](/docs/reference/series#room-types) that the request names, or all free units are excluded. Or a new chart would rename, move or remove an assigned unit.'
   do: 'Name another unit or none, or move the other guest first.'
 too_few_units:
   status: 409
   title: The area would have more places than units
   group: Seats
-  cause: 'An adjustment, or a new chart together with earlier adjustments, would give an area more places than it has [units](/docs/reference/spans#room-types).'
+  cause: 'An adjustment, or a new chart together with earlier adjustments, would give an area more places than it has [units](/docs/reference/series#room-types).'
   do: 'Add the units to the chart first, or lower the count.'
 orphan_seats:
   status: 409
@@ -641,7 +641,7 @@ booking_exhausted:
   status: 409
   title: The booking has been changed too often
   group: Holds and bookings
-  cause: 'The booking''s history has reached [a limit](/docs/reference/nights#history), which `detail` names. Nothing was changed.'
+  cause: 'The booking''s history has reached [a limit](/docs/reference/series#history), which `detail` names. Nothing was changed.'
   do: 'Cancel the booking, and book again.'
 booking_changed:
   status: 409
@@ -923,14 +923,14 @@ halted:
   retryable: true
   of: every
   cause: 'This node''s replica of the event''s group halted on a log entry that it cannot apply, which does not affect other groups. Or the whole node has stopped because of a fault, such as a failed write to its disk.'
-  do: 'Try another node, and otherwise retry later with the same idempotency key. The operator can [resume the group](/docs/operations/panics).'
+  do: 'Try another node, and otherwise retry later with the same idempotency key. The operator can [resume the group](/docs/operations/troubleshooting#resume-a-halted-group).'
 overloaded:
   status: 503
   title: Too many requests in flight
   group: Servers
   retryable: true
   of: every
-  cause: 'The node has reached its limit of concurrent requests, or the caller has used up its share of a [budget](/docs/reference/limits#shared-budgets). `detail` says which.'
+  cause: 'The node has reached its limit of concurrent requests, or the caller has used up its share of a [budget](/docs/reference/guarantees#shared-budgets). `detail` says which.'
   do: 'Wait a second, then retry. High-volume clients can send their requests [in a batch](/docs/api/batch).'
 
 # Clusters
@@ -951,7 +951,7 @@ skip_refused:
   title: The command cannot be skipped
   group: Clusters
   cause: 'A replica may have applied the command, or has not halted at it.'
-  do: '`detail` names each node that objects, and why. See [what to do about each objection](/docs/operations/panics#if-the-skip-is-refused).'
+  do: '`detail` names each node that objects, and why. See [what to do about each objection](/docs/operations/troubleshooting#if-the-skip-is-refused).'
 node_removed:
   status: 409
   title: The node was permanently removed

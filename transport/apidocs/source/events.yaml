@@ -20,7 +20,7 @@ paths:
         - After `offsale_at`, no new holds of any kind are granted. Existing holds can still be extended, released and paid for, and
           bookings can be cancelled. A payment that arrives after its hold has expired is refunded.
         - `offsale_before_seconds` ends the sale relative to the start, in place of `offsale_at`. The response has the resulting time
-          in `offsale_at`. See [the end of a sale](/docs/reference/runs#the-end-of-each-sale).
+          in `offsale_at`. See [the end of a sale](/docs/reference/events#the-end-of-each-sale).
         - Without either, the sale ends at the end of `event_date` in `timezone`. A show that begins at 23:30 is therefore on
           sale until midnight.
         - If that day has passed, the event is created with its sale over. You can still import bookings into it.
@@ -74,7 +74,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The new event. `warnings` lists what is free in an event without any prices, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/blocks#presale-prices), and [doubtful dates](/docs/reference/times-and-names#warnings).
+          description: The new event. `warnings` lists what is free in an event without any prices, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/events#presales), and [doubtful dates](/docs/reference/events#warnings).
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -232,8 +232,8 @@ paths:
           a chart for a year.
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and any other end of sale moves with the event. If the venue already has an event at the new date and time, the
-          response is 409 `event_exists`. A change that would [break a stay or a journey](/docs/reference/spans#delays-and-new-nights) is rejected too.
-          Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
+          response is 409 `event_exists`. A change that would [break a stay or a journey](/docs/reference/series#delays-and-new-nights) is rejected too.
+          Check the response's [`warnings`](/docs/reference/events#warnings).
         - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves. Buyers are [mailed](/docs/api/mail) a corrected calendar entry.
           Local times in the same request are in the new zone.
         - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.
@@ -585,7 +585,7 @@ paths:
 
         - `{"items":[…]}`. A code is generated for each voucher without a `code`.
         - `{"count":100,"percent":10,"uses":1}`, which generates 100 codes.
-        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/spreadsheets#invitations-and-vouchers) with the column `code`, and optionally
+        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/files#invitations-and-vouchers) with the column `code`, and optionally
           `percent`, `amount`, `currency`, `uses`, `valid_until`, `tickets`, `tickets_per_use` and `scope`. An
           `amount` is in major units there, such as `12.50`. The query has the defaults for empty cells. Send it with `curl -T`.
 
@@ -595,7 +595,7 @@ paths:
 
         `warnings` names codes that are easy to guess: those under 4 characters, those under 8 that are for a single use or for 50 %
         or more, and consecutive numbers. Buyers can try only
-        [a limited number](/docs/operations/rate-limits#rate-limits) of wrong codes.
+        [a limited number](/docs/operations/security#rate-limits) of wrong codes.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {name: percent, in: query, description: 'The discount for rows of a spreadsheet that have none, such as `10`.', schema: {type: string}}
@@ -615,7 +615,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema: {$ref: '#/components/schemas/NewVouchers'}
@@ -677,7 +677,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema:
@@ -770,8 +770,8 @@ components:
         venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
-        space: {type: string, description: 'A screen, room or vehicle, in the form of a `venue_id`. [Events in different spaces](/docs/reference/times-and-names#parallel-events) can start at the same time. It is part of the id, as in `rex:2030-05-01:20:00~screen-2`.'}
-        timezone: {type: string, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue''s other events, and is required if they differ. A venue''s first event defaults to UTC. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
+        space: {type: string, description: 'A screen, room or vehicle, in the form of a `venue_id`. [Events in different spaces](/docs/reference/events#parallel-events) can start at the same time. It is part of the id, as in `rex:2030-05-01:20:00~screen-2`.'}
+        timezone: {type: string, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue''s other events, and is required if they differ. A venue''s first event defaults to UTC. See [when clocks change](/docs/reference/events#times).'}
         id_suffix: {type: integer, format: int64, minimum: 2, maximum: 99, description: 'Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix.'}
         chart_id: {type: string, description: 'The seat map. Required, except with `waiting_room.standalone`.'}
         name: {type: string, description: 'The display name, at most 200 bytes.'}
@@ -942,7 +942,7 @@ components:
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{$ref: '#/components/schemas/Channel'}, {type: 'null'}]}}
           - {type: 'null'}
-        override: {type: boolean, default: false, description: 'Lets `channels` take places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Lets `channels` take places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
     Prices: {type: object, description: Keyed by category., additionalProperties: {$ref: '#/components/schemas/Money'}}
     ChannelPrices:
@@ -965,7 +965,7 @@ components:
       required: [per]
       description: 'Requires either `amount` or `percent`.'
       properties:
-        per: {type: string, enum: [ticket, booking], description: 'A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event''s fees, but a package pays those per booking once.'}
+        per: {type: string, enum: [ticket, booking], description: 'A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event''s fees, but a package or a span pays those per booking once.'}
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100, description: 'A percentage of the discounted price of the places, with at most two decimals.'}
         display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the fee''s name.'}
@@ -1097,7 +1097,7 @@ components:
       properties:
         from: {type: string, description: 'The start. The channel''s key opens nothing before it. Required for a new presale.'}
         until: {oneOf: [{type: string}, {type: 'null'}], description: 'The end. Defaults to `onsale_at`, from which the key opens the channel''s seats again.'}
-        all_seats: {type: boolean, description: 'The presale also has the seats of the general sale, at [the general prices](/docs/reference/blocks#presale-prices).'}
+        all_seats: {type: boolean, description: 'The presale also has the seats of the general sale, at [the general prices](/docs/reference/events#presales).'}
     Limits:
       type: object
       description: 'Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.'
@@ -1121,7 +1121,7 @@ components:
         payment provider.
       required: [max_active, new_per_minute]
       properties:
-        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room [above the share of their network](/docs/reference/networks#deferred-tickets) do not count, up to half as many again.'}
+        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room [above the share of their network](/docs/reference/waiting-room#deferred-tickets) do not count, up to half as many again.'}
         new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of admissions in any 60 seconds.'}
         session_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 600, description: 'The length of a buyer''s session, from the first reservation.'}
         first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 604800, default: 120, description: 'How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.'}
@@ -1130,11 +1130,11 @@ components:
           type: object
           description: 'Up to 16 priority [lanes](/docs/reference/waiting-room#tiers) for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000.'
           additionalProperties: {type: string}
-        pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` starts at no more than 600 a minute, and then [follows the slowest](/docs/reference/pace) of Usher, the payment provider and the shop''s health reports, up to `new_per_minute`.'}
+        pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` starts at no more than 600 a minute, and then [follows the slowest](/docs/reference/waiting-room#the-automatic-pace) of Usher, the payment provider and the shop''s health reports, up to `new_per_minute`.'}
         scope: {type: string, enum: [event, series], description: 'With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
         standalone: {type: boolean, default: false, description: 'Makes the event [only a queue](/docs/reference/waiting-room#standalone-waiting-room), without a chart, stock or default end, and turns `guest_checkout` on. A request may then leave out `max_active` (500) and `new_per_minute` (600).'}
-        per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The most places that one holder may have [in all events of the room](/docs/reference/room-limits#one-limit-for-a-tour), held and booked combined.'}
-        guarantee: {type: boolean, default: false, description: 'Admits a buyer only while [the free places cover everybody inside](/docs/reference/room-limits#a-turn-that-guarantees-tickets). Needs a limit per holder, and a room of one event.'}
+        per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The most places that one holder may have [in all events of the room](/docs/reference/waiting-room#one-limit-for-a-tour), held and booked combined.'}
+        guarantee: {type: boolean, default: false, description: 'Admits a buyer only while [the free places cover everybody inside](/docs/reference/waiting-room#guaranteed-turns). Needs a limit per holder, and a room of one event.'}
         invited_only: {type: boolean, default: false, description: 'Only people with an [invitation](/docs/reference/waiting-room#invitations) code may join.'}
         return_urls:
           type: array
@@ -1243,7 +1243,7 @@ components:
               booked: {type: integer, format: int64}
         warnings:
           type: array
-          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, presales, vouchers or chart, and to a change that lets [anonymous guests](/docs/api/guests#one-person-one-place) buy. `where` is then `guest_checkout`.'
+          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/events#warnings), prices, presales, vouchers or chart, and to a change that lets [anonymous guests](/docs/api/guests#one-person-one-place) buy. `where` is then `guest_checkout`.'
           items: {$ref: '#/components/schemas/Warning'}
         dry_run: {type: boolean, description: 'True in the response to a dry run, absent otherwise.'}
         cancellation: {$ref: '#/components/schemas/CancellationPreview', description: 'Only after a dry run of [cancelling](#cancel-an-event) the event.'}
@@ -1279,7 +1279,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Event'}}
         next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     SeatList:
       type: object
       required: [event_id, epoch, version, seats]
@@ -1339,7 +1339,7 @@ components:
             properties:
               area_id: {type: string}
               quantity: {type: integer, format: int64, minimum: 1, maximum: 1000000}
-        override: {type: boolean, default: false, description: 'Also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Also takes places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         reason: {type: string, description: 'A note for operators, at most 255 bytes.'}
         until: {type: string, description: 'When the block or allotment ends: a future time with an offset, or without one in the event''s time zone. By default it does not end.'}
         channel: {type: string, description: 'With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels.'}

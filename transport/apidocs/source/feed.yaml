@@ -18,7 +18,7 @@ tags:
     | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, the provider keeps refusing a refund, its ledger was corrected, or tickets were reissued or got other types or labels |
     | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type [by default](/docs/reference/feed#imported-bookings) |
     | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
-    | `booking.assigned` | it has got [rooms](/docs/reference/spans#room-types), other ones, or none; see `units` |
+    | `booking.assigned` | it has got [rooms](/docs/reference/series#room-types), other ones, or none; see `units` |
     | `booking.checked_in` | one of its [tickets](/docs/api/door) was checked in, or a check-in was undone; see each ticket's `checked_in_at` |
 
     Event notifications, which are not about a single booking, are opt-in. Enable them with `?news=true`, or with `--hook-news` for
@@ -32,7 +32,7 @@ tags:
     | `event.deleted` | the [ids](#deletedevent) of the event and its venue. A later event may have the same id |
     | `stock.changed` | the [levels](/docs/api/stock#stocklevels) of a stock, or of an event's areas, after an adjustment. Holds and sales do not cause it |
     | `waitlist.offered` | the [entry](/docs/api/waiting-list#waitlistentry) of a party that was offered seats |
-    | `queue.admitted` | the [admission](#queueadmission) of a holder who joined a [ballot](/docs/guides/ballot) with an `email`, while it lasts |
+    | `queue.admitted` | the [admission](#queueadmission) of a holder who joined a [ballot](/docs/guides/presale) with an `email`, while it lasts |
 
     In the other direction, payment providers report to Usher through [provider webhooks](#report-a-payment).
 paths:
@@ -65,7 +65,7 @@ paths:
         schema: {type: boolean, default: false}
       - name: wait_seconds
         in: query
-        description: 'How long to wait if there are no changes yet. Beyond the caller''s [share of waits](/docs/reference/limits#shared-budgets), calls get 503 `overloaded`.'
+        description: 'How long to wait if there are no changes yet. Beyond the caller''s [share of waits](/docs/reference/guarantees#shared-budgets), calls get 503 `overloaded`.'
         schema: {type: integer, format: int64, minimum: 0, maximum: 30, default: 0}
       responses:
         '200':
@@ -166,7 +166,7 @@ components:
       properties:
         items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}, {$ref: '#/components/schemas/StockItem'}]}}
         next: {type: string, description: 'The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque.'}
-        incomplete: {type: boolean, description: 'Present if changes are held back because a [group has halted](/docs/operations/panics) or has no leader. None is lost: they follow `next` once the group has resumed.'}
+        incomplete: {type: boolean, description: 'Present if changes are held back because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group) or has no leader. None is lost: they follow `next` once the group has resumed.'}
         more: {type: boolean, description: 'More changes are available, so continue without waiting.'}
     FeedItem:
       type: object

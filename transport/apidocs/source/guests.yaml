@@ -34,19 +34,19 @@ tags:
 
     ## The share of a network
 
-    The guests of one network, which is an IPv4 address or an IPv6 /48, have [a share of an event](/docs/reference/networks) together.
+    The guests of one network, which is an IPv4 address or an IPv6 /48, have [a share of an event](/docs/reference/waiting-room#guests-and-networks) together.
     Anonymous guests stop at half of it. The event's `limits.network_percent` replaces the 5 % below, and with 100 there is no bound.
 
     | of | a network's share | past the share |
     |---|---|---|
-    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only [the limit of one guest](/docs/api/reservations#limits-on-holds) | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over. A [guaranteed turn](/docs/reference/room-limits#guests) waits |
+    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only [the limit of one guest](/docs/api/reservations#limits-on-holds) | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over. A [guaranteed turn](/docs/reference/waiting-room#deferred-tickets) waits |
     | Places in a line, with its lobby and admissions | 5 % of the people there, at least 14 | The guest is deferred: the place is `waiting`, with the `reason` `network_limit` and no `position` |
     | Waiting list entries | 5 % of the parties that wait, at least 14 | Joining gets `network_limit` |
     | [Idempotency keys](/docs/api/#idempotency) | 5 % of the event's keys | Writes with a new key get `network_limit`. Payments and releases still work |
 
     [Mail](/docs/api/mail#mail-that-visitors-cause) has limits of its own. Buyers with a shop's token, and staff, have no share. Neither
     have guests with a loopback or private IP address. Behind a private proxy that `--trusted-proxy` does not name,
-    [guests get 403](/docs/reference/networks#unknown-addresses).
+    [guests get 403](/docs/reference/waiting-room#unknown-addresses).
 
     Staff can [list the networks](#list-the-networks-of-guests) that have the most, and [remove one](#remove-a-network).
 
@@ -63,7 +63,7 @@ tags:
     | `tickets_not_mailed` | Guests can buy, but the node sends no mail | true |
     | `unknown_addresses` | Most of the node's latest guests had a loopback or private IP address, so no network's share applies. Before guests have come, the node judges by this request. Behind a proxy that marks its requests, guests are refused instead. Name your proxy in `--trusted-proxy` | true |
     | `anonymous_guests` | The event has `guest_checkout` without `confirm_email`, so a script with many IP addresses can hold the seats or win a draw | true |
-    | `presale_prices_unused` | A presale with `all_seats` has not ended, and [sells at the general prices](/docs/reference/blocks#presale-prices) although its channel has prices | true |
+    | `presale_prices_unused` | A presale with `all_seats` has not ended, and [sells at the general prices](/docs/reference/events#presales) although its channel has prices | true |
 
     Usher cannot tell whether a shop is really running with its key.
 
@@ -79,7 +79,7 @@ paths:
         |---|---|
         | nothing | A new, anonymous guest, if such a guest may buy at the event |
         | `refresh_token` | The same guest as before. This succeeds for any published event of the venue, whatever its settings, so that guests can always read their orders. Compare `confirmed` with the event's `confirm_email` |
-        | `email`, `challenge` and `code` | The confirmed guest with this address. A challenge allows [5 wrong codes](/docs/operations/rate-limits#rate-limits) |
+        | `email`, `challenge` and `code` | The confirmed guest with this address. A challenge allows [5 wrong codes](/docs/operations/security#rate-limits) |
 
         An invalid `Authorization` header is ignored, and an invalid `refresh_token` gets `unauthenticated`. The bot check comes when
         the guest joins or holds.
@@ -105,7 +105,7 @@ paths:
       summary: Send a confirmation code
       description: |
         Mails a code of 6 digits, which is valid with the response's `challenge` for 10 minutes. Requests are
-        [limited](/docs/operations/rate-limits#rate-limits) by recipient and by IP address, and count as
+        [limited](/docs/operations/security#rate-limits) by recipient and by IP address, and count as
         [mail that visitors cause](/docs/api/mail#mail-that-visitors-cause). If the server has a bot check for joins or holds, each
         recipient needs a solution.
       parameters:
@@ -139,7 +139,7 @@ paths:
         |---|---|---|
         | To an order, also one from the counter or a shop | Until the booking's `email` is corrected or erased, or any of its tickets is [reissued](/docs/api/bookings#reissue-tickets) | `GET /v1/bookings/{booking_id}` with its `/tickets` and `/resale`, and what is public. Everything else is `forbidden` |
         | To an offer from the waiting list | While the offer is open, and for an hour after it was booked, unless the guest's tickets there were reissued. Never if the guest has another booking there without that address | All that the guest may do at that event |
-        | To a turn in a [ballot](/docs/guides/ballot) | While the admission lasts and has that address. Then while the guest has a hold there, and for an hour after a booking, unless the address was corrected or erased, or the guest's tickets there were reissued. Never if the guest has a booking there without that address, unless they have confirmed it | All that the guest may do at the venue's nights that they wait for, with the channel of their line |
+        | To a turn in a [ballot](/docs/guides/presale) | While the admission lasts and has that address. Then while the guest has a hold there, and for an hour after a booking, unless the address was corrected or erased, or the guest's tickets there were reissued. Never if the guest has a booking there without that address, unless they have confirmed it | All that the guest may do at the venue's nights that they wait for, with the channel of their line |
       requestBody:
         required: true
         content:

@@ -2,7 +2,7 @@ tags:
 - name: Webhooks and origins of a venue
   description: |
     An organizer connects a venue with its shop through the API, with a `shop` key for that venue. Changes are stored in the log, and
-    take effect on every node without a restart. [Connect a venue's shop](/docs/guides/venues) walks through both.
+    take effect on every node without a restart. [Follow your bookings](/docs/guides/bookings#3-receive-webhooks) sets up a webhook.
 
     A **webhook** receives [the same messages](/docs/api/feed#receive-a-webhook) as one that the operator configures with `--hook`,
     with the same [guarantees](/docs/reference/feed#webhooks-of-a-venue), but only those of its venue. An **origin** lets the pages
@@ -268,7 +268,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/DeadLetter'}}
         next: {type: string, description: 'The cursor to pass as `after`. Absent on the last page.'}
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     DeadLetterChoice:
       type: object
       description: 'Give either `message_ids` or `all`.'

@@ -23,15 +23,15 @@ tags:
 
     | `kind` | when |
     |---|---|
-    | `tickets` | A booking is made, its `email` is [corrected](/docs/api/bookings#update-order-details), staff send it again, or the [time zone](/docs/reference/times-and-names#correcting-the-time-zone) of its event is corrected |
+    | `tickets` | A booking is made, its `email` is [corrected](/docs/api/bookings#update-order-details), staff send it again, or the [time zone](/docs/reference/events#times) of its event is corrected |
     | `order_changed` | Its tickets, their seats or the names on them have changed, also by resale |
     | `order_cancelled` | It has no tickets left |
     | `event_postponed` | An event has another local date or time |
     | `event_cancelled` | An event is cancelled |
     | `refund_changed` | Only its money has changed, and the last message is [no longer true](/docs/operations/mail#refunds), as after a payout |
     | `waitlist_offer` | Seats are held for a party of the waiting list |
-    | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/ballot). It has the deadline, which is never after the end of the sale, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
-    | `renewal_offer` | A [renewal](/docs/reference/renewals) is held, or gets another deadline. Unless `mail_to` is `nobody`, every subscriber gets it, and the mail of the booking that follows |
+    | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/presale). It has the deadline, which is never after the end of the sale, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
+    | `renewal_offer` | A [renewal](/docs/reference/series#renewals) is held, or gets another deadline. Unless `mail_to` is `nobody`, every subscriber gets it, and the mail of the booking that follows |
 
     A message is written when it is sent, and has the tickets and amounts of that moment. So several changes in quick succession, or during
     an outage, make one message. Once an event has ended, only cancellations and `refund_changed` are sent. The language is the booking's
@@ -39,7 +39,7 @@ tags:
 
     If a booking's events are in one series, a message about a change shows only the nights that have changed. A night that was
     cancelled, resold or exchanged gets no further notices. A season ticket has its passes instead of a QR code for each night.
-    A [span](/docs/reference/spans) is always shown whole, with its first and last date and a pass for each place.
+    A [span](/docs/reference/series#spans) is always shown whole, with its first and last date and a pass for each place.
 
     ## Delivery
 
@@ -67,11 +67,11 @@ tags:
     `sent` means that your mail server has accepted a message. Look for later bounces [at your provider](/docs/operations/mail#set-it-up).
 
     Confirmation codes and links that people ask for are not logged, and wait for no backlog of other mail. The node that gets the
-    request sends them for the venues in turn, tries three times, and loses them if it crashes. These requests are [rate-limited](/docs/operations/rate-limits).
+    request sends them for the venues in turn, tries three times, and loses them if it crashes. These requests are [rate-limited](/docs/operations/security#rate-limits).
 
     ## Mail that visitors cause
 
-    Without paying, the visitors of one [network](/docs/reference/networks) can cause 20 messages to one mailbox in 24 hours, and 10,000
+    Without paying, the visitors of one [network](/docs/reference/waiting-room#guests-and-networks) can cause 20 messages to one mailbox in 24 hours, and 10,000
     in all, in the whole cluster. `--mail-per-recipient` and `--mail-per-network` change these limits. Paid tickets, news of a
     cancelled or postponed event, and what staff send or reissue do not count.
 

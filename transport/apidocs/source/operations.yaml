@@ -1,7 +1,7 @@
 tags:
 - name: Administration
   description: |
-    Every node has a separate operations listener, [`--admin-listen`](/docs/operations/monitoring#listeners). The commands
+    Every node has a separate operations listener, [`--admin-listen`](/docs/operations/security#listeners). The commands
     `usher cluster`, `usher doctor`, `usher payments`, `usher hooks` and `usher backup` wrap these operations and are easier to use.
     The listener also manages [keys](/docs/api/keys) and [sessions](/docs/api/sessions), and serves the audit log.
 
@@ -227,7 +227,7 @@ paths:
       x-right: govern
       summary: Skip a command that panics
       description: |
-        Resumes a [group that has halted](/docs/operations/panics) because a command panicked. All replicas and all restores leave
+        Resumes a [group that has halted](/docs/operations/troubleshooting#resume-a-halted-group) because a command panicked. All replicas and all restores leave
         that command out. Every replica must have halted at it, and be sure that it has never applied it.
       servers: *ops
       parameters:
@@ -643,7 +643,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/OpenPayment'}}
         next: &next {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
         failed_refunds: {type: array, items: {$ref: '#/components/schemas/FailedRefund'}, description: 'Refunds that failed after being issued. They are all on the first page.'}
         failed_refunds_problem: {type: string, description: Why `failed_refunds` may be incomplete.}
     FailedRefund:
@@ -683,7 +683,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/EndedPayment'}}
         next: *next
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     PaymentMismatch:
       type: object
       required: [kind, method, payment_id, hold_id, status, amount, difference, created_at]
@@ -734,7 +734,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/FailedMessage'}}
         next: *next
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     FailedMessageChoice:
       type: object
       description: Specify either `message_ids` or `all`.

@@ -155,7 +155,7 @@ tags:
     response has `mode` set to `lease`. This lease lasts as long as a normal hold, but requires its token at every later step.
 
     `auto` sends nobody to a waiting room, and lets nobody past one. In a flood, it chooses `queue` for an event that has a room,
-    and the claim gets exactly its seats. Without a room, `routing` names the flood, and you can [add one](/docs/guides/rush).
+    and the claim gets exactly its seats. Without a room, `routing` names the flood, and you can [add one](/docs/guides/waiting-room#7-add-a-room-during-a-rush).
 
     ## Limits on holds
 
@@ -181,8 +181,8 @@ tags:
 
     A buyer can release a hold at the end of its life and claim the same seats again. That is a new claim without priority: the
     [waiting list](/docs/api/waiting-list) gets the seats first, and other buyers can take them in between. It needs a valid token,
-    a running session if the event has a waiting room, and the [bot check](/docs/operations/rate-limits#bot-protection) if that is on.
-    It also counts towards the [`holder-holds`](/docs/operations/rate-limits#rate-limits) rate limit. To bound the total time, use a
+    a running session if the event has a waiting room, and the [bot check](/docs/operations/security#bot-protection) if that is on.
+    It also counts towards the [`holder-holds`](/docs/operations/security#rate-limits) rate limit. To bound the total time, use a
     waiting room's `session_seconds`, or stop signing tokens for the buyer. To bound the seats, set `per_holder`.
 
     ## Unavailable seats
@@ -323,7 +323,7 @@ paths:
         - A `voucher` without any places only checks the code.
         - A quote with `voucher`, `channel_key` or `best` is guarded as a reservation is. It needs the `Admission-Token` of an event with
           a waiting room, but does not begin the session. It must pass the bot check, and a wrong code or key counts towards
-          [`holder-guesses`](/docs/operations/rate-limits#rate-limits). Other quotes tell only what the event's prices do, and need neither.
+          [`holder-guesses`](/docs/operations/security#rate-limits). Other quotes tell only what the event's prices do, and need neither.
         - A quote covers one event. A gateway forwards it to a node.
       parameters:
       - {$ref: '#/components/parameters/AdmissionToken'}
@@ -393,7 +393,7 @@ paths:
         | Voucher | It must be valid now, even if the hold has it already. The old hold's use does not count against it |
         | More seats | Only seats and places that are added need a channel's key and, behind a waiting room, an `Admission-Token`. The waiting list gets free seats first, and is offered those that the change drops |
         | Payment | A hold cannot be changed while it is being paid for |
-        | Waiting list offer | Its ticket types and voucher can change, but not its seats. The entry gets the new `hold_id`, and the feed another `waitlist.offered`. So the change counts as a [join](/docs/operations/rate-limits#rate-limits). Other holds are not in the feed |
+        | Waiting list offer | Its ticket types and voucher can change, but not its seats. The entry gets the new `hold_id`, and the feed another `waitlist.offered`. So the change counts as a [join](/docs/operations/security#rate-limits). Other holds are not in the feed |
         | Long hold | Adding to a hold with more than an hour left requires permission to run sales |
         | Several events | The hold of a [package](/docs/api/seasons) changes on all its nights. Any other multi-event hold cannot be changed |
       parameters:
@@ -581,7 +581,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Hold'}}
         next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
-        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
     HoldRequest:
       type: object
       additionalProperties: false
@@ -604,12 +604,12 @@ components:
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'Whether the claim may leave isolated single seats. It can tighten the event''s rule but not relax it.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a [channel](/docs/api/events#block-seats). The claim can include other seats too.'}
         package: {type: string, minLength: 1, description: 'Holds the seats on all remaining nights of this [package](/docs/api/seasons#sell-a-package) of the event''s series. Cannot be combined with `items`, `expected` or `if_version`.'}
-        through: {$ref: '#/components/schemas/EventID', description: 'Holds the seats on every event of the series from `event_id` through this one: a [span](/docs/reference/spans) of up to 64 events. Cannot be combined with `package`, `items`, `expected` or `if_version`.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'Holds the seats on every event of the series from `event_id` through this one: a [span](/docs/reference/series#spans) of up to 64 events. Cannot be combined with `package`, `items`, `expected` or `if_version`.'}
         tier: {type: string, description: 'The holder''s tier, for mode `auto`. In a flood at an event with a waiting room, `gold` and `platinum` holders get substitutes and leases for longer than others. It never replaces an admission. For priority in the line, join with a [tier](/docs/reference/waiting-room#tiers).'}
         items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
         any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
         same_seats: {type: boolean, default: false, description: 'Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.'}
-        override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): the names of fees that are not charged.'}
     ItemRequest:
       type: object
@@ -653,7 +653,7 @@ components:
           oneOf:
           - {type: string}
           - {$ref: '#/components/schemas/Point'}
-        adjacent: {type: boolean, default: true, description: 'Require [adjacent seats](/docs/reference/chart-files#adjacent-seats). If false, a party of up to 100 may be split.'}
+        adjacent: {type: boolean, default: true, description: 'Require [adjacent seats](/docs/reference/files#adjacent-seats). If false, a party of up to 100 may be split.'}
         across_aisle: {type: boolean, default: false, description: Whether seats on either side of an aisle count as adjacent.}
         accessible: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: How many of the seats must be accessible. Accessible seats are only assigned on request.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: 'How many of the seats must be companion seats.'}
@@ -782,7 +782,7 @@ components:
         counts: {$ref: '#/components/schemas/Counts', description: 'In place of `areas`: all units that the hold is to have. An item that is left out, or is 0, is given back.'}
         voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
         reprice: {type: boolean, default: false, description: 'Takes the current prices, even if they have risen since the hold was made.'}
-        override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.'}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token. Required only for leases.'}
@@ -822,13 +822,13 @@ components:
         server_time: {type: string, format: date-time, description: 'Count down from this time to `expires_at`.'}
         amount: {$ref: '#/components/schemas/Money', description: 'The cost of booking the hold, across all its events. Absent if none of them has prices.'}
         price: {$ref: '#/components/schemas/Price'}
-        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'One for each event that a long hold [outlasts](/docs/reference/times-and-names#warnings).'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'One for each event that a long hold [outlasts](/docs/reference/events#warnings).'}
         version: {type: integer, format: int64, description: 'The event''s version after this change.'}
         mode: {type: string, const: lease, description: 'Set only for a lease, which requires the `fencing_token` at every later step.'}
         booking_id: {type: string, description: Set once the hold is booked.}
         replaced_by: {type: string, description: 'Of a released hold: the `hold_id` of the hold that a [change](#change-a-hold) has put in its place.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that is held. Its `price` is summed over the nights.'}
-        through: {$ref: '#/components/schemas/EventID', description: 'The last event of the [span](/docs/reference/spans) that is held. Its `price` is summed over the events.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'The last event of the [span](/docs/reference/series#spans) that is held. Its `price` is summed over the events.'}
         renewal: {type: boolean, description: 'The hold keeps a subscriber''s seats for a [renewal](/docs/api/seasons#start-renewals).'}
         payment: {$ref: '#/components/schemas/HoldPayment', description: 'The hold''s [latest payment](/docs/api/bookings#track-a-payment), included until 24 hours after that payment ended.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`.'}

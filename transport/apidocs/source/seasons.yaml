@@ -2,7 +2,7 @@ tags:
 - name: Seasons
   description: |
     A package, such as a season ticket, sells the same seat on several nights of a series for one price.
-    [Seasons](/docs/reference/seasons) explains how that price is split, and how fees and vouchers apply.
+    [Packages](/docs/reference/series#packages) explains how that price is split, and how fees and vouchers apply.
 
     A series has no id of its own, so `{event_id}` is any of its events, even a past one. A key or token must have all of a
     package's nights in its scope.
@@ -96,7 +96,7 @@ paths:
       description: |
         Returns a [seat map](/docs/api/events#read-the-seats) on the chart of the package's next night. A seat is `available` if it
         is free on all remaining nights, `booked` if it is taken on any of them, and `blocked` if the package does not sell it. An area
-        has the fewest free places of any night. There is no subscription, so poll with `If-None-Match`. The response can be cached
+        has the fewest free places of any night. Poll with `If-None-Match`, or [subscribe](/docs/api/live#spans-and-packages). The response can be cached
         for one second.
       parameters:
       - {$ref: '#/components/parameters/NightID'}
@@ -156,7 +156,7 @@ paths:
       summary: Start renewals
       description: |
         Holds last season's seats in this package for each subscriber, until a deadline. The work continues in the background and
-        survives server failures, so [poll the report](#read-the-renewal-report). [Renewals](/docs/reference/renewals) has the rules.
+        survives server failures, so [poll the report](#read-the-renewal-report). [Renewals](/docs/reference/series#renewals) has the rules.
 
         Another request moves the deadline of the `held` renewals, and retries those that are `not_held` or `expired`.
       parameters:
@@ -359,7 +359,7 @@ components:
       properties:
         seat_id: {type: string}
         area_id: {type: string, description: Set for one place in this area.}
-        reason: {type: string, enum: [missing, blocked, channel, taken, unpriced, whole, too_many, erased], description: 'See [Renewals](/docs/reference/renewals).'}
+        reason: {type: string, enum: [missing, blocked, channel, taken, unpriced, whole, too_many, erased], description: 'See [Renewals](/docs/reference/series#renewals).'}
         event_id: {$ref: '#/components/schemas/EventID', description: The first night to which the reason applies.}
     RenewalOffer:
       type: object

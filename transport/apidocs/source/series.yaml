@@ -3,7 +3,7 @@ tags:
   description: |
     The events with the same `series` are the nights of a run. Any of them names the series in a path. A change has the body and
     the role of the operation on one event, and applies to all nights that are to come, or to those that the query selects.
-    [Runs](/docs/reference/runs) has the rules.
+    [Series](/docs/reference/series) has the rules.
 paths:
   /v1/events/{event_id}/series:
     get:
@@ -98,7 +98,7 @@ paths:
       x-right: run
       summary: Assign rooms
       description: |
-        Sets the [units](/docs/reference/spans#room-types) of a stay that includes the current night, until its departure or its next gap.
+        Sets the [units](/docs/reference/series#room-types) of a stay that includes the current night, until its departure or its next gap.
         With `{}`, the stay keeps the units that it has, and each of its other places gets a free one. There always is one.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
@@ -125,7 +125,7 @@ paths:
       x-right: read
       summary: List the rooms of a night
       description: |
-        Returns each [unit](/docs/reference/spans#room-types) of the event with the booking that has it, and the bookings that still lack units.
+        Returns each [unit](/docs/reference/series#room-types) of the event with the booking that has it, and the bookings that still lack units.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -201,7 +201,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema: {$ref: '#/components/schemas/NewVouchers'}
@@ -240,7 +240,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema:
@@ -272,7 +272,7 @@ paths:
       description: |
         Creates an event with the settings, blocks, channels and vouchers of this one, which need not be in a series. The copy is
         unpublished until it is complete. A retry with the same `Idempotency-Key` completes it. See
-        [what is copied](/docs/reference/runs#copies).
+        [what is copied](/docs/reference/series#copies).
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -357,7 +357,7 @@ components:
       required: [event_id, units, unassigned]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        ends_at: {type: string, format: date-time, description: 'When the next night becomes the [current one](/docs/reference/spans#the-current-night). Absent if the event has no units.'}
+        ends_at: {type: string, format: date-time, description: 'When the next night becomes the [current one](/docs/reference/series#the-current-night). Absent if the event has no units.'}
         units: {type: array, items: {$ref: '#/components/schemas/Unit'}, description: In chart order.}
         unassigned: {type: array, items: {$ref: '#/components/schemas/Unassigned'}, description: In the order of their sale.}
     Unit:

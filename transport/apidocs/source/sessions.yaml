@@ -84,7 +84,7 @@ paths:
       description: |
         Sends a one-time link to an address on the [staff list](/docs/api/staff). The link is valid for 15 minutes. The address is
         looked up in the background, so the response does not tell whether it is on the list. Requests are
-        [limited](/docs/operations/rate-limits) by recipient and by IP address, and count as
+        [limited](/docs/operations/security#rate-limits) by recipient and by IP address, and count as
         [mail that visitors cause](/docs/api/mail#mail-that-visitors-cause).
       requestBody:
         required: true

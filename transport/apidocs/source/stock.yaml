@@ -173,7 +173,7 @@ components:
         reason: {type: string, description: 'At most 255 bytes, for the list of adjustments and the audit log.'}
         prices: {type: object, description: 'The prices of the items that this adjustment creates, which a stock with prices requires.', additionalProperties: {$ref: '#/components/schemas/Money'}}
         through: {$ref: '#/components/schemas/EventID', description: 'For an event of a series: the last night to change, of at most 64. Only with `counts`.'}
-        override: {type: boolean, default: false, description: 'Also removes units that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Also removes units that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
     StockLevels:
       type: object
       required: [stock_id, items]

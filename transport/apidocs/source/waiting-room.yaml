@@ -33,7 +33,7 @@ paths:
         with the `reason` `network_limit` and no `position`, and takes no part in the draw. It moves to the lobby, or to the end of the
         line, when the network is below its share or nobody else can be admitted. Once 10,000 anonymous or 10,000 confirmed guests
         of a network are deferred, the next of that kind gets 429 [`network_limit`](/docs/api/errors#network_limit). With a guarantee, a
-        guest is also deferred at their turn, [until the network may hold the promised places](/docs/reference/room-limits#guests).
+        guest is also deferred at their turn, [until the network may hold the promised places](/docs/reference/waiting-room#deferred-tickets).
 
         Each channel can have a line of its own, with its own lobby, draw and limits. It admits to the channel's seats, and to all
         seats during a [presale](/docs/api/events#presale) with `all_seats`. `channel_key` or `channel` chooses it. Without them, a buyer
@@ -269,7 +269,7 @@ paths:
       x-right: run
       summary: Report the shop's health
       description: |
-        Tells a room with [an automatic pace](/docs/reference/pace) how its shop is doing. Each of the shop's servers can report, to any
+        Tells a room with [an automatic pace](/docs/reference/waiting-room#the-automatic-pace) how its shop is doing. Each of the shop's servers can report, to any
         node or gateway, at a steady interval of 1 to 10 seconds. A report applies to all lines and events of the room. A room with a
         fixed pace ignores it.
 
@@ -315,7 +315,7 @@ paths:
       summary: Read the live figures of a sale
       description: |
         For operators, with or without a waiting room. Poll it every second or two: its cost does not depend on how many people have
-        booked or wait. It is behind the console's [on-sale room](/docs/console/events#the-on-sale-room).
+        booked or wait. It is behind the console's [on-sale room](/docs/console/daily-work#the-on-sale-room).
 
         All figures but `latency` come from the replicated state. Every node gives the same, also after a restart, and they cover only
         this event, except that a series can share `room`. For other rates, divide the difference of a count between two responses by
@@ -387,7 +387,7 @@ paths:
 
         - a JSON list. A code is generated for each invitation without a `code`.
         - `{"count":100,"seats":2}`, which generates 100 codes.
-        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/spreadsheets) with the columns `code` and `seats`. Send it with `curl -T`.
+        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/files#spreadsheets) with the columns `code` and `seats`. Send it with `curl -T`.
 
         An existing code keeps its holder and takes the new `seats` value, so it is safe to resend a list. Retrying a request for
         generated codes with the same `Idempotency-Key` returns the same codes.
@@ -399,7 +399,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/files#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema:
@@ -611,7 +611,7 @@ components:
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.'}
         return_url: {type: string, format: uri-reference, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
         request: {$ref: '#/components/schemas/QueueRequest'}
-        visitor_address: {type: string, description: 'The IP address of a visitor for whom a backend joins. The holder then counts as an anonymous guest of that [network](/docs/reference/networks), with its share, its rate limits of joins and the bot check. The event needs `guest_checkout`. A buyer''s token cannot send it.'}
+        visitor_address: {type: string, description: 'The IP address of a visitor for whom a backend joins. The holder then counts as an anonymous guest of that [network](/docs/reference/waiting-room#guests-and-networks), with its share, its rate limits of joins and the bot check. The event needs `guest_checkout`. A buyer''s token cannot send it.'}
         channel_key: {type: string, minLength: 1, description: 'Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.'}
         channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names.'}
         email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other, and with their own token need not give it.'}
@@ -694,7 +694,7 @@ components:
         epoch: {type: string, description: 'The epoch of the waiting room, for [looking up the drawn place](/docs/reference/waiting-room#drawn-places). Only in state `lobby`.'}
         admission_token: {type: string, description: 'The token to send in the `Admission-Token` header. Only while `admitted`.'}
         expires_at: {type: string, format: date-time, description: 'While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.'}
-        guaranteed: {type: integer, format: int64, description: 'While `admitted` to the general line of a room with a [guarantee](/docs/reference/room-limits#a-turn-that-guarantees-tickets): how many more places are kept for this buyer.'}
+        guaranteed: {type: integer, format: int64, description: 'While `admitted` to the general line of a room with a [guarantee](/docs/reference/waiting-room#guaranteed-turns): how many more places are kept for this buyer.'}
         session_started: {type: boolean, description: 'The session was started by the first hold or by [`start`](/docs/api/waiting-room#verify-an-admission).'}
         server_time: {type: string, format: date-time}
         redirect_url: {type: string, format: uri-reference, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_token` and `usher_ticket` added to the query.'}
@@ -748,7 +748,7 @@ components:
         pace_mode: {type: string, enum: [fixed, auto]}
         session_seconds: {type: integer, format: int64}
         first_use_seconds: {type: integer, format: int64}
-        limited_by: {type: string, enum: [max_active, new_per_minute, guarantee, ramp_up, usher, payments, shop], description: '[What holds the line back](/docs/reference/pace#what-limits-a-line). Absent if nothing does, or the room does not admit.'}
+        limited_by: {type: string, enum: [max_active, new_per_minute, guarantee, ramp_up, usher, payments, shop], description: '[What holds the line back](/docs/reference/waiting-room#what-limits-a-line). Absent if nothing does, or the room does not admit.'}
         health_reports: {type: string, enum: [arriving, stopped], description: 'Present once the shop has reported its health to a room with an automatic pace. It is `stopped` after 30 seconds without a report, and the pace then does not rise.'}
         joined: {type: integer, format: int64, description: Queue tickets issued so far.}
         in_lobby: {type: integer, format: int64}
@@ -831,7 +831,7 @@ components:
         tickets_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
         bookings_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
         demand: {$ref: '#/components/schemas/SaleDemand'}
-        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless [that pace can be expected to hold](/docs/console/events#the-on-sale-room).'}
+        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless [that pace can be expected to hold](/docs/console/daily-work#the-on-sale-room).'}
         history: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/SalePoint'}, description: 'From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change.'}
         step_seconds: {type: integer, format: int64, description: 'The time between two points. The last one may be nearer.'}
     SaleDemand:

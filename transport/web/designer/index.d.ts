@@ -1,4 +1,4 @@
-// The types of @usherhq/usher/designer. docs/console/embedding.md describes it.
+// The types of @usherhq/usher/designer. docs/console/designer.md#embed-the-designer describes it.
 export * from './element.js';
 
 /**

@@ -7,7 +7,7 @@
  *     const hold = await usher.reserve({ event_id, seat_ids: ['west-1-1-1'], holder_id });
  *     const booking = await usher.book({ hold_id: hold.hold_id, payment: { method: 'sandbox' } });
  *
- * docs/reference/javascript-client.md describes all of it.
+ * docs/reference/javascript-api.md describes all of it.
  */
 import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, LINK, OBJECT, OPTIONS, ORDER, PACKAGE, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, VENUE_ID, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';

@@ -1,7 +1,7 @@
 import { boxAround } from './box.js';
 
 /**
- * A shape, text, icon or picture of a chart, in the units of the map. docs/reference/chart-files.md describes the fields.
+ * A shape, text, icon or picture of a chart, in the units of the map. docs/reference/files.md#drawings describes the fields.
  *
  * @typedef {object} Drawing
  * @property {string} kind

@@ -4,7 +4,7 @@ import type { Api } from '../api/types';
 type Cell = string | number | boolean | undefined;
 type Line = Partial<Record<(typeof COLUMNS)[number], Cell>>;
 
-/** The headers of docs/reference/chart-files.md. The floor precedes the section, because the importer joins them in that order. */
+/** The headers of docs/reference/files.md#charts. The floor precedes the section, because the importer joins them in that order. */
 const COLUMNS = ['seat_id', 'floor', 'section', 'row', 'number', 'category', 'capacity', 'x', 'y', 'accessible', 'companion', 'restricted_view', 'whole', 'view', 'section_display_name', 'category_display_name'] as const;
 const REQUIRED = new Set(['section', 'row', 'number']);
 

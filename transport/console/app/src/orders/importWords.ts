@@ -1,6 +1,6 @@
 import { t } from '../text/t';
 
-/** The fields of docs/reference/booking-files.md, the most used first. */
+/** The fields of docs/reference/files.md#bookings, the most used first. */
 export const bookingFields = (): [string, string][] => [
   ['order_reference', t('Order number')], ['seat_id', t('Seat id')], ['section', t('Section')], ['row', t('Row')], ['number', t('Seat number')],
   ['area_id', t('Standing area')], ['quantity', t('Quantity')], ['ticket_type', t('Ticket type')],

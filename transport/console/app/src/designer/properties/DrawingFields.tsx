@@ -19,7 +19,7 @@ type Kind = Drawing['kind'];
 
 const SHAPES: Kind[] = ['rect', 'ellipse', 'polygon'];
 
-/** The fields that all these drawings may have, by docs/reference/chart-files.md. */
+/** The fields that all these drawings may have, by docs/reference/files.md#drawings. */
 export function DrawingFields({ drawings }: { drawings: Drawing[] }) {
   const editor = useEditor();
   const { floors } = editor.design.value;
