@@ -19,11 +19,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file pauses a group, here or on the node that leads it, so that a backup can freeze all groups at one moment. To freeze a
-// group is to capture its state at one log entry. Each pause has a lease, a time after which it ends by itself.
-
-// Pause is a period in which a group's leader proposes nothing, so the state does not change. Requests wait in the leader's queue,
-// up to its usual limit. Methods may be called from any goroutine.
+// Pause is a period in which a group's leader proposes nothing, so that a backup can freeze all groups at one moment. Requests
+// wait in the leader's queue, up to its usual limit. Methods may be called from any goroutine.
 type Pause struct {
 	g    *Group
 	term uint64
@@ -47,8 +44,6 @@ func (g *Group) Pause(ctx context.Context, lease time.Duration) (*Pause, error) 
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
 
-	// Wait until the entries in flight are applied. The embedded propose.Pause closes Quiet when they are, and Ended when the pause is
-	// over.
 	select {
 	case <-p.Quiet():
 		return p, nil
@@ -66,10 +61,9 @@ func (g *Group) Pause(ctx context.Context, lease time.Duration) (*Pause, error) 
 // Resume ends the pause. It may be called more than once, and after the lease.
 func (p *Pause) Resume() { p.End() }
 
-// Freeze returns the state as it has been since the pause began. It first commits an entry that changes nothing.
-// That entry was proposed during the pause. If it commits in the term of the pause, no later leader has committed
-// anything before it, so this state has everything that the group ever acknowledged. Errors: ErrPauseEnded, ctx's,
-// and those of consensus.
+// Freeze returns the state as it has been since the pause began. It first commits a no-op entry. If that commits in the term of
+// the pause, no later leader has committed anything before it, so the state has everything that the group ever acknowledged.
+// Errors: ErrPauseEnded, ctx's, and those of consensus.
 func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 	g := p.g
 	if !p.Lasts() {
@@ -84,7 +78,7 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
 
-	// Check the pause again after the freeze: if it still lasts now, it lasted throughout.
+	// If the pause still lasts after the freeze, it lasted throughout.
 	if !p.Lasts() || g.Term() != p.term {
 		return nil, fmt.Errorf("group %d: %w", g.no, outcome.ErrPauseEnded)
 	}
@@ -93,8 +87,7 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 	return frozen, nil
 }
 
-// proposeTick proposes an entry that changes nothing, and waits until it is applied here. The proposer is paused, so proposeTick
-// encodes the entry itself and hands it straight to raft.
+// proposeTick hands a no-op entry straight to raft, because the proposer is paused, and waits until it is applied here.
 func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	g := p.g
 	head := command.Head{Stamp: g.clock.Stamp(), Count: 1} // without a proposer: nobody waits for its result
@@ -121,39 +114,31 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	return tick.Index(), err
 }
 
-// Groups that other nodes lead are backed up without moving their state over the network, because every node has a
-// replica of every group. The leader is asked to pause, and this node freezes its own replica once that has the
-// leader's last entry.
-
-// pauseCall is a request to a group's leader about a pause.
 type pauseCall struct {
 	Group int
-	Verb  string        // one of the verbs below
-	Lease time.Duration // for pause: when it ends by itself
-	Term  uint64        // for mark, held, resume: the term of the pause
+	Verb  string
+	Lease time.Duration
+	Term  uint64 // for mark, held, resume: the term of the pause
 }
 
 // The verbs of a pauseCall, in the order in which a backup sends them.
 const (
-	verbPause  = "pause"  // begin a pause
-	verbMark   = "mark"   // commit a no-op entry, and return its index
-	verbHeld   = "held"   // check that the pause still lasts
-	verbResume = "resume" // end the pause
+	verbPause  = "pause"
+	verbMark   = "mark" // commit a no-op entry, and return its index
+	verbHeld   = "held" // check that the pause still lasts
+	verbResume = "resume"
 )
 
-// pauseReply is the leader's response to a pauseCall.
 type pauseReply struct {
 	Term  uint64
 	Index uint64 // for mark: an entry after everything that was committed before the pause
 }
 
-// pauses are the pauses that other nodes have requested.
 type pauses struct {
 	mu   sync.Mutex
 	held map[int]*Pause // by group
 }
 
-// get returns the pause of a group that began in term, or ErrPauseEnded if that pause is over.
 func (s *pauses) get(group int, term uint64) (*Pause, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -173,7 +158,6 @@ func (s *pauses) put(group int, p *Pause) {
 	s.held[group] = p
 }
 
-// servePause handles another node's pauseCall on the group's leader.
 func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
@@ -188,7 +172,6 @@ func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, erro
 		return pauseReply{Term: p.term}, nil
 	}
 
-	// The other verbs refer to a pause that this node already holds.
 	p, err := n.pauses.get(c.Group, c.Term)
 	if err != nil {
 		return nil, err
@@ -225,7 +208,6 @@ func (n *Node) GroupForBackup(group int) (backup.Group, error) {
 // ForBackup returns the group for a backup; this replica must lead it.
 func (g *Group) ForBackup() backup.Group { return &localGroup{g: g} }
 
-// localGroup is the backup.Group of a group that this node leads.
 type localGroup struct {
 	g *Group
 	p *Pause
@@ -250,7 +232,8 @@ func (c *localGroup) Resume() {
 	}
 }
 
-// remoteGroup is the backup.Group of a group that another node leads.
+// remoteGroup backs up a group that another node leads, without moving its state over the network: the leader pauses, and this
+// node freezes its own replica.
 type remoteGroup struct {
 	g      *Group
 	leader string
@@ -301,7 +284,7 @@ func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
 	return frozen, nil
 }
 
-// resumeTimeout limits the call that ends a pause. The leader may be gone; then the pause ends with its lease.
+// After resumeTimeout, the pause is left to end with its lease.
 const resumeTimeout = 2 * time.Second
 
 func (c *remoteGroup) Resume() {

@@ -11,20 +11,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file polls the addresses of other nodes, to find nodes that have moved and clusters that compete with this one. Two
-// clusters compete when the join addresses of one lead to the other. The cluster that does not take precedence is suspended: its
-// nodes serve nothing, so that the two do not sell the same seats.
+// Two clusters compete when the join addresses of one lead to the other. The cluster that does not take precedence is suspended,
+// so that the two do not sell the same seats.
 
 const (
 	probeEvery = 3 * time.Second
-	// probeSoon is the interval between the first soonRounds rounds, so that nodes that start together find each other
-	// quickly.
+	// The first rounds are faster, so that nodes that start together find each other quickly.
 	probeSoon  = time.Second
 	soonRounds = 10
-	checkSoon  = 50 * time.Millisecond // how often a starting node checks whether its groups are ready
+	checkSoon  = 50 * time.Millisecond
 )
 
-// probe asks all known addresses in rounds. It keeps the address book up to date and detects other clusters.
+// probe polls all known addresses, to find nodes that have moved and clusters that compete.
 func (n *Node) probe() {
 	ctx := n.life
 	stored := n.port.LastAddrs()
@@ -38,15 +36,13 @@ func (n *Node) probe() {
 			interval = probeSoon
 		}
 
-		// Once the node has decided whether another cluster takes precedence, or a restore has replaced its cluster, only a
-		// new address is urgent.
+		// Once precedence is decided, or the cluster was replaced, only a new address is urgent.
 		if n.otherClusters.allAsked.Load() || n.Replaced() != nil {
 			n.sleepUnlessHinted(ctx, interval)
 			continue
 		}
 
-		// Until the first decision, wait only until the groups are ready, and not for the whole interval: clients may
-		// be waiting for this node.
+		// Until the first decision clients may be waiting, so wait only until the groups are ready.
 		end := time.Now().Add(interval)
 		for n.groupsReady() != nil && time.Now().Before(end) {
 			if !n.sleepUnlessHinted(ctx, checkSoon) {
@@ -54,13 +50,12 @@ func (n *Node) probe() {
 			}
 		}
 
-		// Judge the same responses again, because the check above did nothing if the groups were not ready.
+		// The check above did nothing if the groups were not ready.
 		const wasReadyBeforeAsking = false
 		n.checkOtherClusters(seen, wasReadyBeforeAsking)
 	}
 }
 
-// sleepUnlessHinted waits for d. It returns false at once if ctx ends, or if there is a new address to ask.
 func (n *Node) sleepUnlessHinted(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
@@ -72,8 +67,7 @@ func (n *Node) sleepUnlessHinted(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this cluster's
-// nodes and of all addresses in ClusterConfig.Join.
+// probeOnce returns the responses of this cluster's nodes and of all addresses in ClusterConfig.Join.
 func (n *Node) probeOnce(ctx context.Context) []bootstrap.Answer {
 	answers := n.port.AskEach(ctx, n.knownAddresses())
 	n.learnAddresses(answers)
@@ -84,8 +78,6 @@ func (n *Node) probeOnce(ctx context.Context) []bootstrap.Answer {
 	})
 }
 
-// standing returns the facts from which nodes decide which of two clusters takes precedence: whether this node is suspended, the
-// cluster's history of restores (its lineage), whether it has data, its age, and whether it serves.
 func (n *Node) standing() bootstrap.Standing {
 	suspension := n.otherClusters.suspension.Load()
 	s := bootstrap.Standing{Suspended: suspension != nil, Lineage: n.Lineage()}
@@ -110,17 +102,14 @@ func (n *Node) standing() bootstrap.Standing {
 	return s
 }
 
-// checkOtherClusters suspends this node if a cluster among the responses in seen takes precedence over its own, and may resume it
-// otherwise. It does nothing until the node's groups are ready.
-//
-// wasReady says that the groups were ready before the addresses were asked. Only then may the node be suspended: a majority was
-// present, so a node that did not respond is really away.
+// checkOtherClusters suspends or resumes this node according to the responses in seen. wasReady says that the groups were ready
+// before the addresses were asked. Only then may the node be suspended: a majority was present, so a node that did not respond is
+// really away.
 func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	if n.groupsReady() != nil {
 		return
 	}
 
-	// Group the responses by cluster. This node's own cluster comes first.
 	mine := n.port.Hello()
 	mine.Standing = n.standing()
 	all := bootstrap.Rivals(append([]bootstrap.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
@@ -128,7 +117,6 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	others := all[1:]
 	winner := strongestRival(own, others)
 
-	// Suspend this node if another cluster takes precedence. Otherwise it may resume.
 	switch {
 	// The responses may be incomplete, so leave the decision to the next round.
 	case winner != nil && !wasReady:
@@ -140,7 +128,6 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 		n.resume()
 	}
 
-	// Warn of the other clusters, whichever takes precedence.
 	var foreignNodes []string
 	for _, other := range others {
 		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", other.Nodes[0], other.Cluster))
@@ -149,8 +136,7 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	n.otherClusters.allAsked.Store(true)
 }
 
-// strongestRival returns the cluster among others that takes precedence over own and over all the rest, or nil if there is none. A
-// cluster that is suspended does not count.
+// strongestRival returns the unsuspended cluster that takes precedence over own and all the rest, or nil.
 func strongestRival(own *bootstrap.Rival, others []*bootstrap.Rival) (winner *bootstrap.Rival) {
 	for _, other := range others {
 		if other.Suspended || !other.Precedes(own) {
@@ -163,8 +149,6 @@ func strongestRival(own *bootstrap.Rival, others []*bootstrap.Rival) (winner *bo
 	return winner
 }
 
-// warnOfOthers sets the warning about nodes of other clusters in ClusterConfig.Join, and logs it when it changes. An empty text
-// clears it.
 func (n *Node) warnOfOthers(text string) {
 	if text == "" {
 		n.otherClusters.warning.Store(nil)

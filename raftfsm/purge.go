@@ -20,14 +20,12 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This file purges erased personal data from a node's files: older log entries, snapshots and archived events still have it. Each node
-// purges its own files, and reports that to the directory. Two things call for a purge. The first is the erasure of a person or an
-// event. It concerns all groups, because even a rejected claim leaves its data in a log. The second is the removal of details from one
-// booking, which concerns only that booking's group.
+// Erased personal data survives in older log entries, snapshots and archived events. To purge it, each node takes a snapshot,
+// deletes its older entries and snapshots, and reports to the directory.
 //
-// A purge takes a snapshot, which lacks the erased data, and then deletes the older entries and snapshots. Finished erasures have
-// rising sequence numbers, and each group counts its removals, so two numbers say how far a group is purged. The directory is
-// group 0, which holds the cluster's metadata.
+// The erasure of a person or an event concerns all groups, because even a rejected claim leaves its data in a log. The removal of
+// details from a booking concerns only that booking's group. Finished erasures have rising sequence numbers, and each group
+// counts its removals, so two numbers say how far a group is purged.
 
 const (
 	// EraseWithin is the default of Config.EraseWithin.
@@ -35,9 +33,8 @@ const (
 
 	purgePoll    = 250 * time.Millisecond
 	purgeBackoff = 2 * time.Second
-	// purgeTrailing is how many entries stay in the log behind a purge's snapshot, at least. A follower accepts new entries only if it
-	// can check the entry just before them. If the purge had deleted that entry, the follower would reject them. The leader would then
-	// try ever older entries, and finally send a whole snapshot.
+	// purgeTrailing is the least number of entries that stay behind a purge's snapshot. A follower that lacks the entry just
+	// before new ones rejects them, and the leader would end up sending a whole snapshot.
 	purgeTrailing = 2
 	// purgeSettle is how long the log stays after the snapshot, for followers that are slightly behind.
 	purgeSettle = time.Second
@@ -47,44 +44,41 @@ const (
 	backupWaitAtStart = 5 * time.Second
 )
 
-// purger is a node's job that purges its files.
 type purger struct {
 	node          *Node
 	jobs          *jobs.Runner          // nil until start
 	startupPurged atomic.Bool           // set once nothing is left that was erased before the node started
-	failure       atomic.Pointer[error] // the result of the last round; points to nil after a success
+	failure       atomic.Pointer[error] // points to nil after a successful round
 
 	// The other fields belong to the job.
 	purged        []directory.Purged // by group; nil until the groups are ready
 	removalSeenAt int64              // when the oldest removal that is not purged was first seen, in unix ms; 0 if there is none
-	failedAt      time.Time          // when a round last failed, for the backoff
+	failedAt      time.Time
 }
 
-// start starts the job, once the node's groups are open.
 func (p *purger) start(n *Node) {
 	p.jobs = n.cfg.Jobs.NewRunner(n.life)
 	p.node = n
 	p.jobs.Poll(purgePoll, p.poll)
 }
 
-// stop waits for the job, which uses the stores. The node's life must have ended.
+// stop requires that the node's life has ended. It waits for the job, which uses the stores.
 func (p *purger) stop() {
 	if p.jobs != nil {
 		p.jobs.Close()
 	}
 }
 
-// backlog is what a node has yet to purge.
 type backlog struct {
-	reported []directory.Purged // by group: what this node has reported to the directory as purged
-	groups   []*Group           // the groups that must be purged
-	removals bool               // at least one of these groups has a removal that is not purged
-	erasures uint32             // the sequence number of the newest finished erasure
-	due      int64              // when the first of the erasures must be purged, unix ms; 0 if there is none
+	reported []directory.Purged // as last reported to the directory, by group
+	groups   []*Group
+	removals bool
+	erasures uint32 // the sequence number of the newest finished erasure
+	due      int64  // when the first of the erasures must be purged, unix ms; 0 if there is none
 }
 
-// backlog compares the state with what was purged; if purged is nil, it uses this node's last report to the directory. It leaves
-// out halted replicas, which can take no snapshot.
+// backlog compares the state with purged or, if that is nil, with this node's last report. It leaves out halted replicas, which
+// can take no snapshot.
 func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	n := p.node
 	var erasures []*directory.Erasure
@@ -99,7 +93,6 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 		purged = b.reported
 	}
 
-	// Find the groups that are behind, and the erasure up to which all of them are purged.
 	purgedUpTo := b.erasures
 	for no, g := range n.groups {
 		removals, err := g.removals()
@@ -120,8 +113,7 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	return b, nil
 }
 
-// earliestPurge returns when the first of the erasures after the sequence number purgedUpTo must be purged, in unix ms. It returns 0
-// if there is no such erasure.
+// earliestPurge returns when the first erasure after the sequence number purgedUpTo must be purged, in unix ms, or 0 if there is none.
 func earliestPurge(erasures []*directory.Erasure, purgedUpTo uint32) (due int64) {
 	for _, e := range erasures {
 		if e.Sequence <= purgedUpTo {
@@ -134,7 +126,6 @@ func earliestPurge(erasures []*directory.Erasure, purgedUpTo uint32) (due int64)
 	return due
 }
 
-// removals returns the shard group's count of removals of personal data from bookings. It returns 0 for the directory.
 func (g *Group) removals() (count uint64, err error) {
 	if g.no == directoryGroup {
 		return 0, g.fsm.HaltedErr()
@@ -158,8 +149,6 @@ func (p *purger) ready() error {
 	return fmt.Errorf("%w: erased personal data is being purged from the data directory", outcome.ErrStarting)
 }
 
-// poll is one round of the job: it purges what is due, and reports the progress to the directory. It always returns jobs.Never,
-// which means that nothing is due before the next regular round.
 func (p *purger) poll() time.Duration {
 	n := p.node
 	if n.groupsReady() != nil {
@@ -173,7 +162,6 @@ func (p *purger) poll() time.Duration {
 		p.purged = slices.Clone(b.reported)
 	}
 
-	// Purge if it is time to, unless a round has just failed.
 	if time.Since(p.failedAt) < purgeBackoff {
 		return jobs.Never
 	}
@@ -185,7 +173,6 @@ func (p *purger) poll() time.Duration {
 		p.startupPurged.Store(true)
 	}
 
-	// Tell the directory what has been purged.
 	if !slices.Equal(p.purged, b.reported) {
 		err = errors.Join(err, n.Group(directoryGroup).commit(&directory.NotePurged{NodeID: n.cfg.NodeID, Groups: slices.Clone(p.purged)}))
 	}
@@ -196,9 +183,9 @@ func (p *purger) poll() time.Duration {
 	return jobs.Never
 }
 
-// isDue reports whether to purge now. After a start, any backlog is due at once, because the node is not ready before the purge.
-// Later, an erasure or a removal waits for half of the time that it is allowed, so that one purge covers many. An erasure has its own
-// deadline, whereas the time of a removal counts from when isDue first sees it.
+// isDue reports whether to purge now. After a start any backlog is due, because readiness waits for the purge. Later, an erasure
+// or a removal waits for half of its allowed time, so that one purge covers many. A removal's time counts from when isDue first
+// sees it.
 func (p *purger) isDue(b *backlog) bool {
 	now := p.node.Group(directoryGroup).Now()
 	if !b.removals {
@@ -216,14 +203,13 @@ func (p *purger) isDue(b *backlog) bool {
 	return isStarting || erasureDue || removalDue
 }
 
-// purge purges the groups of a backlog, one at a time, so that sales compete with at most one snapshot.
+// purge handles one group at a time, so that sales compete with at most one snapshot.
 func (p *purger) purge(b *backlog) (errs error) {
-	// Take a snapshot of each group. The snapshots no longer contain the erased data.
 	var cuts []logCut
 	for _, g := range b.groups {
 		c, err := g.beginPurge()
 		if err != nil && g.leaderPanic(p.node.life) != nil {
-			continue // the group's leader has halted, so the group cannot be purged, and the node must become ready without it
+			continue // the group cannot be purged, and the node must become ready without it
 		}
 		if err != nil {
 			errs = errors.Join(errs, fmt.Errorf("group %d: %w", g.no, err))
@@ -232,7 +218,6 @@ func (p *purger) purge(b *backlog) (errs error) {
 		cuts = append(cuts, c)
 	}
 
-	// Let the readers of the logs catch up, and then delete what is older than the snapshots.
 	if len(cuts) > 0 && !p.node.cfg.InMemory && !p.awaitReaders() {
 		return outcome.ErrClosed
 	}
@@ -276,7 +261,6 @@ type logCut struct {
 	boundary uint64 // the last entry that is deleted, at the end of a log file
 }
 
-// beginPurge ends the log's present file, and takes a snapshot.
 func (g *Group) beginPurge() (c logCut, err error) {
 	c.g = g
 	if g.node.cfg.InMemory {
@@ -284,7 +268,6 @@ func (g *Group) beginPurge() (c logCut, err error) {
 		return c, err
 	}
 
-	// Commit a no-op entry, and note which removals and which entry the purge covers.
 	if err := g.commit(&group.Filler{}); err != nil { // the replica then has the commands of every finished erasure
 		return c, err
 	}
@@ -304,7 +287,6 @@ func (g *Group) beginPurge() (c logCut, err error) {
 		return c, err
 	}
 
-	// Take a snapshot that covers everything that will be deleted.
 	if err := g.Snapshot(); err != nil {
 		return c, err
 	}
@@ -314,9 +296,9 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	return c, nil
 }
 
-// endLogFile ends the log file that holds the entry index, and returns the last entry of that file.
+// endLogFile ends the log file that holds the entry index, and returns that file's last entry.
 func (g *Group) endLogFile(index uint64) (boundary uint64, err error) {
-	// While the file is still open, Boundary asks the log to end it with the next append. A no-op entry supplies that append.
+	// Boundary asks the log to end an open file with the next append, which a no-op entry supplies.
 	boundary, hasEnded := g.logFiles().Boundary(index)
 	for !hasEnded {
 		if err := g.commit(&group.Filler{}); err != nil {
@@ -325,7 +307,6 @@ func (g *Group) endLogFile(index uint64) (boundary uint64, err error) {
 		boundary, hasEnded = g.logFiles().Boundary(index)
 	}
 
-	// Commit more no-op entries, until purgeTrailing of them follow the file.
 	for entriesAfter := 0; entriesAfter < purgeTrailing; {
 		if err := g.commit(&group.Filler{}); err != nil {
 			return 0, err
@@ -337,7 +318,6 @@ func (g *Group) endLogFile(index uint64) (boundary uint64, err error) {
 	return boundary, nil
 }
 
-// finish removes everything that is older than the snapshot.
 func (c *logCut) finish() error {
 	g := c.g
 	if g.node.cfg.InMemory {
@@ -357,7 +337,6 @@ func (c *logCut) finish() error {
 func (g *Group) logFiles() store.Purger              { return g.stores.Log.(store.Purger) }
 func (g *Group) snapshotFiles() *store.SnapshotStore { return g.snapshots.(*store.SnapshotStore) }
 
-// commit proposes a command through whichever node leads, and waits until this replica has applied it, at most proposeTimeout.
 func (g *Group) commit(c command.Command) error {
 	ctx, cancel := context.WithTimeout(g.node.life, proposeTimeout)
 	defer cancel()
@@ -375,7 +354,6 @@ func (n *Node) Unpurged(d *directory.Directory, e *directory.Erasure) []string {
 	return d.Unpurged(e, n.cfg.Voters)
 }
 
-// erasureWarning returns a warning if an erasure has missed its deadline, or if this node cannot purge; otherwise "".
 func (n *Node) erasureWarning() (text string) {
 	if err := n.purger.failure.Load(); err != nil && *err != nil {
 		text = fmt.Sprintf("erased personal data cannot be purged from the data directory: %v", *err)
@@ -397,8 +375,7 @@ func (n *Node) erasureWarning() (text string) {
 	return text
 }
 
-// hasOverdueOpenErasure reports whether an open erasure has missed its deadline. An erasure is open, and has no sequence number,
-// until it has finished in all groups. open is the number of such erasures, so the search can stop once it has seen them all.
+// hasOverdueOpenErasure takes the number of open erasures, which have no sequence number until they have finished in all groups.
 func hasOverdueOpenErasure(erasures []*directory.Erasure, open int, now int64) bool {
 	for _, e := range slices.Backward(erasures) {
 		if open == 0 {
@@ -415,8 +392,7 @@ func hasOverdueOpenErasure(erasures []*directory.Erasure, open int, now int64) b
 	return false
 }
 
-// lateNodes returns the nodes whose files may still hold data of a finished erasure after its deadline. Nodes purge in order, so it
-// checks only the newest overdue erasure.
+// lateNodes checks only the newest overdue erasure, because nodes purge in order.
 func (n *Node) lateNodes(d *directory.Directory, erasures []*directory.Erasure, now int64) []string {
 	for _, e := range slices.Backward(erasures) {
 		if isFinished := e.Sequence != 0; isFinished && e.Deadline < now {

@@ -13,24 +13,17 @@ import (
 	"github.com/usherhq/usher/raftfsm/internal/future"
 )
 
-// This file changes a group's Raft configuration, one step at a time, until it matches the plan in the directory (group 0), which
-// names the nodes that should vote in each group. Every member has a replica of every group; a member without a vote is a
-// non-voter. planner.go makes the plan.
-
 const (
 	reconcileEvery = 500 * time.Millisecond
 	changeTimeout  = 5 * time.Second
-	// caughtUpWithin is how many entries a node may be behind and still become a voter. The group may have to wait
-	// for a voter to catch up.
-	caughtUpWithin = 64
-	// anyConfiguration is the prevIndex with which raft applies a change whatever the present configuration is.
+	// caughtUpWithin is how many entries a node may be behind and still become a voter, for which the group may then have to wait.
+	caughtUpWithin   = 64
 	anyConfiguration = 0
 )
 
-// reconcileGroups changes the groups that this node leads into what the directory wants, one step at a time.
 func (n *Node) reconcileGroups() {
 	ctx := n.life
-	confirmed := make([]uint64, len(n.groups)) // by group, the last term of leadership in which this node refreshed its directory
+	confirmed := make([]uint64, len(n.groups)) // by group, the last term in which this leader refreshed its directory
 	for clock.Sleep(ctx, reconcileEvery) {
 		n.confirmDirectory(ctx, confirmed)
 		want := n.wanted()
@@ -46,10 +39,8 @@ func (n *Node) reconcileGroups() {
 	}
 }
 
-// reconcileIfLeading takes and logs the group's next step towards the plan, and records whether the group is settled, which means
-// that no step is left. confirmedTerm is the last term of leadership in which this node refreshed its directory.
+// reconcileIfLeading takes the next step towards the plan, but only if this leader has refreshed its directory in the present term.
 func (g *Group) reconcileIfLeading(ctx context.Context, plan *wanted, confirmedTerm uint64) {
-	// Only a leader that has refreshed its directory in this term may change the group.
 	if !g.IsLeader() || !g.hasStarted() || confirmedTerm != g.Term() {
 		g.settled.Store(false)
 		return
@@ -68,8 +59,8 @@ func (g *Group) reconcileIfLeading(ctx context.Context, plan *wanted, confirmedT
 	}
 }
 
-// confirmDirectory brings this replica of the directory up to date, once for each term in which the node leads a group, and
-// records these terms in confirmed. A new leader with an older plan than its predecessor's would undo the predecessor's changes.
+// confirmDirectory refreshes this replica of the directory once for each term in which the node leads a group. A new leader with
+// an older plan would undo its predecessor's changes.
 func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
 	terms := slices.Clone(confirmed)
 	for _, g := range n.groups {
@@ -87,12 +78,11 @@ func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
 	}
 }
 
-// wanted is the directory's plan for all groups.
 type wanted struct {
 	members map[string]*directory.Member
 	order   []string               // ids, in the order in which the nodes joined
-	voters  [][]string             // the planned voters, by group
-	asked   map[string]askedStatus // each node's status, asked once a round, so that a silent node costs only one timeout
+	voters  [][]string             // by group
+	asked   map[string]askedStatus // asked once a round, so that a silent node costs only one timeout
 }
 
 type askedStatus struct {
@@ -100,7 +90,7 @@ type askedStatus struct {
 	err    error
 }
 
-// wanted reads the plan from this replica of the directory. It returns nil if the directory has halted or has no members.
+// wanted returns nil if the directory has halted or has no members.
 func (n *Node) wanted() *wanted {
 	w := &wanted{members: map[string]*directory.Member{}, asked: map[string]askedStatus{}}
 	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
@@ -116,14 +106,13 @@ func (n *Node) wanted() *wanted {
 	return w
 }
 
-// servers is a group's Raft configuration: the ids of voters and of non-voters.
 type servers struct {
 	voters, others []string
 }
 
 func (s servers) all() []string { return slices.Concat(s.voters, s.others) }
 
-// servers returns the latest configuration in this replica's log. Raft has it in memory, so reading it cannot fail.
+// servers returns the latest configuration, which raft has in memory, so reading it cannot fail.
 func (g *Group) servers() (s servers) {
 	for _, server := range g.raft.GetConfiguration().Configuration().Servers {
 		if server.Suffrage == raft.Voter {
@@ -137,16 +126,14 @@ func (g *Group) servers() (s servers) {
 
 func (g *Group) voterIDs() []string { return g.servers().voters }
 
-// reconcile takes the next step towards the directory's plan and describes it; "" means that nothing is left to
-// do. The order of the steps never weakens the group: add missing nodes as non-voters; promote wanted voters that
-// have caught up; remove nodes that are no longer in the directory; once all wanted voters vote, demote the
-// others. A leader that is to be removed or demoted first hands over its leadership.
+// reconcile takes the next step towards the plan and describes it, or returns "" if nothing is left to do. The order of the steps
+// never weakens the group: add members as non-voters, promote wanted voters that have caught up, remove departed nodes, and
+// demote the others only once all wanted voters vote. A leader that is to be removed or demoted first hands over its leadership.
 func (g *Group) reconcile(ctx context.Context, plan *wanted) (string, error) {
 	have := g.servers()
 	want := plan.voters[g.no]
 	all := have.all()
 
-	// Give every member a replica.
 	for _, id := range plan.order {
 		if plan.members[id].State != directory.MemberRemoved && !slices.Contains(all, id) {
 			change := g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), anyConfiguration, changeTimeout)
@@ -154,21 +141,18 @@ func (g *Group) reconcile(ctx context.Context, plan *wanted) (string, error) {
 		}
 	}
 
-	// Promote a wanted voter that has caught up.
 	next, waitReason, voterMissing := g.nextToPromote(ctx, plan, &have)
 	if next != "" {
 		change := g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), anyConfiguration, changeTimeout)
 		return "node " + next + " has caught up and gets a vote", g.awaitChange(change, "giving a vote to "+next)
 	}
 
-	// Remove a node that has left the cluster.
 	for _, id := range all {
 		if m := plan.members[id]; m == nil || m.State == directory.MemberRemoved {
 			return g.removeServer(ctx, plan, id)
 		}
 	}
 
-	// Demote an unwanted voter, but only once all wanted voters vote.
 	if voterMissing || len(want) == 0 {
 		return waitReason, nil
 	}
@@ -180,9 +164,8 @@ func (g *Group) reconcile(ctx context.Context, plan *wanted) (string, error) {
 	return "", nil
 }
 
-// nextToPromote returns the next wanted voter that has caught up but has no vote yet. voterMissing is true if any wanted voter has
-// no vote. waitReason describes one that is reachable and is still catching up. For unreachable nodes it is empty: the planner
-// replaces them.
+// nextToPromote returns a wanted voter that has caught up but has no vote yet. waitReason names one that is still catching up,
+// but never an unreachable one, which the planner replaces.
 func (g *Group) nextToPromote(ctx context.Context, plan *wanted, have *servers) (next, waitReason string, voterMissing bool) {
 	for _, id := range plan.voters[g.no] {
 		if slices.Contains(have.voters, id) {
@@ -207,7 +190,6 @@ func (g *Group) awaitChange(f raft.IndexFuture, what string) error {
 	return nil
 }
 
-// demote takes a node's vote, and describes the step. If the node is this leader, it transfers its leadership instead.
 func (g *Group) demote(ctx context.Context, plan *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, plan))
@@ -215,7 +197,6 @@ func (g *Group) demote(ctx context.Context, plan *wanted, id string) (string, er
 	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), anyConfiguration, changeTimeout), "taking the vote of "+id)
 }
 
-// removeServer removes a node's replica, and describes the step. If the node is this leader, it transfers its leadership instead.
 func (g *Group) removeServer(ctx context.Context, plan *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, plan))
@@ -223,7 +204,7 @@ func (g *Group) removeServer(ctx context.Context, plan *wanted, id string) (stri
 	return "node " + id + " is removed", g.awaitChange(g.raft.RemoveServer(raft.ServerID(id), anyConfiguration, changeTimeout), "removing "+id)
 }
 
-// nextLeader returns the first wanted voter, other than this node, that has caught up; "" if there is none.
+// nextLeader returns "" if no other wanted voter has caught up.
 func (g *Group) nextLeader(ctx context.Context, plan *wanted) string {
 	for _, id := range plan.voters[g.no] {
 		if id == g.node.cfg.NodeID {
@@ -236,8 +217,6 @@ func (g *Group) nextLeader(ctx context.Context, plan *wanted) string {
 	return ""
 }
 
-// hasCaughtUp reports whether a node follows this leader and has nearly all committed entries, and whether it is
-// reachable.
 func (g *Group) hasCaughtUp(ctx context.Context, plan *wanted, id string) (follows, reachable bool) {
 	asked, ok := plan.asked[id]
 	if !ok {
@@ -250,7 +229,6 @@ func (g *Group) hasCaughtUp(ctx context.Context, plan *wanted, id string) (follo
 	return asked.status.Groups[g.no].follows(g.node.cfg.NodeID, g.raft.CommitIndex()), true
 }
 
-// follows reports whether the replica can vote, knows this leader, and has nearly all entries up to commit.
 func (s *Status) follows(leader string, commit uint64) bool {
 	votes := s.Problem == "" || s.Panic != nil // a panic leaves the log intact
 	return s.Leader == leader && votes && s.Applied+caughtUpWithin >= commit

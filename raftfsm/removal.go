@@ -9,9 +9,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
-// This file stops a node that the cluster has removed.
-
-// stopRemoved marks the data directory, so that it never opens again, and stops the node.
+// stopRemoved marks the data directory so that it never opens again.
 func (n *Node) stopRemoved() {
 	n.removed.Do(func() {
 		if !n.cfg.InMemory {

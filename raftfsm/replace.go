@@ -19,7 +19,7 @@ const (
 	// lostAfter is how long a member has to be silent to count as lost. If it still responds, two machines may have been
 	// given the same id.
 	lostAfter = 3 * time.Second
-	lostEvery = 500 * time.Millisecond // how often the members are asked
+	lostEvery = 500 * time.Millisecond
 	// lostTimeout is how long a member may seem alive before the replacement is refused. Followers may still report a
 	// leader that was killed a moment ago.
 	lostTimeout = 10 * time.Second
@@ -43,7 +43,6 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 		return "", fmt.Errorf("usher: the new id %s is longer than %d characters", newID, directory.MaxNodeName)
 	}
 
-	// Make sure that the old members are really gone, and remove them.
 	lost = slices.DeleteFunc(lost, func(id string) bool { return id == newID })
 	if id, err := n.waitUntilSilent(ctx, lost); err != nil {
 		return "", err
@@ -82,7 +81,6 @@ func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error
 	return "", nil
 }
 
-// isAlive reports whether a member responds to this node, or other nodes report that it leads a group.
 func (n *Node) isAlive(ctx context.Context, id string, members []*directory.Member) bool {
 	if _, err := n.statusOf(ctx, id); err == nil {
 		return true

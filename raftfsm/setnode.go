@@ -10,12 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file drains, reactivates and removes nodes at an operator's request. To drain a node is to move its votes and leaderships
-// to other nodes. The request is only recorded in the directory (group 0); the planner then makes the moves.
-
 // SetNode changes the state of a node in the cluster. It may be called on any node. Removing a node is final. Without force,
-// SetNode first drains the node and waits until it votes in no group, and refuses if too few nodes would be left to vote. With
-// urgent, votes move even in groups that have an event on sale.
+// SetNode first drains the node, which moves its votes and leaderships to others, waits until it votes in no group, and refuses
+// if too few nodes would be left to vote. With urgent, votes move even in groups that have an event on sale.
 func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberState, urgent, force bool) error {
 	if n.cfg.Cluster == nil {
 		return errors.New("usher: this node is not in a cluster whose nodes can be changed")
@@ -40,12 +37,12 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 	return nil
 }
 
-// checkVotersWithout returns an error if, without the node id, no node that may vote would be left. With needsReplacement it also
-// returns an error if that node votes and too few nodes would be left to replace it.
+// checkVotersWithout fails if no eligible voter would be left without the node id or, with needsReplacement, if that node votes
+// and too few would be left to replace it.
 func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
-	eligible := 0  // how many other nodes may vote
-	wanted := 0    // how many voters each group should have
-	votes := false // whether the node id votes in any group
+	eligible := 0
+	wanted := 0
+	votes := false
 	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		wanted = d.VotersWanted()
 		for _, v := range d.Membership().Voters {
@@ -70,7 +67,6 @@ func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
 	return nil
 }
 
-// waitDrained waits until a node votes in no group. If ctx ends first, the error says which groups still need it.
 func (n *Node) waitDrained(ctx context.Context, id string) error {
 	for {
 		v, err := n.ClusterStatus(ctx)
@@ -78,7 +74,7 @@ func (n *Node) waitDrained(ctx context.Context, id string) error {
 			return err
 		}
 
-		// Find the groups that still need the node. A group without a leader reports no voters, so it counts too.
+		// A group without a leader reports no voters, so it counts too.
 		var votesIn, selling []int
 		for _, g := range v.Groups {
 			if slices.Contains(g.Voters, id) || slices.Contains(g.Wanted, id) || g.Leader == "" {

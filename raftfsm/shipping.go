@@ -14,32 +14,28 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file has what a continuous backup (package continuous) needs of a node: read access to logs and snapshots, and the vector
-// clock. The causes of an entry are the entries of all groups that its proposer knew to be committed. Each entry records them as a
-// vector clock, so that the backup can merge the logs of all groups in a consistent order.
-
-// Causes returns the vector clock of the node's process: the last entry of each group that it knows to be committed.
+// Causes returns the vector clock of the node's process: the last entry of each group that it knows to be committed. Each entry
+// records it, so that a backup can merge the logs of all groups in a consistent order.
 func (n *Node) Causes() *command.VectorClock { return n.cfg.Causes }
 
-// position returns the last entry that the replica has applied.
 func (g *Group) position() command.Position {
 	index := g.Applied()
 	return command.Position{Index: index, Term: g.Term()} // the term is read last, so that it is not older than the entry's
 }
 
-// followCauses makes the process's vector clock include what this replica applies. It is called once raft has started.
+// followCauses must be called after raft has started.
 func (g *Group) followCauses() {
 	g.node.cfg.Causes.Follow(g.no, g.position)
-	// When Raft installs a snapshot, it clears only a monotonic log store (one that allows no gaps). Any other store may still have
-	// uncommitted entries below a snapshot that was installed before this start.
+	// When Raft installs a snapshot, it clears only a monotonic log store. Any other may still have uncommitted entries below a
+	// snapshot that was installed before this start.
 	if !g.aheadLog.IsMonotonic() && !g.node.cfg.isAlone() {
 		g.installedUpTo.CompareAndSwap(0, g.snapshotIndex())
 	}
 }
 
-// noteInstall is called before a leader's snapshot is installed. The snapshot's state becomes visible before Applied rises, so the
-// vector clock must learn of the snapshot now. noteInstall also records where the snapshot ends, so that ReadEntry hides the
-// entries below it: Raft may keep the replica's old entries there, even entries that the leader had overwritten.
+// noteInstall is called before a leader's snapshot is installed. The snapshot's state becomes visible before Applied rises, so
+// the vector clock must learn of it now. ReadEntry must hide the entries below the snapshot, where Raft may keep even entries
+// that the leader had overwritten.
 func (g *Group) noteInstall(req *raft.InstallSnapshotRequest) {
 	g.node.cfg.Causes.Learn(g.no, command.Position{Index: req.LastLogIndex, Term: req.Term})
 	g.installedUpTo.Store(max(g.installedUpTo.Load(), req.LastLogIndex))
@@ -85,7 +81,6 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 	return meta.Index, in, nil
 }
 
-// backupIDPoll is how often BackupID checks the directory while it waits.
 const backupIDPoll = 5 * time.Millisecond
 
 // BackupID returns the random ID under which the cluster owns its backup location. It creates one if the directory has none.
@@ -100,7 +95,6 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 		return id, err
 	}
 
-	// There is no ID yet. Propose one, and wait until this replica of the directory has an ID.
 	rand.Read(id[:])
 	if err := n.ProposeDirectory(ctx, &directory.SetBackupID{ID: id}); err != nil {
 		return directory.ID128{}, err
@@ -118,7 +112,6 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 // BeforePurge sets the function that waits until the backup has all committed entries. A purge calls it before it cuts the logs.
 func (n *Node) BeforePurge(flush func(context.Context) error) { n.flushBackup.Store(&flush) }
 
-// backupCall is the body of callBackup.
 type backupCall struct{ Probe bool }
 
 // AnswerBackupProgress sets the handler for AskBackupProgress calls of other nodes. Call it once.

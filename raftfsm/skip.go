@@ -18,10 +18,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file lets an operator skip the command at which a group's state machine has panicked. A panic halts the state machine of
-// each replica, while Raft keeps running. A skip is a log entry that names the command. It is allowed only if no replica has ever
-// applied that command, because replicas would otherwise differ.
-
 // SkipRequest names the command at which a group has halted.
 type SkipRequest struct {
 	Group    int    `json:"group"`
@@ -36,8 +32,9 @@ type Skipped struct {
 }
 
 // Skip makes all replicas of a group, and all later replays of its log, leave out the command at which it has halted. It may be
-// called on any node. The error wraps outcome.ErrSkipRefused unless every replica has halted at that command and is sure never
-// to have applied it. Other errors are those of consensus, and have an outcome.
+// called on any node. Replicas would differ if one had ever applied the command, so the error wraps outcome.ErrSkipRefused unless
+// every replica has halted at that command and is sure that it never did. Other errors are those of consensus, and have an
+// outcome.
 func (n *Node) Skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	g, err := n.groupByNumber(r.Group)
 	if err != nil {
@@ -52,7 +49,6 @@ func (n *Node) Skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	}
 	out := new(Skipped)
 
-	// Forward the request to the leader. If the call fails, work out whether the skip may have been applied.
 	err = n.ask(ctx, leader, callSkip, r, out)
 	switch _, hasOutcome := errors.AsType[*outcome.Error](err); {
 	case err == nil:
@@ -98,7 +94,6 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 
-	// Log the skip. The entry's response says whether the state machine has resumed or has panicked again.
 	skip := command.Skip{Index: r.Index, Position: r.Position, Term: term}
 	entry := g.raft.Apply(skip.Entry(g.clock.Stamp()), proposeTimeout)
 	if err := g.await(ctx, entry); err != nil {
@@ -111,13 +106,12 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 		// The replica is still at the old panic, so the skip was void: it has lost its leadership since the barrier, and regained it.
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	case err != nil && !panicked:
-		// The skip is in the log, but this replica has failed for another reason than a panic.
+		// The skip is in the log, but this replica has failed for another reason.
 		return nil, &outcome.Error{Outcome: outcome.Applied, Err: err}
 	}
 	return &Skipped{Panic: *halt, Next: next}, nil
 }
 
-// await waits for a future of raft, and translates its error. It gives up when ctx ends or the group closes.
 func (g *Group) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- future.Until(f, g.abandon).Error() }()
@@ -136,7 +130,6 @@ func (g *Group) await(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// checkSkip asks all replicas whether the command may be skipped, and returns an error that lists all their objections.
 func (g *Group) checkSkip(ctx context.Context, r SkipRequest) error {
 	replicas := g.askReplicas(ctx, g.servers())
 	var objections []string
@@ -167,7 +160,7 @@ func (r SkipRequest) objection(s *Status) string {
 			return "has halted " + s.Panic.Location()
 		}
 		return s.Panic.Objection
-	case s.FSM >= r.Index: // FSM is the last entry that its state machine has applied
+	case s.FSM >= r.Index:
 		return "has applied the entry"
 	case s.Problem != "":
 		return "has halted for another reason"
@@ -175,7 +168,7 @@ func (r SkipRequest) objection(s *Status) string {
 	return "has not reached the entry yet"
 }
 
-// askReplicas returns the status of all replicas of the group, by node id; nil for those that do not respond.
+// askReplicas returns nil for the replicas that do not respond.
 func (g *Group) askReplicas(ctx context.Context, have servers) map[string]*Status {
 	var mu sync.Mutex
 	var wg sync.WaitGroup

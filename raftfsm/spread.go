@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file rebalances the leadership of the Raft groups at an operator's request. balance.go does so automatically. A view is a
-// fresh picture of the cluster: its members, and the status that each reports. A group is selling while one of its events is on
-// sale.
-
 // LeadSpread is the result of SpreadLeads.
 type LeadSpread struct {
 	Moved    []LeadMove
@@ -41,9 +37,9 @@ type LeftOut struct {
 }
 
 const (
-	// spreadInterval is the interval between two moves, so that writes delayed by one are done before the next.
+	// spreadInterval lets the writes delayed by one move finish before the next.
 	spreadInterval = 250 * time.Millisecond
-	// spreadTries is how many times a leadership transfer is tried, because an election may interfere.
+	// A transfer is retried because an election may interfere.
 	spreadTries = 3
 	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that cannot lead yet.
 	spreadTimeout = 5 * time.Second
@@ -53,17 +49,15 @@ const (
 // writes then wait for a moment. It may be called on any node.
 func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
-	failures := map[int]int{} // failed transfers, by group
+	failures := map[int]int{}
 	lastMovedAt := time.Now()
 	for {
-		// Choose the next move from a fresh view of the cluster.
 		v, err := n.viewCluster(ctx)
 		if err != nil {
 			return out, err
 		}
 		move, ok := n.nextLeadMove(v, failures)
 
-		// With no move left, finish, unless a node is likely to be able to lead in a moment.
 		if !ok {
 			if soon := out.conclude(v); !soon || time.Since(lastMovedAt) > spreadTimeout {
 				return out, nil
@@ -83,13 +77,11 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	}
 }
 
-// nextLeadMove returns the next transfer to make, or false if none is left. It leaves out the groups whose transfer has failed
-// spreadTries times.
 func (n *Node) nextLeadMove(v *view, failures map[int]int) (LeadMove, bool) {
 	leads := n.leads(v)
 	for g, count := range failures {
 		if count == spreadTries {
-			leads[g].Able = nil // without candidates, NextLead leaves the group alone
+			leads[g].Able = nil
 		}
 	}
 	const duringSales = true
@@ -100,7 +92,6 @@ func (n *Node) nextLeadMove(v *view, failures map[int]int) (LeadMove, bool) {
 	return LeadMove{Group: g, From: leads[g].Leader, To: to}, true
 }
 
-// record notes the result of a transfer. It counts a failed transfer in failures, and reports it only if that was the last try.
 func (s *LeadSpread) record(move LeadMove, err error, failures map[int]int) {
 	if err == nil {
 		s.Moved = append(s.Moved, move)
@@ -113,14 +104,12 @@ func (s *LeadSpread) record(move LeadMove, err error, failures map[int]int) {
 	}
 }
 
-// conclude fills in Leads and LeftOut. soon is true if a node was left out for a reason that is likely to disappear within
-// moments.
+// conclude fills in Leads and LeftOut. soon is true if a node was left out for a transient reason.
 func (s *LeadSpread) conclude(v *view) (soon bool) {
 	s.Leads = map[string]int{}
 	s.LeftOut = []LeftOut{}
 	why := map[string]string{}
 
-	// Count the groups that each voter leads, and note the first reason why a voter cannot lead.
 	for g := range v.groups {
 		leader, leaderStatus := reportedLeader(v.statuses, g)
 		if leaderStatus == nil {
@@ -136,7 +125,6 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 		s.Leads[leader]++
 	}
 
-	// List the voters that have such a reason, or that lead nothing and are short of disk space.
 	for id := range s.Leads {
 		if diskProblem := v.diskWarning(id); why[id] == "" && s.Leads[id] == 0 {
 			why[id] = diskProblem

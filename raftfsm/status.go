@@ -19,24 +19,19 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file has the reports that a node gives about itself and about its replica of each Raft group. Operators read them, and so
-// do other nodes, which plan the voters and leaders of the groups from them.
-
 // NodeStatus is a node's report about itself.
 type NodeStatus struct {
-	NodeID  string   `json:"node_id"`
-	Version uint32   `json:"version"` // the highest cluster version that its binary reads
-	Ready   bool     `json:"ready"`
-	Problem string   `json:"problem,omitempty"`
-	Groups  []Status `json:"groups"`
-	// Warnings are problems that an operator should solve, although the node works.
+	NodeID   string            `json:"node_id"`
+	Version  uint32            `json:"version"` // the highest cluster version that its binary reads
+	Ready    bool              `json:"ready"`
+	Problem  string            `json:"problem,omitempty"`
+	Groups   []Status          `json:"groups"`
 	Warnings []string          `json:"warnings,omitempty"`
 	Disk     *disk.SpaceStatus `json:"disk,omitempty"`
-	// Certificate is the one that the node shows to other nodes; absent without TLS.
+	// Certificate is nil without TLS.
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Started is when the node was opened, in unix milliseconds by its own clock.
-	Started int64 `json:"started_ms,omitempty"`
-	// Gateways is the list from SetGateways.
+	Started  int64     `json:"started_ms,omitempty"`
 	Gateways []Gateway `json:"gateways,omitempty"`
 }
 
@@ -49,20 +44,19 @@ type Gateway struct {
 
 // Status is the status of one replica of a group.
 type Status struct {
-	Group   int    `json:"group"`
-	State   string `json:"state"` // Leader, Follower, Candidate, Shutdown
-	Leader  string `json:"leader"`
-	Term    uint64 `json:"term"`
-	Commit  uint64 `json:"commit"`
-	Applied uint64 `json:"applied"` // raft's applied index, which includes entries still being applied
-	Last    uint64 `json:"last"`    // last entry of the log
-	Ready   bool   `json:"ready"`
-	Problem string `json:"problem,omitempty"`
-	// Panic is set while the replica is halted because its state machine has panicked.
-	Panic *PanicStatus `json:"panic,omitempty"`
+	Group   int          `json:"group"`
+	State   string       `json:"state"` // Leader, Follower, Candidate, Shutdown
+	Leader  string       `json:"leader"`
+	Term    uint64       `json:"term"`
+	Commit  uint64       `json:"commit"`
+	Applied uint64       `json:"applied"` // raft's applied index, which includes entries still being applied
+	Last    uint64       `json:"last"`
+	Ready   bool         `json:"ready"`
+	Problem string       `json:"problem,omitempty"`
+	Panic   *PanicStatus `json:"panic,omitempty"`
 	// Contact is how long ago the replica heard from the leader, in milliseconds; 0 for the leader, −1 for never.
 	Contact int64 `json:"contact_ms"`
-	// Voters and Others are the ids of the group's voters and non-voters, as far as this replica knows.
+	// Voters and Others, the non-voters, are as this replica knows them.
 	Voters []string `json:"voters"`
 	Others []string `json:"others,omitempty"`
 	// FSM is the last command in the replica's state. Lag is how many committed entries are not in it.
@@ -113,10 +107,9 @@ func (n *Node) Warnings() []string {
 	return all
 }
 
-// addedStatus is what the application around the node has added to its status.
 type addedStatus struct {
 	mu       sync.Mutex
-	texts    map[string]string // from SetWarning, by subject
+	texts    map[string]string
 	gateways []Gateway
 }
 
@@ -168,10 +161,8 @@ func (g *Group) Status() Status {
 	return s
 }
 
-// statusTimeout limits one request for a node's status.
 const statusTimeout = 2 * time.Second
 
-// statusOf returns the status of a node, which may be this one.
 func (n *Node) statusOf(ctx context.Context, id string) (s NodeStatus, err error) {
 	if id == n.cfg.NodeID {
 		return n.Status(), nil
@@ -190,19 +181,17 @@ func (n *Node) serveStatus(context.Context, string, []byte) ([]byte, error) {
 // result, over the claims decided in the last 5 s; 0 if there were none.
 func (g *Group) ClaimLatency() time.Duration { return g.proposer.ClaimLatency() }
 
-// lagEvery is how often the lag is measured, which is the number of committed entries that a replica has not applied. Measuring
-// may read the log.
+// lagEvery limits how often the lag is measured, which may read the log.
 const lagEvery = time.Second
 
-// leaderChanges is what updateLag remembers between its calls: the last leader, and when it last measured the lag.
 type leaderChanges struct {
 	last          string // "" if there is no leader
-	known         bool   // there has been a leader before
+	known         bool
 	lagMeasuredAt time.Time
 }
 
-// changed reports whether a node has begun to lead since the last call. The first leader ever seen does not count.
-// The same leader after a time without one does.
+// changed reports whether a node has begun to lead since the last call. The first leader ever does not count, but the same leader
+// after a time without one does.
 func (l *leaderChanges) changed(leader string) bool {
 	if leader == l.last {
 		return false
@@ -213,7 +202,6 @@ func (l *leaderChanges) changed(leader string) bool {
 	return leader != "" && hadLeader
 }
 
-// updateLag counts changes of the leader, and measures the lag every lagEvery.
 func (g *Group) updateLag() {
 	if g.leaderChanges.changed(g.Leader()) {
 		g.metrics.changes.Inc()
@@ -224,7 +212,6 @@ func (g *Group) updateLag() {
 	}
 }
 
-// lagNow returns how many committed entries, as far as this replica knows, are not in its state.
 func (g *Group) lagNow() uint64 {
 	commit := g.raft.CommitIndex()
 	if g.notApplied(commit) == 0 {
@@ -234,15 +221,14 @@ func (g *Group) lagNow() uint64 {
 	return commit - min(commit, applied)
 }
 
-// notApplied returns the index of the last command up to index that the state machine has not applied yet, or 0 if there is none.
-// Raft's own applied index cannot tell: it counts an entry as soon as it is queued for the state machine. Entries that are not
-// commands never reach the state machine.
+// notApplied returns the index of the last command up to index that the state machine has not applied, or 0. Raft's applied index
+// cannot tell: it counts an entry as soon as it is queued. Entries that are not commands never reach the state machine.
 func (g *Group) notApplied(index uint64) uint64 {
 	if index <= g.Applied() {
 		return 0
 	}
 
-	// Search backwards for a command. An entry that cannot be read counts as a command.
+	// An entry that cannot be read counts as a command.
 	applied := max(g.Applied(), g.snapshotIndex())
 	for ; index > applied; index-- {
 		var entry raft.Log
@@ -255,7 +241,6 @@ func (g *Group) notApplied(index uint64) uint64 {
 	return 0
 }
 
-// staleAfter is how long a replica may hear of no leader before its state counts as possibly old.
 const staleAfter = 3 * time.Second
 
 // Stale reports whether this replica's state may be old: it does not lead, and has not heard from a leader for staleAfter. since
@@ -283,7 +268,7 @@ func (n *Node) CheckVotes() error {
 		return err
 	}
 	if n.cfg.Cluster == nil || n.voted.Load() {
-		return nil // the voters are fixed, or the check has succeeded before
+		return nil
 	}
 	var nodes directory.Membership
 	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { nodes = d.Membership() }); err != nil {
@@ -296,7 +281,6 @@ func (n *Node) CheckVotes() error {
 	return nil
 }
 
-// votesIn reports whether this node votes in a group, as far as its replica knows.
 func (n *Node) votesIn(group int) bool {
 	return group < len(n.groups) && slices.Contains(n.groups[group].voterIDs(), n.cfg.NodeID)
 }

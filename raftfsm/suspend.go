@@ -18,11 +18,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file prevents a split brain: a node stops serving requests if another cluster takes precedence, or has replaced its own.
-//
-// Such a node is suspended. The suspension ends when the other cluster no longer takes precedence, but is permanent if this
-// cluster was replaced: an operator has restored its backup as a successor. A cluster's lineage is what it tells others about
-// that: its own names, and the names of the clusters that it replaces. The directory is the state of group 0.
+// Suspension prevents a split brain: a node stops serving while another cluster takes precedence. It is permanent if the cluster
+// was replaced, which means that an operator has restored its backup as a successor. A cluster's lineage tells others its own
+// names, and those of the clusters that it replaces.
 
 // ErrOtherCluster means that an address in ClusterConfig.Join leads to another cluster, which takes precedence over this node's, or
 // that a restored cluster has replaced this node's.
@@ -41,7 +39,7 @@ type OtherClusterError struct {
 	ReplacedBy *directory.Lineage `json:"replaced_by,omitempty"`
 }
 
-// keepData tells an operator how to move a node to another cluster. The node cannot know whether its sales exist elsewhere.
+// keepData advises keeping the data directory, because the node cannot know whether its sales exist elsewhere.
 const keepData = "stop it, move its data directory aside, and start it with the addresses and the backup location of that cluster. " +
 	"Keep that directory: it may have the only copy of some sales"
 
@@ -64,15 +62,13 @@ func (e *OtherClusterError) Is(target error) bool {
 	return target == ErrOtherCluster || target == outcome.ErrStarting
 }
 
-// otherClusters is what a node knows of other clusters at the addresses in ClusterConfig.Join.
 type otherClusters struct {
 	mu         sync.Mutex                        // held while suspension and its file change
 	allAsked   atomic.Bool                       // all addresses have been asked once
-	suspension atomic.Pointer[OtherClusterError] // why the node is suspended; nil if it is not
-	warning    atomic.Pointer[string]            // for operators: the nodes there that belong to other clusters
+	suspension atomic.Pointer[OtherClusterError] // nil if the node is not suspended
+	warning    atomic.Pointer[string]            // names the nodes in ClusterConfig.Join that belong to other clusters
 }
 
-// err returns nil if the node may serve requests.
 func (l *otherClusters) err() error {
 	if e := l.suspension.Load(); e != nil {
 		return e
@@ -83,14 +79,12 @@ func (l *otherClusters) err() error {
 	return nil
 }
 
-// answered reports whether the node that caused the suspension is among the responses in seen, and has said which cluster it
-// belongs to, or that it belongs to none.
+// answered reports whether the node that caused the suspension has responded.
 func (l *otherClusters) answered(seen []bootstrap.Answer) bool {
 	was := l.suspension.Load()
 	return was != nil && slices.ContainsFunc(seen, func(s bootstrap.Answer) bool { return s.Addr == was.Addr })
 }
 
-// problem returns a text about other clusters for operators, or "".
 func (l *otherClusters) problem() string {
 	if e := l.suspension.Load(); e != nil {
 		return e.Error()
@@ -101,8 +95,7 @@ func (l *otherClusters) problem() string {
 	return ""
 }
 
-// suspend makes the node refuse requests for the reason e, and records that in the data directory. A permanent suspension is never
-// overwritten.
+// suspend survives a restart, and never overwrites a permanent suspension.
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
@@ -113,7 +106,6 @@ func (n *Node) suspend(e *OtherClusterError) {
 		}
 	}
 
-	// Stop serving.
 	n.otherClusters.suspension.Store(e)
 	if f := n.cfg.OnSuspend; f != nil {
 		f()
@@ -125,7 +117,6 @@ func (n *Node) suspend(e *OtherClusterError) {
 		}
 	}
 
-	// Record the suspension, so that it survives a restart.
 	n.cfg.Logger.Error(strings.TrimPrefix(e.Error(), "usher: "), "cluster", e.Cluster, "other", e.Other, "addr", e.Addr)
 	if n.cfg.InMemory {
 		return
@@ -135,7 +126,6 @@ func (n *Node) suspend(e *OtherClusterError) {
 	}
 }
 
-// resume ends the suspension and removes the file, unless the cluster was replaced.
 func (n *Node) resume() {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
@@ -150,8 +140,8 @@ func (n *Node) resume() {
 	}
 }
 
-// restoreSuspension suspends the node again if it was suspended before its restart. If the operator has taken the other cluster's
-// address out of ClusterConfig.Join, the node serves requests again, unless its cluster was replaced.
+// restoreSuspension renews a suspension from before the restart. An operator ends one that is not permanent by taking the other
+// cluster's address out of ClusterConfig.Join.
 func (n *Node) restoreSuspension() error {
 	if n.cfg.InMemory {
 		return nil
@@ -159,7 +149,7 @@ func (n *Node) restoreSuspension() error {
 	stored := &OtherClusterError{}
 	_, err := disk.ReadJSON(filepath.Join(n.cfg.Dir, inspect.SuspensionFile), stored)
 	switch {
-	case errors.Is(err, os.ErrNotExist): // the node was not suspended
+	case errors.Is(err, os.ErrNotExist):
 	case err != nil:
 		return err
 	case n.stillApplies(stored):
@@ -170,20 +160,18 @@ func (n *Node) restoreSuspension() error {
 	return nil
 }
 
-// stillApplies reports whether a suspension from before the node's restart holds under its present configuration.
 func (n *Node) stillApplies(stored *OtherClusterError) bool {
 	if stored.ReplacedBy != nil {
-		return true // the suspension is permanent
+		return true
 	}
 	cluster := n.cfg.Cluster
 	if cluster == nil || stored.Cluster != cluster.Joined.Cluster {
-		return false // the node is no longer in the cluster that was suspended
+		return false
 	}
 	return slices.Contains(cluster.Join, stored.Addr)
 }
 
-// ancestry returns the clusters that this node's cluster was restored from, and its own names, as far as this replica of the
-// directory knows them.
+// ancestry returns the clusters that this one was restored from, and its own names.
 func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // this fails only if the node is stopping
 		a = d.Ancestry()
@@ -209,22 +197,21 @@ func (n *Node) YieldTo(l directory.Lineage) {
 	}
 }
 
-// meet suspends the node permanently if another node's description of itself shows that this cluster has been replaced. That needs
-// no proof, because the other node's certificate authenticates it.
+// meet suspends the node permanently if another node shows that this cluster has been replaced. That needs no proof, because the
+// other node's certificate authenticates it.
 func (n *Node) meet(other bootstrap.Answer) {
 	n.stopBesideOlder(other)
 	theirs := &other.Standing
 	own := n.Lineage()
 
-	// The other node may belong to this cluster's successor.
 	if theirs.Lineage.Replaces(own) {
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), Other: other.Cluster, NodeID: other.Self.NodeID, Addr: other.Addr, ReplacedBy: &theirs.Lineage})
 		return
 	}
 
-	// Or it may report that its own cluster was replaced. That applies here too if its successor's lineage names this cluster, or if
-	// the other node belongs to this same cluster.
-	wasReplaced := theirs.ReplacedBy.At != 0 // At is the time of the restore
+	// The other node's own cluster may have been replaced. That applies here too if the successor's lineage names this cluster,
+	// or if both nodes are in the same cluster.
+	wasReplaced := theirs.ReplacedBy.At != 0
 	isReplacedPeer := wasReplaced && other.Cluster == n.clusterID()
 	if theirs.ReplacedBy.Replaces(own) || isReplacedPeer {
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &theirs.ReplacedBy})
