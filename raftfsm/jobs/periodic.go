@@ -6,11 +6,6 @@ import (
 	"time"
 )
 
-// This file runs periodic jobs. In production a ticker drives each job. A test, which may have moved the clock, calls
-// Scheduler.CatchUp instead of waiting: that runs all periodic jobs at once, until none has work left. A job belongs to a Runner,
-// which cancels it, and all Runners share one Scheduler, which keeps the time and lists the jobs.
-
-// periodic is a job that runs at an interval of real time, and when a test calls CatchUp.
 type periodic struct {
 	owner *Runner
 	job   func() (next time.Duration)
@@ -35,12 +30,11 @@ func (r *Runner) Every(interval time.Duration, job func()) {
 	}})
 }
 
-// startPeriodic registers p with the Scheduler, and starts the goroutine that runs it at every interval.
 func (r *Runner) startPeriodic(interval time.Duration, p *periodic) {
 	p.last = r.Now()
 	p.owner = r
-	r.count(1, 0) // one more goroutine for Close to wait for, but no active task
-	r.mu.Lock()   // the lock and the list are those of the embedded Scheduler
+	r.count(1, 0)
+	r.mu.Lock()
 	r.periodic = append(r.periodic, p)
 	r.mu.Unlock()
 	go func() {
@@ -59,10 +53,8 @@ func (r *Runner) startPeriodic(interval time.Duration, p *periodic) {
 	}()
 }
 
-// noGap makes run ignore how recently the job has run.
 const noGap = 0
 
-// run runs the job, unless it was cancelled or has run within gap.
 func (p *periodic) run(gap time.Duration) (next time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -74,7 +66,7 @@ func (p *periodic) run(gap time.Duration) (next time.Duration) {
 	return p.job()
 }
 
-// remove takes a cancelled job out of the Scheduler. If CatchUp is running the job, it waits for that run to end.
+// remove waits for the job's run to end, if CatchUp is running it.
 func (p *periodic) remove() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

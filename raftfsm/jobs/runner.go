@@ -5,10 +5,6 @@ import (
 	"sync"
 )
 
-// This file starts and cancels background jobs. A task is a job that is a goroutine of its own. It is active unless it is waiting
-// through the Scheduler, and a test can wait until no task is active (Scheduler.Drain). Jobs that only a leader may run get a
-// child Runner for each term of its leadership.
-
 // Runner owns a set of background jobs, which it cancels together. Its methods may be called from any goroutine.
 type Runner struct {
 	*Scheduler
@@ -16,7 +12,7 @@ type Runner struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	goroutines int // the running goroutines of this Runner and its children; guarded by the Scheduler's mu
+	goroutines int // of this Runner and its children; guarded by the Scheduler's mu
 }
 
 // NewRunner returns a Runner whose jobs are cancelled when ctx ends.
@@ -31,15 +27,13 @@ func (r *Runner) Context() context.Context { return r.ctx }
 
 // Go starts a task. It does so even after the context has ended, so that a task can hand over its clean-up.
 func (r *Runner) Go(task func()) {
-	r.count(1, 1) // one more goroutine, which is also an active task
+	r.count(1, 1)
 	go func() {
 		defer r.count(-1, -1)
 		task()
 	}()
 }
 
-// count adds to two counts: the goroutines that Close waits for, in r and all its ancestors, and the Scheduler's active tasks.
-// Negative arguments subtract.
 func (r *Runner) count(goroutines, active int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -65,7 +59,6 @@ func (r *Runner) Close() {
 // WhileLeading calls start whenever a term of l begins, and at once if l leads. start must not block: it starts jobs on
 // term, which are cancelled when leadership is lost or r is closed. The jobs of the previous term may still be ending.
 func (r *Runner) WhileLeading(l *Leadership, start func(term *Runner)) {
-	// begin starts the jobs of one term, and returns the function that cancels them.
 	begin := func() context.CancelFunc {
 		term := r.NewRunner(r.ctx)
 		term.parent = r
@@ -87,13 +80,13 @@ func (r *Runner) WhileLeading(l *Leadership, start func(term *Runner)) {
 // Leadership tracks whether one replica leads its Raft group, and in which term. The zero value does not lead.
 type Leadership struct {
 	mu     sync.Mutex
-	term   uint64                      // the Raft term in which the replica leads, or 0 if it does not
+	term   uint64
 	begin  []func() context.CancelFunc // one for each call of WhileLeading
 	cancel []context.CancelFunc        // of the jobs of this term
 }
 
-// Set reports the Raft term in which the replica leads; 0 means that it does not. A change cancels the jobs of the old
-// term, and starts those of the new one.
+// Set reports the Raft term in which the replica leads, or 0 if it does not. A change cancels the jobs of the old term, and
+// starts those of the new one.
 func (l *Leadership) Set(term uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// Waiter is how a task, a background goroutine of a Runner, waits, so that Scheduler.Drain can tell whether the task is idle. One
-// task at a time may call Wait; any goroutine may call Wake.
+// Waiter is how a task waits, so that Scheduler.Drain can tell whether the task is idle. One task at a time may call Wait. Any
+// goroutine may call Wake.
 type Waiter struct {
 	s      *Scheduler
-	signal chan struct{} // capacity 1
-	woken  atomic.Bool   // set by Wake until the task has resumed
+	signal chan struct{}
+	woken  atomic.Bool // set by Wake until the task has resumed
 	timer  *time.Timer
 
 	// What the task waits for; guarded by the Scheduler's mu.
@@ -37,7 +37,6 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 	s := w.s
 	done := ctx.Done()
 
-	// Tell the Scheduler what the task waits for, and that it is no longer active.
 	s.mu.Lock()
 	left := until - s.now()
 	w.done = done
@@ -47,7 +46,6 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 	s.addActive(-1)
 	s.mu.Unlock()
 
-	// Sleep. The timer is reused from one wait to the next.
 	var timeout <-chan time.Time
 	if until != Never {
 		if w.timer == nil {
@@ -64,7 +62,6 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 	case <-timeout:
 	}
 
-	// The task is active again.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.waiting, w)

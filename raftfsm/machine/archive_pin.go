@@ -8,13 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file loads evicted events, which are ended events that were moved from memory to an archive on disk. Parsing an evicted
-// stadium takes a third of a second. Under the FSM's lock, that would stop the sales of its whole group. So whoever is about to
-// read or change an event pins it first: the event is parsed without the lock, and stays in the archive's cache until it is
-// released. Nothing but speed depends on a pin.
-
-// Pin parses an evicted event's seats and box office records, and keeps them in memory until release is called. m.Office.Loaders
-// covers both. If the event is not evicted, Pin does nothing and takes no lock.
+// Pin parses an evicted event's seats and box office records, and keeps them in memory until release is called. If the event is
+// not evicted, Pin does nothing and takes no lock.
+//
+// Parsing a stadium takes a third of a second, which under the FSM's lock would stop the group's sales. So whoever is about to
+// read or change an event pins it first. Only speed depends on a pin.
 func (f *FSM) Pin(event uint32) (release func()) {
 	if !f.mayBeEvicted(event) {
 		return func() {}
@@ -40,8 +38,7 @@ func (f *FSM) PinRoom(room uint32) (release func()) {
 	})
 }
 
-// pin calls find under the lock, and then runs the loaders that find returns without the lock. A loader parses one block of the
-// archive, and returns the function that releases it.
+// pin calls find under the lock, and runs the loaders without it.
 func (f *FSM) pin(find func(*Seats) []frame.Loader) (release func()) {
 	var loaders []frame.Loader
 	_ = f.View(func(m Machine) { // the read or command that follows reports a halted replica
@@ -61,19 +58,18 @@ func (f *FSM) pin(find func(*Seats) []frame.Loader) (release func()) {
 	}
 }
 
-// evictedSet says which events and waiting rooms were evicted when the set was made. Its slices are indexed by their numbers in
-// the group. It never changes, so it can be read without the lock.
+// evictedSet says, by number, which events and waiting rooms were evicted when it was made. It never changes, so it can be read
+// without the lock.
 type evictedSet struct{ events, rooms []bool }
 
-// has reports whether a slice of an evictedSet contains a number. Numbers beyond its end were given out later.
 func has(set []bool, no uint32) bool { return int(no) < len(set) && set[no] }
 
-// noteEvicted rebuilds the evictedSet. It must be called whenever more events or rooms may have been evicted. The caller holds
-// the FSM's lock, at least for reading.
+// noteEvicted must be called whenever more events or rooms may have been evicted. The caller holds the FSM's lock, at least for
+// reading.
 func (f *FSM) noteEvicted() {
 	m, ok := f.machine.(*Seats)
 	if !ok {
-		return // the machine of group 0 holds no events
+		return
 	}
 	set := &evictedSet{events: make([]bool, m.State.Events()), rooms: make([]bool, m.Rooms.Len())}
 	anyEvicted := false
@@ -90,8 +86,7 @@ func (f *FSM) noteEvicted() {
 	f.evicted.Store(set)
 }
 
-// mayBeEvicted reports whether an event is in the evictedSet. An event that a command has loaded back stays in the set until its
-// next Pin. mayBeEvicted takes no lock.
+// mayBeEvicted takes no lock. An event that a command has loaded back counts as evicted until its next Pin.
 func (f *FSM) mayBeEvicted(event uint32) bool {
 	set := f.evicted.Load()
 	return set != nil && has(set.events, event)
@@ -107,11 +102,10 @@ func (f *FSM) EvictedEventOf(c command.Command) (event uint32, ok bool) {
 	return event, ok && f.mayBeEvicted(event)
 }
 
-// eventOf returns the number of the event that a command is for. It relies on a convention: such a command has the number in a
-// field named Event. So a new command needs no method.
+// eventOf relies on a convention, so that a new command needs no method: the event's number is in a field named Event.
 func eventOf(c command.Command) (event uint32, ok bool) {
 	if keyed, isKeyed := c.(shard.Keyed); isKeyed { // the frequent commands need no reflection
-		// A Keyed command may carry an idempotency key. Without a key it counts as being for no event.
+		// Without an idempotency key, the command counts as being for no event.
 		event, key := keyed.RequestKey()
 		return event, key != nil
 	}

@@ -8,21 +8,15 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file overwrites stale data in the archive's file, so that erased personal data leaves the disk. The archive holds the
-// ended events that were evicted from memory, each as a block of the file. The state refers to a block through a handle, an
-// inFile.
-
-// Wipe overwrites everything in the file except for the blocks in keep. Blocks are only ever appended, so an event that was loaded
-// back and changed leaves its old block behind. A wiped block stays readable from memory, because a snapshot in progress may need
-// it.
+// Wipe overwrites everything in the file except the blocks in keep, so that erased personal data leaves the disk. A wiped block
+// stays readable from memory, because a snapshot in progress may need it.
 //
-// The caller must not let anything be stored after it has listed keep, or Wipe would overwrite the new block too.
+// Nothing may be stored after keep was listed, or Wipe would overwrite the new block too.
 func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	a.ForgetParsed()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	// Find the ranges that are neither kept nor wiped already.
 	var kept []*inFile
 	spared := slices.Clone(a.wiped)
 	for _, stored := range keep {
@@ -36,7 +30,7 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 		return nil
 	}
 
-	// Copy them to memory, for the readers that still refer to them.
+	// Copy the unused ranges to memory, for the readers that still refer to them.
 	for i := range unused {
 		x := &unused[i]
 		x.data = make([]byte, x.end-x.at)
@@ -46,7 +40,6 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	}
 	a.current.copies.Store(&unused)
 
-	// Move the kept values to a new generation, and overwrite the rest.
 	a.current = &generation{diskArchive: a}
 	for _, s := range kept {
 		s.in.Store(a.current)
@@ -54,29 +47,26 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	return a.overwrite(unused)
 }
 
-// generation keeps wiped blocks readable for as long as a handle refers to them. Each handle points to a generation. Wipe moves
-// the handles that it keeps to a new generation, and leaves a copy of the other blocks in the old generation. The garbage
-// collector frees that copy together with the last handle that points to it. The alternative, a list of all handles, would add a
-// quarter to the memory of an ended event.
+// generation keeps wiped blocks readable while a handle (an inFile) refers to them. Wipe moves the handles that it keeps to a new
+// generation, and leaves a copy of the other blocks in the old one, to be collected with its last handle. A list of all handles
+// would add a quarter to the memory of an ended event.
 type generation struct {
 	*diskArchive
 	copies atomic.Pointer[[]extent] // the wiped ranges, sorted by offset; set before the file is overwritten
 }
 
-// extent is a range of bytes in the archive's file.
 type extent struct {
 	at, end int64
-	data    []byte // the bytes from before the wipe; set only in generation.copies
+	data    []byte // set only in generation.copies
 }
 
-// copyOf returns the bytes of the file from at to end if the generation's Wipe has overwritten them, and otherwise nil.
+// copyOf returns nil unless the generation's Wipe has overwritten the range.
 func (g *generation) copyOf(at, end int64) []byte {
 	copies := g.copies.Load()
 	if copies == nil {
 		return nil
 	}
 
-	// Only the first copy that ends at or after end can contain the range.
 	i, _ := slices.BinarySearchFunc(*copies, end, func(x extent, end int64) int { return cmp.Compare(x.end, end) })
 	if i == len(*copies) || (*copies)[i].at > at {
 		return nil
@@ -85,11 +75,11 @@ func (g *generation) copyOf(at, end int64) []byte {
 	return wiped.data[at-wiped.at : end-wiped.at]
 }
 
-// gaps returns the ranges of a file of this size that none of the extents covers, in order. It sorts the extents.
+// gaps returns the ranges of a file that no extent covers, in order. It sorts extents.
 func gaps(extents []extent, size int64) (found []extent) {
 	slices.SortFunc(extents, func(a, b extent) int { return cmp.Compare(a.at, b.at) })
-	at := int64(0)                // everything before this offset is covered, or is in found
-	endOfFile := extent{at: size} // closes the last gap
+	at := int64(0)
+	endOfFile := extent{at: size}
 	for _, x := range append(extents, endOfFile) {
 		if x.at > at {
 			found = append(found, extent{at: at, end: x.at})

@@ -6,19 +6,14 @@ import (
 	"sync"
 )
 
-// This file holds digests, the checksums by which the replicas of a group compare their states. The command shard.Checksum makes
-// every replica compute its digest at the same entry of the log, and note it for the leader to collect.
-
 // Digest is a checksum of a group's state: equal states have equal digests. In texts and JSON it is
 // written as 16 hexadecimal digits, because JavaScript has no 64-bit integers.
 type Digest uint64
 
 func (d Digest) String() string { return fmt.Sprintf("%016x", uint64(d)) }
 
-// MarshalText writes 16 hexadecimal digits.
 func (d Digest) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
 func (d *Digest) UnmarshalText(text []byte) error {
 	n, err := strconv.ParseUint(string(text), 16, 64)
 	if err != nil || len(text) != 16 {
@@ -34,12 +29,12 @@ type NotedDigest struct {
 	Digest Digest `json:"digest"`
 }
 
-// DigestsKept is how many digests a replica keeps. The leader asks each replica for the digest at one particular entry. The replica
-// may have noted newer digests by the time the request arrives, so keeping only the newest would not be enough.
+// DigestsKept is how many digests a replica keeps. The leader asks for the digest at one entry, and the replica may have noted
+// newer ones by then.
 const DigestsKept = 4
 
-// DigestNotes holds the newest digests of a replica, oldest first. A group's leader collects them to check that all replicas have
-// the same state. DigestNotes has a mutex of its own, so that readers do not wait for the state machine, which adds the digests.
+// DigestNotes holds the newest digests of a replica, oldest first, for the leader to compare. It has its own mutex, so that
+// readers do not wait for the state machine.
 type DigestNotes struct {
 	mu   sync.Mutex
 	list []NotedDigest

@@ -16,18 +16,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file reads the snapshot of the directory, the state of group 0 with the cluster's metadata. The snapshot is a head, a
-// series of log entries that rebuild the state, each preceded by its length, and then a length of 0 and a digest. If the cluster
-// was restored from a backup, the head has an era, which tells it from the original. A placement is the directory's record of an
-// event's creation. Old placements are evicted from memory to an archive on disk.
-
 // read reads a snapshot into an empty directory; errors wrap shard.ErrBadSnapshot.
 func (m *Directory) read(r io.Reader) error {
 	h := xxhash.New()
 	groups := m.Dir.Groups()
 	in := &directoryReader{r: r, h: h}
 
-	// Read the head.
 	magic := string(in.take(len(directoryMagic)))
 	if magic != directoryMagic && magic != directoryMagicEra {
 		return in.bad(errors.New("this is not a directory snapshot, or this release cannot read its version"))
@@ -39,7 +33,7 @@ func (m *Directory) read(r io.Reader) error {
 		m.Dir.SetEra(readEra(in))
 	}
 
-	// Apply the entries. Old placements are evicted along the way, to bound the memory.
+	// Old placements are evicted along the way, to bound the memory.
 	evictAt := placementsAtOnce
 	for in.err == nil {
 		if m.Dir.Len() == evictAt {
@@ -53,7 +47,6 @@ func (m *Directory) read(r io.Reader) error {
 		in.applyEntry(m, data)
 	}
 
-	// Nothing may follow, and the result must satisfy all invariants.
 	if in.err == nil {
 		in.err = errors.Join(in.end(), m.Check())
 	}
@@ -63,10 +56,9 @@ func (m *Directory) read(r io.Reader) error {
 	return nil
 }
 
-// placementsAtOnce is how many placements a restore reads before it evicts the old ones.
 const placementsAtOnce = 16384
 
-// evictNow evicts old placements in one step. Those that the archive cannot take stay in memory.
+// evictNow leaves in memory the placements that the archive cannot take.
 func (m *Directory) evictNow() {
 	if m.archive == nil {
 		return
@@ -80,7 +72,7 @@ func (m *Directory) evictNow() {
 	m.Dir.Evict(list)
 }
 
-// directoryReader reads a snapshot, and hashes what it reads. After the first error it returns zero values.
+// directoryReader hashes what it reads. After the first error it returns zero values.
 type directoryReader struct {
 	r   io.Reader
 	h   *xxhash.Digest
@@ -88,12 +80,10 @@ type directoryReader struct {
 	err error
 }
 
-// bad returns the error for a corrupt snapshot. The reader's own error, if there is one, takes precedence over err.
 func (in *directoryReader) bad(err error) error {
 	return fmt.Errorf("%w: directory, at byte %d: %w", shard.ErrBadSnapshot, in.off, cmp.Or(in.err, err))
 }
 
-// take reads and hashes n bytes. It returns nil after an error.
 func (in *directoryReader) take(n int) []byte {
 	if in.err != nil {
 		return nil
@@ -104,11 +94,10 @@ func (in *directoryReader) take(n int) []byte {
 		return nil
 	}
 	in.off += int64(n)
-	_, _ = in.h.Write(b) // a hash never returns an error
+	_, _ = in.h.Write(b)
 	return b
 }
 
-// end returns an error unless the input ends here.
 func (in *directoryReader) end() error {
 	if n, err := io.ReadFull(in.r, make([]byte, 1)); n != 0 || err != io.EOF {
 		return fmt.Errorf("there is data after the digest: %v", err)
@@ -130,7 +119,7 @@ func (in *directoryReader) u64() uint64 {
 	return 0
 }
 
-// nextEntry reads one entry. It returns false after an error, and at the end of the entries, where it verifies the digest.
+// nextEntry returns false after an error, and at the end of the entries, where it verifies the digest.
 func (in *directoryReader) nextEntry() (data []byte, ok bool) {
 	sum := in.h.Sum64() // taken before the length, because the digest does not cover the final 0
 	length := in.u32()
@@ -150,7 +139,6 @@ func (in *directoryReader) nextEntry() (data []byte, ok bool) {
 	return data, in.err == nil
 }
 
-// applyEntry applies one entry of the snapshot.
 func (in *directoryReader) applyEntry(m *Directory, data []byte) {
 	var r command.Reader
 	var b command.Buffer
@@ -164,8 +152,7 @@ func (in *directoryReader) applyEntry(m *Directory, data []byte) {
 	in.err = cmp.Or(in.err, r.Err)
 }
 
-// restoreCommand applies one command of a snapshot. Many commands need a method of their own, because applying them as usual
-// would choose a group or a time anew, and a restore must keep the recorded values.
+// restoreCommand has a method for many commands, because applying them as usual would choose a group or a time anew.
 func restoreCommand(d *directory.Directory, h command.Head, c command.Command) error {
 	now := d.Advance(h.Stamp)
 	switch c := c.(type) {
@@ -227,7 +214,7 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 	return nil
 }
 
-// restorePlacement restores the record of an event's creation. The entry's origin field holds the event's group.
+// restorePlacement takes the event's group from the entry's origin field.
 func restorePlacement(d *directory.Directory, h command.Head, c *directory.PlaceEvent) error {
 	// The directory keeps the command, so its bytes are copied.
 	c.Create.Meta = slices.Clone(c.Create.Meta)
@@ -239,7 +226,6 @@ func restorePlacement(d *directory.Directory, h command.Head, c *directory.Place
 	return nil
 }
 
-// applyAsUsual applies a command as if it came from the log. In a snapshot, a refused command is an error.
 func applyAsUsual(d *directory.Directory, now int64, c command.Command) error {
 	var out shard.Result
 	if !d.Apply(now, c, &out) {
@@ -251,7 +237,7 @@ func applyAsUsual(d *directory.Directory, now int64, c command.Command) error {
 	return nil
 }
 
-// readEra reads the era's salt and base. A base of 0 means that there is no era, and so is never written.
+// readEra rejects a base of 0, which means that there is no era, and so is never written.
 func readEra(in *directoryReader) (era directory.Era) {
 	copy(era.Salt[:], in.take(len(era.Salt)))
 	era.Base = in.u64()

@@ -11,13 +11,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file writes the snapshot of the directory, the state of group 0: the cluster's nodes, charts and keys, and the group of
-// each event. directory_restore.go reads it.
-//
-// The snapshot is the shortest log that produces that state. After the head come entries in the log's own format, each preceded
-// by its length (4 bytes), then a length of 0, and the digest of everything before that 0. The head holds the magic bytes, the
-// number of groups and, after a restore from a backup, the era: the values that tell a restored cluster from the one that was
-// backed up.
+// The directory's snapshot is the shortest log that produces its state. After the head come entries in the log's own format, each
+// preceded by its length (4 bytes), then a length of 0, and the digest of everything before that 0. The head holds the magic
+// bytes, the number of groups and, after a restore from a backup, the era: the values that tell a restored cluster from the one
+// that was backed up.
 
 const (
 	directoryMagic    = "USHERDIR\x01"
@@ -46,10 +43,8 @@ func (m *Directory) Digest() uint64 {
 // Freeze returns a copy of the state, which can be written while more commands are applied.
 func (m *Directory) Freeze() io.WriterTo { return frozenDirectory{m.Dir.Freeze()} }
 
-// frozenDirectory is a directory's state that can be written as a snapshot.
 type frozenDirectory struct{ *directory.Frozen }
 
-// WriteTo writes the snapshot.
 func (z frozenDirectory) WriteTo(w io.Writer) (int64, error) {
 	hash := xxhash.New()
 	out := &entryWriter{w: io.MultiWriter(w, hash)}
@@ -57,13 +52,13 @@ func (z frozenDirectory) WriteTo(w io.Writer) (int64, error) {
 	if out.err != nil {
 		return out.n, out.err
 	}
-	zeroLength := []byte{0, 0, 0, 0} // ends the entries
+	zeroLength := []byte{0, 0, 0, 0}
 	tail := binary.LittleEndian.AppendUint64(zeroLength, hash.Sum64())
 	n, err := w.Write(tail)
 	return out.n + int64(n), err
 }
 
-// writeDirectory writes the head and all entries of a snapshot. The order matters: a record follows what it refers to.
+// writeDirectory must write each record after what it refers to.
 func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 	writeHead(frozen, out)
 	writeCharts(frozen, out)
@@ -72,7 +67,6 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 		return
 	}
 
-	// Write the quotas, what is known of deleted events, and the nodes.
 	for i := range frozen.Quotas {
 		out.entry(frozen.Time, &frozen.Quotas[i])
 	}
@@ -88,7 +82,7 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 
 	writeCredentialsAndProfiles(frozen, out)
 
-	// Write the audit log, webhooks and origins, and erasures. The last entry only sets the directory's time.
+	// The last entry only sets the directory's time.
 	for _, c := range frozen.Audit.Commands() {
 		out.entry(frozen.Time, c)
 	}
@@ -101,7 +95,7 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 	out.entry(frozen.Time, &shard.Tick{})
 }
 
-// writeHead writes the head, and then the entries about restores and backups, which do not move the clock.
+// writeHead also writes the entries about restores and backups, which do not move the clock.
 func writeHead(frozen *directory.Frozen, out *entryWriter) {
 	const noTime = 0
 	out.raw([]byte(magicOf(&frozen.Era)))
@@ -118,7 +112,6 @@ func writeHead(frozen *directory.Frozen, out *entryWriter) {
 	}
 }
 
-// writeCharts writes the charts: first their documents, in at least one chunk each, and then their ids and the drafts.
 func writeCharts(frozen *directory.Frozen, out *entryWriter) {
 	for _, chart := range frozen.Charts {
 		for off := 0; off == 0 || off < len(chart.Data); off += shard.ChunkBytes {
@@ -136,8 +129,7 @@ func writeCharts(frozen *directory.Frozen, out *entryWriter) {
 	}
 }
 
-// writeEvents writes the events. A placement is the directory's record of an event's creation. writeEvents returns an error
-// only if a placement cannot be read back from the archive on disk.
+// writeEvents fails only if a placement cannot be read back from the archive.
 func writeEvents(frozen *directory.Frozen, out *entryWriter) error {
 	for _, listed := range frozen.Listed {
 		record, err := listed.Placement()
@@ -156,7 +148,6 @@ func writeEvents(frozen *directory.Frozen, out *entryWriter) error {
 	return nil
 }
 
-// writeCredentialsAndProfiles writes the API keys, the secret for guests, the profiles of venues, the staff and the sessions.
 func writeCredentialsAndProfiles(frozen *directory.Frozen, out *entryWriter) {
 	for _, k := range frozen.Keys {
 		out.entry(frozen.Time, (*directory.PutKey)(k))
@@ -181,15 +172,14 @@ func writeCredentialsAndProfiles(frozen *directory.Frozen, out *entryWriter) {
 	}
 }
 
-// entryWriter writes a snapshot. After the first error it writes nothing more.
+// entryWriter writes nothing more after its first error.
 type entryWriter struct {
 	w   io.Writer
-	n   int64 // bytes written
+	n   int64
 	buf []byte
 	err error
 }
 
-// raw writes bytes as they are.
 func (e *entryWriter) raw(b []byte) {
 	if e.err == nil {
 		var n int
@@ -198,11 +188,10 @@ func (e *entryWriter) raw(b []byte) {
 	}
 }
 
-// entry writes a log entry with one command, whose time is stamp, in unix ms.
+// entry writes a log entry with one command. stamp is in unix ms.
 func (e *entryWriter) entry(stamp int64, c command.Command) { e.entryWithOrigin(stamp, 0, c) }
 
-// entryWithOrigin writes a log entry with one command, preceded by its length. In a log, the origin field of an entry names its
-// proposer. A snapshot has no proposer, and uses the field for the group of an event.
+// entryWithOrigin sets the origin field, which in a log names the proposer, and in a snapshot the group of an event.
 func (e *entryWriter) entryWithOrigin(stamp int64, origin uint64, c command.Command) {
 	e.buf = command.Begin(e.buf)
 	e.buf = command.AppendCommand(e.buf, &command.Envelope{Cmd: c})
@@ -211,7 +200,6 @@ func (e *entryWriter) entryWithOrigin(stamp int64, origin uint64, c command.Comm
 	e.raw(e.buf)
 }
 
-// magicOf returns the first bytes of a snapshot. With directoryMagicEra, the era follows the number of groups.
 func magicOf(era *directory.Era) string {
 	if era.Base == 0 {
 		return directoryMagic
@@ -219,7 +207,6 @@ func magicOf(era *directory.Era) string {
 	return directoryMagicEra
 }
 
-// writeEra writes the era, if there is one. Its Base is 0 in a cluster that was never restored.
 func writeEra(era *directory.Era, e *entryWriter) {
 	if era.Base != 0 {
 		e.raw(era.Salt[:])

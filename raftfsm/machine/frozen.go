@@ -10,15 +10,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file hands the state of a group, one Raft log's share of the data, to a backup. To freeze a state is to take a cheap copy,
-// which can be written out while the state machine goes on applying entries.
-
 // FreezeAt freezes the present state. A backup pauses the group's proposals, and expects the entry at index to be the last one
 // applied. If it is not, the pause must have ended, and the error wraps outcome.ErrPauseEnded.
 func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverChange(&err) // a panic halts the replica, and becomes the error
+	defer f.recoverChange(&err)
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}
@@ -38,7 +35,7 @@ type GroupManifest struct {
 	Digest string `json:"digest"` // 16 hex digits
 }
 
-// Frozen is a group's state at one entry of its log.
+// Frozen is a group's state at one entry of its log: a cheap copy, which can be written while later entries are applied.
 type Frozen struct {
 	GroupManifest
 	State io.WriterTo
@@ -51,7 +48,6 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	return c.n, err
 }
 
-// compress writes a frozen state in the compression of snapshots.
 func compress(w io.Writer, state io.WriterTo) (err error) {
 	defer recoverFrozen(&err)
 	z, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
@@ -64,7 +60,6 @@ func compress(w io.Writer, state io.WriterTo) (err error) {
 	return z.Close()
 }
 
-// countedWriter counts in n the bytes that are written through it.
 type countedWriter struct {
 	io.Writer
 	n int64
@@ -79,12 +74,11 @@ func (w *countedWriter) Write(b []byte) (int, error) {
 // Stream returns a reader of the bytes that WriteTo writes. The caller must close it.
 func (z *Frozen) Stream() io.ReadCloser { return &frozenStream{z: z} }
 
-// frozenStream reads the compressed snapshot of a Frozen. io.Copy uses its WriteTo method, which needs no goroutine. The first
-// Read starts a goroutine that writes the snapshot into a pipe, and Close ends that goroutine.
+// frozenStream needs a goroutine only for Read. io.Copy uses its WriteTo.
 type frozenStream struct {
 	z    *Frozen        // nil after Close
 	pipe *io.PipeReader // nil until the first Read
-	done chan struct{}  // closed when the goroutine has ended
+	done chan struct{}
 }
 
 func (s *frozenStream) WriteTo(w io.Writer) (int64, error) {
@@ -105,7 +99,7 @@ func (s *frozenStream) Read(b []byte) (int, error) {
 		go func() {
 			defer close(s.done)
 			_, err := s.z.WriteTo(w)
-			_ = w.CloseWithError(err) // always nil
+			_ = w.CloseWithError(err)
 		}()
 	}
 	return s.pipe.Read(b)
@@ -113,7 +107,7 @@ func (s *frozenStream) Read(b []byte) (int, error) {
 
 func (s *frozenStream) Close() error {
 	if s.pipe != nil {
-		_ = s.pipe.Close() // always nil
+		_ = s.pipe.Close()
 		<-s.done
 	}
 	s.z = nil

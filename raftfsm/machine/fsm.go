@@ -17,18 +17,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file is where committed log entries reach the state of a group, the events that share one Raft log. Raft calls the FSM
-// with each entry. The FSM decodes the entry's commands, and hands them one by one to the Machine, which holds the state and
-// decides. The FSM also guards that state with a lock for readers. Its snapshots are in fsm_snapshot.go.
+// FSM connects raft to a Machine, and guards its state with a lock for readers. raft calls Apply, ApplyBatch, Snapshot and
+// Restore from one goroutine. Methods that only read may be called from any goroutine.
 //
 // A replica that cannot apply an entry halts: it applies nothing more and serves no reads, because its state could differ from
-// that of the others. If the cause was a panic, an operator may skip the command, and the replica then resumes.
-
-// FSM connects raft to a machine: the FSM decodes and dispatches commands, the machine
-// decides. raft calls Apply, ApplyBatch, Snapshot and Restore from one goroutine. Methods
-// that only read may be called from any goroutine.
+// that of the others.
 type FSM struct {
-	// These fields are copies of the fields of FSMConfig, and never change.
 	group              int
 	clock              *clock.Logical
 	results            *ResultTable
@@ -42,34 +36,33 @@ type FSM struct {
 	onSnapshot         func(time.Duration, int64)
 	onApplied          func(uint64, Machine)
 
-	// These fields say how far the replica has come. They can be read without mu.
-	halted  atomic.Pointer[error] // why the replica has halted; nil if it has not
-	applied atomic.Uint64         // the index of the last applied entry; it stays as it is after a halt
-	term    atomic.Uint64         // the term of that entry, which is stored after applied
-	signal  appliedSignal         // raised when applied grows
-	bytes   atomic.Int64          // the size of the entries applied since the last snapshot
-	Notes   DigestNotes           // recent digests (checksums) of the state, for the comparison of replicas
+	// These fields can be read without mu.
+	halted  atomic.Pointer[error]
+	applied atomic.Uint64 // stays as it is after a halt
+	term    atomic.Uint64 // of the last applied entry; stored after applied
+	signal  appliedSignal
+	bytes   atomic.Int64
+	Notes   DigestNotes
 
-	// These fields serve the eviction of ended events from memory to an archive on disk (archive.go).
 	archiveMu sync.Mutex                 // held during ArchiveEnded; taken before mu
 	evicted   atomic.Pointer[evictedSet] // nil if no event is evicted
-	reloaded  uint64                     // how many bookings had been loaded back from the archive at the last evictReloaded
+	reloaded  uint64                     // ReloadedBookings at the last evictReloaded
 
 	lookupMu sync.Mutex   // held by the one reader that may use the state's indexes; taken before mu
 	mu       sync.RWMutex // guards machine and its state
 	machine  Machine
 
-	// These fields are the working memory of the goroutine that applies the entries.
-	reader      command.Reader     // decodes the current entry
-	prefetch    inventory.Prefetch // collects the memory that the next claims will touch
-	wanted      [][]command.Result // the memory into which the proposer wants the results of the entry's next commands
-	unwanted    command.Result     // receives results that nobody waits for
-	dirty       []uint32           // the events whose seats changed in the last batch
-	changed     []uint32           // the events whose settings changed in the last batch
-	digestAsked bool               // the current entry has a shard.Checksum, the command that asks for a digest
-	position    uint32             // the position of the current command in its entry, from 1; 0 outside a command
-	replaced    bool               // the last batch has discarded or rebuilt the state
-	changeCount uint64             // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
+	// These fields belong to the goroutine that applies the entries.
+	reader      command.Reader
+	prefetch    inventory.Prefetch
+	wanted      [][]command.Result // where the proposer wants the results of the entry's next commands
+	unwanted    command.Result
+	dirty       []uint32
+	changed     []uint32
+	digestAsked bool
+	position    uint32 // of the current command in its entry, from 1; 0 outside a command
+	replaced    bool   // the last batch has discarded or rebuilt the state
+	changeCount uint64 // at the end of the last batch
 }
 
 var _ raft.BatchingFSM = (*FSM)(nil)
@@ -96,7 +89,7 @@ type FSMConfig struct {
 	// OnSettingsChanged is called instead.
 	OnEvicted func(events []uint32)
 	// OnCheckoutsChanged is called after a restore, and after a batch that changed a checkout, the feed of bookings, or a venue's
-	// integrations, all of which Machine.changeCount counts.
+	// integrations.
 	OnCheckoutsChanged func()
 	// OnSnapshot is called after each written snapshot, with the time it took and its size in bytes. It may be nil.
 	OnSnapshot func(time.Duration, int64)
@@ -136,7 +129,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.dirty = f.dirty[:0]
 	f.changed = f.changed[:0]
 
-	// Apply the entries. An entry that skips an earlier command rebuilds the whole state without that command.
+	// An entry that skips an earlier command rebuilds the whole state without that command.
 	for i, l := range logs {
 		if skip := skipIn(l); skip != nil && f.recovery != nil {
 			responses[i] = f.applySkip(l, skip)
@@ -145,7 +138,6 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 		}
 	}
 
-	// Announce what has changed, now that the lock is free.
 	if f.replaced {
 		f.replaced = false
 		f.announceReplaced()
@@ -166,14 +158,12 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// applyOne applies one entry under the lock. It takes the lock for each entry, not for the batch: even one entry can make readers
-// wait for thousands of claims.
+// applyOne takes the lock for each entry, not for the batch: even one entry can make readers wait for thousands of claims.
 func (f *FSM) applyOne(l *raft.Log) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverEntry(l, &err) // a panic halts the replica, and becomes the error
+	defer f.recoverEntry(l, &err)
 
-	// Apply the commands, note which events they changed, and record a digest if one of them asked for it.
 	err = f.HaltedErr()
 	if err == nil && l.Type == raft.LogCommand {
 		f.digestAsked = false
@@ -193,11 +183,10 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 		}
 	}
 	if err != nil {
-		f.signal.raise() // wakes the waiters, which then see that the replica has halted
+		f.signal.raise()
 		return err
 	}
 
-	// Publish the entry as applied.
 	if f.onApplied != nil {
 		f.onApplied(l.Index, f.machine)
 	}
@@ -217,20 +206,19 @@ func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 	if err := f.applyEntry(l); err != nil {
 		return err
 	}
-	f.evictReloaded() // limits the memory of the events that the replay has loaded back from the archive
+	f.evictReloaded()
 	return nil
 }
 
-// applyEntry decodes an entry and applies its commands. It keeps f.position up to date, for the report of a panic.
+// applyEntry keeps f.position up to date, for the report of a panic.
 func (f *FSM) applyEntry(l *raft.Log) error {
 	// An entry that skips an earlier command changes nothing itself. The state must have been built without that command.
 	if command.SkipIn(l.Data) != nil {
 		return f.checkSkipped(l)
 	}
 
-	// Open the entry, advance the machine's time to its stamp, and find out where its results are wanted.
 	reader := &f.reader
-	skipped := f.skips[l.Index] // the positions of this entry's commands that are left out; nil if there are none
+	skipped := f.skips[l.Index]
 	if err := reader.Open(l.Data); err != nil {
 		return f.haltAt(l, err)
 	}
@@ -239,8 +227,8 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	seats, _ := f.machine.(*Seats)
 	prefetches := seats != nil && skipped == nil // only shard groups have claims, and a skipped command must not be touched
 
-	// Decode the commands in blocks. The memory of a block's claims is loaded into the CPU cache before they are applied.
-	first := uint32(1) // the position of the block's first command
+	// The memory of a block's claims is loaded into the CPU cache before they are applied.
+	first := uint32(1)
 	for block := reader.NextBlock(); len(block) > 0; block = reader.NextBlock() {
 		if prefetches {
 			f.collectPrefetch(seats, block, first)
@@ -266,15 +254,13 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 		return f.haltAt(l, reader.Err)
 	}
 
-	// The group's clock stamps new entries. Follow sets that clock back if it runs ahead of the leader's, and so must know whether
-	// this process is the entry's origin. Applied then tells the clock the time that the log has reached.
+	// Follow sets the clock back if it runs ahead of the leader's, and so must know whether this process is the entry's origin.
 	f.clock.Follow(now, reader.Head.Origin == f.results.Origin)
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
 	return nil
 }
 
-// collectPrefetch notes in f.prefetch the memory that a block's claims will touch. first is the position of its first command.
 func (f *FSM) collectPrefetch(seats *Seats, block []command.Buffer, first uint32) {
 	for i := range block {
 		f.position = first + uint32(i)
@@ -282,8 +268,6 @@ func (f *FSM) collectPrefetch(seats *Seats, block []command.Buffer, first uint32
 	}
 }
 
-// nextResult returns where the result of the entry's next command goes: the next unused element of the slices in f.wanted, or
-// f.unwanted if nobody waits for the result.
 func (f *FSM) nextResult() *command.Result {
 	for len(f.wanted) > 0 {
 		if next := f.wanted[0]; len(next) > 0 {
@@ -295,8 +279,6 @@ func (f *FSM) nextResult() *command.Result {
 	return &f.unwanted
 }
 
-// haltAt halts the replica because of an entry that it cannot apply. If the replica skipped a
-// committed command that others apply, its state would differ from theirs.
 func (f *FSM) haltAt(l *raft.Log, err error) error {
 	err = fmt.Errorf("%w: group %d, entry %d of term %d: %w", outcome.ErrHalted, f.group, l.Index, l.Term, err)
 	f.Halt(err)
@@ -330,11 +312,11 @@ func (f *FSM) HaltQuietly(err error) bool {
 	}
 }
 
-// LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry. The caller can then
-// reject a claim for seats that are taken, without writing it to the log.
+// LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry, so that a claim
+// for taken seats can be rejected without the log.
 //
-// LockSeats returns nil, and locks nothing, in three cases. Group 0 has no seats. A replica that has halted may have applied only
-// half of its last entry. And if wait is false, it gives up while an entry is being applied.
+// It returns nil, and locks nothing, in group 0, after a halt, which may have left an entry half applied, and if wait is false
+// while an entry is being applied.
 func (f *FSM) LockSeats(wait bool) (m *Seats, applied uint64) {
 	if wait {
 		f.mu.RLock()
@@ -356,7 +338,7 @@ func (f *FSM) UnlockSeats() { f.mu.RUnlock() }
 func (f *FSM) View(do func(Machine)) (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	defer f.recoverArchive(&err) // an unreadable archive halts the replica, and becomes the error
+	defer f.recoverArchive(&err)
 
 	// Checked under the lock, because the entry that halted the replica may be half applied.
 	if err := f.HaltedErr(); err != nil {
@@ -444,7 +426,6 @@ func (f *FSM) HaltedErr() error {
 	return nil
 }
 
-// announceReplaced reports that anything may have changed.
 func (f *FSM) announceReplaced() {
 	if f.onSettingsChanged != nil {
 		f.onSettingsChanged(nil)
@@ -455,7 +436,6 @@ func (f *FSM) announceReplaced() {
 	f.noteChangeCount(f.machine.changeCount())
 }
 
-// noteChangeCount remembers the machine's new change count, and calls FSMConfig.OnCheckoutsChanged.
 func (f *FSM) noteChangeCount(count uint64) {
 	f.changeCount = count
 	if f.onCheckoutsChanged != nil {

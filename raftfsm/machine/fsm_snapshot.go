@@ -13,20 +13,16 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file takes and restores the snapshots of a group's state, for raft. To take a snapshot, the FSM freezes the state: it
-// makes a cheap copy, which is compressed and written while later entries are applied. A replica that has halted, because it
-// could not apply an entry, takes no snapshots.
-
 // Snapshot freezes the present state. Entries are applied as usual while the snapshot is written.
 func (f *FSM) Snapshot() (_ raft.FSMSnapshot, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverChange(&err) // a panic halts the replica, and becomes the error
+	defer f.recoverChange(&err)
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}
 	frozen := f.machine.Freeze()
-	f.bytes.Store(0) // restarts the count of log bytes since the last snapshot
+	f.bytes.Store(0)
 	return &fsmSnapshot{frozen: frozen, onSnapshot: f.onSnapshot, onCorrupt: f.haltForArchive}, nil
 }
 
@@ -34,25 +30,24 @@ func (f *FSM) Snapshot() (_ raft.FSMSnapshot, err error) {
 func (f *FSM) Restore(in io.ReadCloser) error {
 	defer in.Close()
 
-	// A halt for any cause other than a panic is permanent, and a snapshot does not end it.
+	// Only a halt by a panic can end.
 	if err := f.HaltedErr(); err != nil && f.Panic() == nil {
 		return err
 	}
 	if err := f.restore(in); err != nil {
 		return fmt.Errorf("group %d: %w: %w", f.group, disk.ErrDamaged, err)
 	}
-	f.announceReplaced() // tells the FSM's listeners that any event may have changed
+	f.announceReplaced()
 	return nil
 }
 
-// restore loads a snapshot into the machine, under the lock.
 func (f *FSM) restore(in io.Reader) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if err := Load(in, f.machine); err != nil {
 		return err
 	}
-	f.beginAnew() // resets what the FSM knew about the old state, and ends a halt after a panic
+	f.beginAnew()
 	return nil
 }
 
@@ -71,15 +66,13 @@ func Persist(sink raft.SnapshotSink, m Machine) error {
 	return (&fsmSnapshot{frozen: m.Freeze()}).Persist(sink)
 }
 
-// fsmSnapshot writes a frozen state, compressed. raft calls it from its snapshot
-// goroutine, concurrently with Apply.
+// fsmSnapshot is called from raft's snapshot goroutine, concurrently with Apply.
 type fsmSnapshot struct {
 	frozen     io.WriterTo
 	onSnapshot func(time.Duration, int64) // may be nil
 	onCorrupt  func(error)                // called if an archived event cannot be read; may be nil
 }
 
-// Persist streams the snapshot into the sink.
 func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	begin := time.Now()
 	out := &countedWriter{Writer: sink}
@@ -87,7 +80,7 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 		if corrupt, ok := errors.AsType[*frame.ArchiveError](err); ok && s.onCorrupt != nil {
 			s.onCorrupt(corrupt)
 		}
-		_ = sink.Cancel() // the first error shows the cause
+		_ = sink.Cancel()
 		return err
 	}
 	if err := sink.Close(); err != nil {
@@ -99,5 +92,4 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	return nil
 }
 
-// Release lets go of the frozen state. raft calls it when it is done with the snapshot.
 func (s *fsmSnapshot) Release() { s.frozen = nil }

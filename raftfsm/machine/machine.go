@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This file defines the two kinds of state machine that a Raft log can drive. Directory is that of group 0, with the cluster's
-// metadata. Seats is that of a shard group, which holds events. Both are thin adapters around the packages that have the logic.
-// They may evict ended events from memory to an archive on disk.
-
 // Machine is the state machine of a group. The FSM holds its lock during every call.
 type Machine interface {
 	Advance(stamp int64) int64 // moves the time forward to an entry's stamp, and returns it
@@ -24,23 +20,22 @@ type Machine interface {
 	Freeze() io.WriterTo
 	// Restore replaces the state by a snapshot's. On an error the state stays as it was.
 	Restore(r io.Reader) error
-	// BeginEra is called after a restore from a backup, so that later ids, fencing tokens and epochs (the scopes of events'
-	// version numbers) differ from the old cluster's.
+	// BeginEra is called after a restore from a backup, so that later ids, fencing tokens and epochs differ from the old cluster's.
 	BeginEra(seed [32]byte, at int64) error
 	// Digest returns a checksum of the state. Equal states have equal digests.
 	Digest() uint64
 	// Check verifies every invariant. It parses all evicted events, one at a time.
 	Check() error
-	// CheckLive verifies the invariants of what is in memory, and leaves out evicted events.
+	// CheckLive is Check without the evicted events.
 	CheckLive() error
 	// SetArchiving enables the eviction of ended events. It must be called before the machine is used.
 	SetArchiving(Archiving)
-	// takeDirty appends to buf the numbers of the events whose seats changed since the last call.
+	// takeDirty appends the events whose seats changed since the last call.
 	takeDirty(buf []uint32) []uint32
-	// takeChanged appends to buf the numbers of the events that were created, or whose settings changed, since the last call.
+	// takeChanged appends the events that were created, or whose settings changed, since the last call.
 	takeChanged(buf []uint32) []uint32
-	// changeCount returns a count that grows with every change of a checkout, of the feed of bookings, or of a venue's
-	// integrations, such as its webhooks. After a restore it may have any value.
+	// changeCount grows with every change of a checkout, of the feed, or of a venue's integrations. After a restore it may have
+	// any value.
 	changeCount() uint64
 }
 
@@ -52,8 +47,7 @@ func New(number, groups int) Machine {
 	return NewSeats()
 }
 
-// Seats is the machine of a shard group. The embedded Group implements most of Machine. Its State holds the seats, and its Office
-// the box office's records.
+// Seats is the machine of a shard group. The embedded Group implements most of Machine.
 type Seats struct {
 	group.Group
 
@@ -90,7 +84,6 @@ func (m *Seats) BeginEra(seed [32]byte, at int64) error {
 	return m.Group.BeginEra(seed, at)
 }
 
-// forgetParsed empties the archive's cache of parsed events. It follows the operations that may read all evicted events.
 func (m *Seats) forgetParsed() { m.State.ArchiveTo().ForgetParsed() }
 
 // Directory is the machine of group 0.
@@ -120,7 +113,6 @@ func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) b
 
 func (m *Directory) BeginEra(seed [32]byte, at int64) error { return m.Dir.Restored(seed, at) }
 
-// The directory has neither seats nor settings of events, so takeDirty and takeChanged append nothing.
 func (m *Directory) takeDirty(buf []uint32) []uint32 { return buf }
 
 func (m *Directory) takeChanged(buf []uint32) []uint32 { return buf }

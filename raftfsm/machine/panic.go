@@ -14,12 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file turns a panic of a group's state machine into a halted replica, instead of a crashed process. Every replica applies
-// the same log, so the same command would crash all nodes. A halted replica applies no entries and serves no reads, until it
-// resumes without that command (resume.go) or a fixed binary replays the log.
-
-// Panic is the error of a replica whose state machine has panicked. It wraps outcome.ErrHalted. It contains none of the command's
-// fields and nothing of the state, which may be personal data.
+// Panic is the error of a replica whose state machine has panicked. The replica halts instead of crashing the process, because
+// the same command would crash all nodes. It stays halted until the command is skipped, or a fixed binary replays the log.
+//
+// A Panic wraps outcome.ErrHalted. It contains none of the command's fields and nothing of the state, which may be personal data.
 type Panic struct {
 	Group int `json:"group"`
 	// Index and Term are those of the entry that was being applied; 0 if the panic was in other work on the state.
@@ -52,8 +50,8 @@ func (p *Panic) Error() string {
 
 func (*Panic) Unwrap() error { return outcome.ErrHalted }
 
-// describePanic returns the cause and the stack of the panic that its caller has recovered as value. The text of a
-// runtime.Error has only types and numbers. Any other value could be made of a buyer's data, so only its type is named.
+// describePanic quotes only a runtime.Error, whose text has only types and numbers. Any other value could be made of a buyer's
+// data, so only its type is named.
 func describePanic(value any) (cause, stack string) {
 	cause = fmt.Sprintf("panic with a value of type %T", value)
 	if err, ok := value.(runtime.Error); ok {
@@ -67,14 +65,12 @@ func describePanic(value any) (cause, stack string) {
 	return cause, strings.Join(frames, "\n")
 }
 
-// panickingFrames lists the function that has panicked and its callers, each as "function (file:line)". It leaves out the frames
-// of the runtime.
 func panickingFrames() (list []string) {
 	const maxFrames = 64
 	pcs := make([]uintptr, maxFrames)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)]) // begins with the caller of this function
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)])
 
-	// The stack begins with the deferred functions that handle the panic. Skip them, up to the runtime's own panic function.
+	// Skip the deferred functions that handle the panic.
 	call, more := frames.Next()
 	for more && call.Function != "runtime.gopanic" {
 		call, more = frames.Next()
@@ -95,8 +91,6 @@ func (f *FSM) Panic() *Panic {
 	return p
 }
 
-// recoverEntry is deferred while l is applied. After a panic it halts the replica, drops the half-applied state, and sets
-// err to the reason.
 func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	value := recover()
 	if value == nil {
@@ -109,9 +103,8 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	}
 }
 
-// ViewOrHalt calls do with the machine, for reading. If do panics, the replica halts instead of crashing the process. It is for the
-// background work of a leader. Each new leader would repeat that work and panic too, so a crash would take down one node after the
-// other.
+// ViewOrHalt is like View, but if do panics, the replica halts instead of crashing the process. It is for a leader's background
+// work, which each new leader would repeat, so that a crash would take down one node after the other.
 func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -123,24 +116,21 @@ func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
 	return nil
 }
 
-// recoverChange is deferred while the state is locked for any work other than applying an entry. After a panic it halts the
-// replica, and sets err to the reason.
+// recoverChange is deferred while the state is locked for any work other than applying an entry.
 func (f *FSM) recoverChange(err *error) {
 	if value := recover(); value != nil {
 		*err = f.haltForPanic(&Panic{}, value)
 	}
 }
 
-// haltForPanic completes p, halts the replica, and returns why it has halted. The caller has recovered value, and still
-// holds the lock.
+// haltForPanic requires that the caller still holds the lock.
 func (f *FSM) haltForPanic(p *Panic, value any) error {
-	// A read of an evicted event panics if the archive on disk is corrupt. No command is at fault, so that halt is permanent.
+	// No command is at fault if the archive is corrupt, so that halt is permanent.
 	if corrupt, ok := value.(*frame.ArchiveError); ok {
 		f.haltForArchive(corrupt)
 		return f.HaltedErr()
 	}
 
-	// Only a replica with a Recovery can resume. Its halt is quiet, which means that FSMConfig.OnHalt is not called.
 	p.Group = f.group
 	p.Cause, p.Stack = describePanic(value)
 	if f.recovery == nil {
@@ -149,11 +139,10 @@ func (f *FSM) haltForPanic(p *Panic, value any) error {
 		f.recovery.Panicked(p)
 		f.HaltQuietly(p)
 	}
-	f.signal.raise() // wakes the waiters, which then see that the replica has halted
+	f.signal.raise()
 	return f.HaltedErr()
 }
 
-// commandAt returns the type of an entry's command, or "" for position 0.
 func commandAt(entry []byte, position uint32) string {
 	var r command.Reader
 	var b command.Buffer
@@ -178,8 +167,7 @@ func (f *FSM) discard() {
 	f.bytes.Store(0)
 }
 
-// recoverFrozen is deferred while a frozen state, a copy for a snapshot or the archive, is written. Writing it does not change
-// the live state, so a panic becomes an error and halts nothing.
+// recoverFrozen turns a panic into an error and halts nothing, because writing a frozen state does not change the live one.
 func recoverFrozen(err *error) {
 	if value := recover(); value != nil {
 		cause, _ := describePanic(value)

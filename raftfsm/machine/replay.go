@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file replays a group's log without raft, for a restore, for a check, or to rebuild a state after a panic. An operator can
-// skip a command that panics. The skip is itself a later log entry, so a replay reads the log twice: first to collect the skips,
-// and then to apply everything else.
-
 // Replay brings m, the machine of a group, from the state after the entry at index from to the state after the entry at index to.
 // It leaves out the commands that the entries in between skip. read loads one entry, and is called twice for each. reached is the
 // last entry that was applied.
@@ -23,31 +19,28 @@ import (
 // After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has already
 // applied a command that is skipped.
 func Replay(ctx context.Context, group int, m Machine, from, to uint64, read func(index uint64, l *raft.Log) error) (reached uint64, err error) {
-	// Collect the skips. An error is ignored here, because the second scan stops at the same error, and returns it.
+	// An error is ignored here, because the second scan stops at the same error, and returns it.
 	var skips Skips
 	_, _ = scanCommands(ctx, from, to, read, func(l *raft.Log) error {
 		skips.Note(l)
 		return nil
 	})
 
-	// No skip may be for a command that m has already applied.
 	for index := range skips {
 		if index <= from {
 			return from, notSkipped(index)
 		}
 	}
 
-	// Apply the entries.
 	reached, err = scanCommands(ctx, from, to, read, NewReplayFSM(group, m, skips).ApplyEntry)
 
-	// Drop the machine's lists of changed events. The caller has to treat all events as changed anyway.
+	// The caller has to treat all events as changed anyway.
 	m.takeDirty(nil)
 	m.takeChanged(nil)
 	return reached, err
 }
 
-// scanCommands reads the entries after from, up to and including to, and calls do with each that holds commands. It stops at the
-// first error, and returns the index of the last entry before that.
+// scanCommands visits the command entries in (from, to], and returns the last index before an error.
 func scanCommands(ctx context.Context, from, to uint64, read func(uint64, *raft.Log) error, do func(*raft.Log) error) (reached uint64, err error) {
 	for reached = from; reached < to; reached++ {
 		var l raft.Log
@@ -85,8 +78,8 @@ func (s *Skips) Note(l *raft.Log) (index uint64) {
 	return skip.Index
 }
 
-// skipIn returns the skip in an entry, or nil. Before it logs a skip, the leader checks that no replica has applied the command, and
-// notes its term in the skip. skipIn ignores a skip that was logged in another term, because the check may be out of date.
+// skipIn returns the skip in an entry, or nil. It ignores a skip that was logged in another term than the one it names, because
+// the leader's check that no replica has applied the command may be out of date.
 func skipIn(l *raft.Log) *command.Skip {
 	if c := command.SkipIn(l.Data); c != nil && l.Type == raft.LogCommand && c.Term == l.Term {
 		return c
@@ -94,7 +87,6 @@ func skipIn(l *raft.Log) *command.Skip {
 	return nil
 }
 
-// checkSkipped halts the replica if l skips a command that this state has already applied.
 func (f *FSM) checkSkipped(l *raft.Log) error {
 	if c := skipIn(l); c != nil && !slices.Contains(f.skips[c.Index], c.Position) {
 		return f.haltAt(l, notSkipped(c.Index))
@@ -102,7 +94,6 @@ func (f *FSM) checkSkipped(l *raft.Log) error {
 	return nil
 }
 
-// notSkipped returns the error for a state that has applied a skipped command of the entry at index.
 func notSkipped(index uint64) error {
 	return fmt.Errorf("%w: a command of entry %d is skipped, but this state has it", outcome.ErrDiverged, index)
 }

@@ -6,15 +6,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// ResultTable tells the FSM where to write the results of commands that this process has proposed. For each entry, the proposer
-// registers slices of results, which the FSM fills in order: first all of the first slice, then the next.
+// ResultTable tells the FSM where to write the results of commands that this process has proposed. The FSM fills an entry's
+// slices in order.
 //
-// The proposer drops an entry that failed, but the next leader may commit that entry anyway, and nobody then reads its results.
-// The proposer may be reusing its own record of the entry by that time, so the table holds only the slices and not that record.
+// The proposer drops an entry that failed, but the next leader may commit it anyway. The proposer may be reusing its own record
+// of the entry by then, so the table holds only the slices.
 type ResultTable struct {
 	Origin uint64 // identifies this process's proposer; chosen at random at start
 	mu     sync.Mutex
-	open   map[uint64][][]command.Result // by the sequence number that the proposer gave the entry
+	open   map[uint64][][]command.Result // by the entry's sequence number
 }
 
 // NewResultTable returns the table for a proposer whose entries have this origin.
@@ -36,7 +36,7 @@ func (t *ResultTable) Drop(sequence uint64) {
 	t.mu.Unlock()
 }
 
-// take removes and returns the slices for an entry's results. It returns nil if nobody waits for them.
+// take returns nil if nobody waits for the entry's results.
 func (t *ResultTable) take(h command.Head) [][]command.Result {
 	if h.Origin != t.Origin {
 		return nil

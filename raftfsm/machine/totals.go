@@ -5,9 +5,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file sums up a group's state: its seats, holds, bookings and waiting rooms. Events and rooms are numbered from 0 in their
-// group. An archived event or room has been evicted from memory, and has left only a summary there.
-
 // Totals counts what is in a group's state. The directory, group 0, fills in only Charts and Events (the events that it has
 // assigned to groups).
 type Totals struct {
@@ -42,14 +39,13 @@ func TotalsOf(m Machine) Totals {
 	return Totals{}
 }
 
-// shardTotals counts the events of a shard group, with their seats, holds and bookings.
 func shardTotals(state *shard.State) Totals {
 	totals := Totals{Charts: state.Charts.Len(), Checkouts: state.CountOpenCheckouts()}
 	for event := range uint32(state.Events()) {
 		if state.Deleted(event) {
 			continue
 		}
-		summary := state.Head(event) // the event's settings and totals, which an archived event has too
+		summary := state.Head(event) // an archived event has this too
 		totals.Events++
 		counts := summary.Counts()
 		totals.Seats += uint64(summary.Seats())
@@ -68,7 +64,6 @@ func shardTotals(state *shard.State) Totals {
 	return totals
 }
 
-// addRooms fills in the totals of the waiting rooms.
 func (t *Totals) addRooms(m *Seats) {
 	r := TotalsOfRooms(m.Rooms, m.Now())
 	t.Rooms = r.Rooms
@@ -100,7 +95,7 @@ func TotalsOfRooms(rooms *waitroom.Rooms, now int64) RoomTotals {
 		info := rooms.Room(room).Info(now)
 		totals.Joined += info.Joined
 		totals.Lobby += uint64(info.InLobby)
-		// Deferred people also wait. They are held back because their IP network has used up its share of admissions.
+		// Deferred people wait because their network has used up its share of admissions.
 		totals.Waiting += uint64(info.Waiting + info.Deferred)
 		totals.Unused += uint64(info.Admitted)
 		totals.Shop += uint64(info.InShop)

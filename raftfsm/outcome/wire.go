@@ -22,9 +22,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file encodes the errors that one node sends to another. An error travels as its text, its outcome (whether the write was
-// applied), and the number of the well-known error that it wraps, so that errors.Is still works on the other side.
-
 // Numbered lists the errors that stay the same, for errors.Is, when one node sends them to another. A number is given once and
 // never changes its meaning.
 var Numbered = map[uint16]error{
@@ -85,8 +82,7 @@ var Numbered = map[uint16]error{
 	720: boxoffice.ErrNotCurrentNight, 721: boxoffice.ErrUnitUnavailable, 722: boxoffice.ErrTooFewUnits,
 }
 
-// byNumber lists the keys of Numbered in the order in which Number tries them. Errors that wrap another error come first, because
-// they are more specific than the error that they wrap. Within each of the two sets, the numbers ascend.
+// byNumber puts errors that wrap another error first, because they are more specific.
 var byNumber = slices.SortedFunc(maps.Keys(Numbered), func(a, b uint16) int {
 	rank := func(no uint16) int {
 		if errors.Unwrap(Numbered[no]) != nil {
@@ -114,25 +110,20 @@ func Number(err error) uint16 {
 	return 0
 }
 
-// remoteError is an error that another node sent.
 type remoteError struct {
 	text     string
-	sentinel error // the error in Numbered that it stands for; may be nil
+	sentinel error // may be nil
 }
 
 func (e *remoteError) Error() string { return e.text }
 func (e *remoteError) Unwrap() error { return e.sentinel }
 
-// maxErrorText bounds the text of an error on the wire, in bytes.
 const maxErrorText = 1024
 
-// errorHeader is the size in bytes of what precedes the text of an error: its outcome, its number and the length of the text.
 const errorHeader = 1 + 2 + 2
 
-// noOutcome is the byte of an error that has no outcome.
 const noOutcome = 0
 
-// wireOutcomes maps the outcome's byte on the wire to its value.
 var wireOutcomes = [...]Outcome{"", Applied, NotApplied, Unknown}
 
 // Append writes an error: outcome (1 byte, 0 for none), number (2), length of the text (2), text.
@@ -171,7 +162,7 @@ func Read(b []byte) (remote error, rest []byte, err error) {
 		return nil, nil, fmt.Errorf("%w: outcome %d, %d bytes of text, %d there", errBadError, outcome, textLen, len(b))
 	}
 
-	// Rebuild the error. If its text is unchanged, it is the well-known error itself.
+	// If the text is unchanged, the error is the well-known error itself.
 	text := string(b[:textLen])
 	sentinel := Numbered[number]
 	if sentinel != nil && sentinel.Error() == text {

@@ -24,11 +24,10 @@ type Pair struct {
 type CA struct {
 	cert *x509.Certificate
 	key  crypto.Signer
-	text []byte // the certificate as PEM
+	text []byte
 }
 
-// backdate is how long before its creation a certificate becomes valid, because other machines' clocks may
-// be behind.
+// backdate allows for other machines' clocks being behind.
 const backdate = time.Hour
 
 // maxName bounds a subject's common name, in bytes (RFC 5280).
@@ -74,7 +73,6 @@ func LoadCA(certFile, keyFile string) (*CA, error) {
 	return parseCA(certFile, cert, keyFile, key)
 }
 
-// parseCA parses a CA's certificate and key, and checks that they can sign now. The file names are only for errors.
 func parseCA(certFile string, cert []byte, keyFile string, key []byte) (*CA, error) {
 	chain, err := parseCertificates(certFile, cert)
 	if err != nil {
@@ -105,7 +103,6 @@ func (ca *CA) Cert() []byte { return ca.text }
 // NotAfter returns when the CA's certificate expires.
 func (ca *CA) NotAfter() time.Time { return ca.cert.NotAfter }
 
-// newTemplate returns a certificate template with a random serial number, valid for life from now.
 func newTemplate(name string, life time.Duration) (*x509.Certificate, error) {
 	if life <= 0 {
 		return nil, fmt.Errorf("a certificate that lasts for %v", life)
@@ -122,7 +119,6 @@ func newTemplate(name string, life time.Duration) (*x509.Certificate, error) {
 	}, nil
 }
 
-// sign creates a certificate for key, signed with the key of parent, and returns both as PEM.
 func sign(template, parent *x509.Certificate, key *ecdsa.PrivateKey, by crypto.Signer) (*Pair, error) {
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), by)
 	if err != nil {

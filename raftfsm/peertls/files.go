@@ -11,24 +11,18 @@ import (
 	"time"
 )
 
-// This file reads a node's TLS files, and tells cheaply whether they have changed, so that a renewed certificate is picked up
-// without a restart.
-
 // Files holds the paths of a node's PEM files: its certificate, followed by intermediate ones if there are any; its private key,
 // not encrypted; and the CA's certificate, or several while one CA is being rotated.
 type Files struct{ Cert, Key, CA string }
 
 func (f Files) paths() [3]string { return [3]string{f.Cert, f.Key, f.CA} }
 
-// maxFile is the largest size of a file, in bytes.
 const maxFile = 1 << 20
 
-// contents are the bytes of certificate, key and CA.
 type contents [3][]byte
 
 func (c contents) equal(o contents) bool { return slices.EqualFunc(c[:], o[:], bytes.Equal) }
 
-// digest returns a hash of the contents.
 func (c contents) digest() string {
 	h := sha256.New()
 	for _, b := range c {
@@ -50,11 +44,11 @@ func (f Files) read() (contents, error) {
 	return c, nil
 }
 
-// readFile reads a regular file of at most maxFile bytes, and refuses a pipe, on which it might wait forever.
+// readFile refuses a pipe, on which it might wait forever.
 func readFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil, err // it names the path
+		return nil, err
 	}
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s: not a regular file", path)
@@ -73,13 +67,12 @@ func readFile(path string) ([]byte, error) {
 	return b, nil
 }
 
-// fileStats holds the metadata of the three files, and when it was read.
 type fileStats struct {
 	at    time.Time
 	infos [3]os.FileInfo // nil if the file could not be examined
 }
 
-// stat reads the files' metadata. It follows symbolic links, so that a replaced link is seen as a new file.
+// stat follows symbolic links, so that a replaced link is seen as a new file.
 func (f Files) stat(now time.Time) fileStats {
 	stats := fileStats{at: now}
 	for i, path := range f.paths() {
@@ -97,7 +90,6 @@ func (f Files) stat(now time.Time) fileStats {
 // within one tick of the file system's clock leaves time and size as they were.
 const minFileAge = 2 * time.Second
 
-// sameAs reports whether the files have not changed since l. later is their metadata now.
 func (l fileStats) sameAs(later fileStats) bool {
 	for i, was := range l.infos {
 		current := later.infos[i]

@@ -27,7 +27,6 @@ func (s *Security) Client(ctx context.Context, c net.Conn, nodeID string) (*tls.
 	return shake(ctx, c, tls.Client(c, s.current().clientConfig(nodeID)))
 }
 
-// shake runs the handshake of c. If that fails, it closes raw, the connection beneath c.
 func shake(ctx context.Context, raw net.Conn, c *tls.Conn) (*tls.Conn, error) {
 	err := c.HandshakeContext(ctx)
 	if err == nil {
@@ -35,16 +34,15 @@ func shake(ctx context.Context, raw net.Conn, c *tls.Conn) (*tls.Conn, error) {
 	}
 	var untrusted *tls.CertificateVerificationError
 	if errors.As(err, &untrusted) && ctx.Err() == nil {
-		err = explain(err, x509.ExtKeyUsageClientAuth) // adds this package's error for the cause, such as ErrExpired
+		err = explain(err, x509.ExtKeyUsageClientAuth)
 	}
 	err = fmt.Errorf("TLS with %v: %w", raw.RemoteAddr(), err)
-	_ = raw.Close() // the error does not matter: if ctx has ended, raw is closed already
+	_ = raw.Close() // if ctx has ended, raw is closed already
 	return nil, err
 }
 
-// serverConfig returns the configuration for accepted connections. The material m is the node's certificate, key and trusted CAs, as
-// last read from their files. Session tickets are off: a resumed session would not be asked for a certificate, and so could outlive
-// the CA that signed it.
+// serverConfig turns session tickets off: a resumed session would not be asked for a certificate, and so could outlive the CA
+// that signed it.
 func (m *material) serverConfig() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
@@ -68,8 +66,8 @@ func (m *material) clientConfig(nodeID string) *tls.Config {
 			}
 			return checkNodeName(cs.PeerCertificates[0], nodeID)
 		},
-		// Always send this node's certificate. By default, crypto/tls sends a certificate only if the server lists its CA. If the
-		// two nodes trusted different CAs, the server would then report a missing certificate instead of the real fault.
+		// By default, crypto/tls sends a certificate only if the server lists its CA. With different CAs, the server would then
+		// report a missing certificate instead of the real fault.
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &m.own, nil },
 	}
 }

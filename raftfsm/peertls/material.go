@@ -10,27 +10,22 @@ import (
 	"time"
 )
 
-// This file parses and verifies the three files that a node needs for TLS: its certificate, its private key, and the certificates
-// of the CAs that it trusts.
-
 // material is one valid set of certificate, key and CA. It never changes.
 type material struct {
-	raw      contents          // the bytes of the three files
-	own      tls.Certificate   // the node's certificate and key
-	leaf     *x509.Certificate // the node's certificate, parsed
-	roots    *x509.CertPool    // the trusted CAs
-	notAfter time.Time         // when leaf or a certificate above it expires, whichever comes first
-	caEnd    time.Time         // when the certificates above leaf expire
+	raw      contents
+	own      tls.Certificate
+	leaf     *x509.Certificate
+	roots    *x509.CertPool
+	notAfter time.Time // the earlier of leaf's expiry and caEnd
+	caEnd    time.Time // when the certificates above leaf expire
 	server   *tls.Config
 }
 
-// newMaterial parses and checks c as of now; errors name the file.
 func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 	certPEM := c[0]
 	keyPEM := c[1]
 	caPEM := c[2]
 
-	// Parse the node's certificate, and the CAs that it trusts.
 	chain, err := parseCertificates(f.Cert, certPEM)
 	if err != nil {
 		return nil, err
@@ -47,7 +42,6 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 		m.roots.AddCert(ca)
 	}
 
-	// The key must fit the certificate, and the certificate must lead to a CA.
 	m.own, err = tls.X509KeyPair(certPEM, keyPEM)
 	if err != nil { // the certificate is known to be good, so the key is at fault
 		return nil, fmt.Errorf("%s: %w %s: %w", f.Key, ErrKey, f.Cert, err)
@@ -62,7 +56,6 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 	return m, nil
 }
 
-// parseCertificates returns the certificates in PEM text, which must have at least one.
 func parseCertificates(path string, text []byte) ([]*x509.Certificate, error) {
 	var certs []*x509.Certificate
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -81,7 +74,6 @@ func parseCertificates(path string, text []byte) ([]*x509.Certificate, error) {
 	return certs, nil
 }
 
-// checkChain verifies a node's own certificate for clients and for servers, and returns its chains to the CA.
 func (m *material) checkChain(chain []*x509.Certificate, now time.Time) ([][]*x509.Certificate, error) {
 	if err := checkDates(chain[0], now); err != nil {
 		return nil, err
@@ -103,7 +95,6 @@ func checkDates(c *x509.Certificate, now time.Time) error {
 	return nil
 }
 
-// verify returns the chains from the first certificate of chain to the CA that are valid for usage.
 func (m *material) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, now time.Time) ([][]*x509.Certificate, error) {
 	if len(chain) == 0 {
 		return nil, fmt.Errorf("%w: there is none", ErrUntrusted)
@@ -125,7 +116,6 @@ var usageNames = map[x509.ExtKeyUsage]string{
 	x509.ExtKeyUsageClientAuth: "clientAuth", x509.ExtKeyUsageServerAuth: "serverAuth",
 }
 
-// explain wraps an error of x509 together with the one of this package's errors that fits.
 func explain(err error, usage x509.ExtKeyUsage) error {
 	var invalid x509.CertificateInvalidError
 	if !errors.As(err, &invalid) {
@@ -140,16 +130,13 @@ func explain(err error, usage x509.ExtKeyUsage) error {
 	return fmt.Errorf("%w: %w", ErrUntrusted, err)
 }
 
-// These are the positions in a chain of the node's own certificate, and of its issuer's.
 const (
 	fromLeaf   = 0
 	fromIssuer = 1
 )
 
-// endOf returns when the longest-lived chain expires. A chain expires with its first certificate to expire, ignoring the
-// certificates before the index from.
-//
-// A node may use the CA's certificate as its own. Its chain then has a single certificate, which serves as both leaf and issuer.
+// endOf returns when the longest-lived chain expires, ignoring the certificates before the index from. A chain has a single
+// certificate if the node uses the CA's as its own.
 func endOf(chains [][]*x509.Certificate, from int) time.Time {
 	var last time.Time
 	for _, chain := range chains {

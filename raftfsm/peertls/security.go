@@ -13,17 +13,16 @@ import (
 type Security struct {
 	files Files
 	log   *slog.Logger
-	every time.Duration            // the minimum interval between checks of the files
-	inUse atomic.Pointer[material] // the parsed certificate, key and CA that handshakes use
+	every time.Duration
+	inUse atomic.Pointer[material]
 
 	mu      sync.Mutex
-	checked time.Time // when the files were last checked
-	seen    fileStats // the files' metadata from when inUse was read
+	checked time.Time
+	seen    fileStats // from when inUse was read
 	refused string    // the fault that was logged last: a digest or an error's text
 	node    string    // the node that the certificate has to name; "" if not known yet
 }
 
-// checkInterval is the minimum interval between checks of the files by handshakes.
 const checkInterval = time.Second
 
 // Load reads and checks the files. An error names the faulty file and, where possible, wraps one of this
@@ -64,7 +63,6 @@ func (s *Security) BindTo(nodeID string) error {
 // NotAfter returns when the certificate in use expires, or the CA's if that comes first.
 func (s *Security) NotAfter() time.Time { return s.current().notAfter }
 
-// current returns what handshakes use. It checks the files first, if a check is due.
 func (s *Security) current() *material {
 	// If another goroutine is checking the files, this one need not.
 	if s.mu.TryLock() {
@@ -77,8 +75,8 @@ func (s *Security) current() *material {
 	return s.inUse.Load()
 }
 
-// reload uses the files' contents if they are new and valid. Invalid ones are tried again at the next check:
-// the files may be half replaced, or a certificate may become valid later. The caller holds mu.
+// reload leaves invalid files for the next check: they may be half replaced, or a certificate may become valid later. The caller
+// holds mu.
 func (s *Security) reload(now time.Time) {
 	stats := s.files.stat(now)
 	if s.seen.sameAs(stats) {
@@ -106,8 +104,7 @@ func (s *Security) reload(now time.Time) {
 	s.refused = ""
 }
 
-// refuse logs why the new files are not used, once for each fault. what identifies the fault: it is the
-// digest of the files' contents, or the text of the error if they could not be read.
+// refuse logs each fault once. what identifies the fault.
 func (s *Security) refuse(what string, err error) {
 	if s.refused == what {
 		return
@@ -117,7 +114,6 @@ func (s *Security) refuse(what string, err error) {
 		"error", err, "not_after", s.inUse.Load().notAfter)
 }
 
-// inFile prefixes err with a file's path, unless err is nil.
 func inFile(path string, err error) error {
 	if err == nil {
 		return nil

@@ -10,8 +10,7 @@ import (
 // Vouches returns an ErrPeerName unless the peer's certificate names the node: by a DNS name that is nodeID, byte for byte, or by
 // the URI usher:node:<nodeID>.
 //
-// A node that has lost its data joins the cluster again under a numbered id (see Replacement), and keeps its certificate. So a
-// certificate for usher-0 is also valid for usher-0.2, usher-0.3 and so on.
+// A certificate for usher-0 is also valid for usher-0.2, usher-0.3 and so on: see Replacement.
 func Vouches(c *tls.Conn, nodeID string) error {
 	peers := c.ConnectionState().PeerCertificates
 	if len(peers) == 0 {
@@ -20,8 +19,6 @@ func Vouches(c *tls.Conn, nodeID string) error {
 	return checkNodeName(peers[0], nodeID)
 }
 
-// checkNodeName returns an error unless a certificate names a node. coversMember compares each of the certificate's names with
-// nodeID, and accepts the numbered ids too.
 func checkNodeName(leaf *x509.Certificate, nodeID string) error {
 	if nodeID == "" {
 		return fmt.Errorf("%w: no node id is given", ErrPeerName)
@@ -39,7 +36,6 @@ func checkNodeName(leaf *x509.Certificate, nodeID string) error {
 	return fmt.Errorf("%w %q: it is for %q", ErrPeerName, nodeID, namesOf(leaf))
 }
 
-// nodeURI, followed by a node's id, is the URI that names the node.
 const nodeURI = "usher:node:"
 
 func namesOf(leaf *x509.Certificate) []string {

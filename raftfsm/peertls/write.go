@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// Permissions of the files: only its owner may read a key.
 const (
 	keyMode  = 0o600
 	certMode = 0o644
@@ -55,7 +54,6 @@ func Absent(force bool, paths ...string) error {
 	return nil
 }
 
-// writeFile writes a temporary file beside path, and renames it when it is complete.
 func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*") // 0600
 	if err != nil {
@@ -72,8 +70,7 @@ func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	return disk.SyncDir(filepath.Dir(path))
 }
 
-// install gives a complete file its name. Without force it uses a link, because only a link fails when the name
-// is taken.
+// install uses a link without force, because only a link fails when the name is taken.
 func install(from, to string, force bool) error {
 	if force {
 		return disk.Rename(from, to)

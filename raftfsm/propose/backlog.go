@@ -6,13 +6,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// Large claims do not share the queue of other commands, since one batch of them can fill dozens of entries. They wait in a backlog,
-// and get the room that the others leave. API keys take turns there, and so do the events of one key.
-
 const (
 	// largeWork is the work above which a claim is large. The largest batch of other claims fills four entries.
 	largeWork = 32
-	// largeInFlight is how many entries in flight may have large claims, so that there is always one for the other commands.
+	// largeInFlight leaves one entry in flight for the other commands.
 	largeInFlight = entriesInFlight - 1
 	// leastLargeShare is the work that an entry takes from the backlog even if it is full, so that the backlog cannot starve.
 	leastLargeShare = commandsInEntry / 8
@@ -22,7 +19,6 @@ const (
 // keep these apart.
 func IsLarge(c *command.Envelope) bool { return c.Work() > largeWork && c.IsClaim() }
 
-// packLarge fills the rest of an entry from the backlog.
 func (p *Proposer) packLarge(next *entry) {
 	room := max(commandsInEntry-next.work, leastLargeShare)
 	turn := p.takeLarge(room)
@@ -45,13 +41,11 @@ func (p *Proposer) takeLarge(work int) []*Request {
 	return p.turn
 }
 
-// failBacklog fails all claims of the backlog.
 func (p *Proposer) failBacklog(err error) {
 	p.failAll(p.takeLarge(math.MaxInt), err)
 	p.turn = nil
 }
 
-// hasRoomForLarge reports whether the next entry may have large claims.
 func (p *Proposer) hasRoomForLarge() bool {
 	large := 0
 	for _, e := range p.inFlight {
@@ -62,11 +56,12 @@ func (p *Proposer) hasRoomForLarge() bool {
 	return large < largeInFlight
 }
 
-// backlog holds the large claims that wait for an entry.
+// backlog holds the large claims, since one batch of them can fill dozens of entries. They get the room that other commands
+// leave. API keys take turns, and so do the events of one key.
 type backlog struct {
 	byKey rotation
 	count int
-	work  int // the sum over its claims
+	work  int
 }
 
 func (b *backlog) push(r *Request) {
@@ -75,7 +70,7 @@ func (b *backlog) push(r *Request) {
 	b.work += r.Work()
 }
 
-// pop removes the claim whose turn it is. The backlog must not be empty.
+// pop requires that the backlog is not empty.
 func (b *backlog) pop() *Request {
 	r := b.byKey.next()
 	b.count--
@@ -83,18 +78,16 @@ func (b *backlog) pop() *Request {
 	return r
 }
 
-// fillsEntry reports whether the backlog is worth an entry of its own.
 func (b *backlog) fillsEntry() bool { return b.work >= commandsInEntry }
 
 // rotation is a tree of queues, in which the children of a node take turns. Only the root may be empty.
 type rotation struct {
 	id       uint64
-	requests []*Request           // of a leaf, oldest first
-	turns    []*rotation          // the children, the next first
-	byID     map[uint64]*rotation // the same children
+	requests []*Request  // of a leaf, oldest first
+	turns    []*rotation // the children, the next first
+	byID     map[uint64]*rotation
 }
 
-// child returns a child, which it adds at the end of the rotation if it is new.
 func (q *rotation) child(id uint64) *rotation {
 	if c := q.byID[id]; c != nil {
 		return c
@@ -110,7 +103,6 @@ func (q *rotation) child(id uint64) *rotation {
 
 func (q *rotation) add(r *Request) { q.requests = append(q.requests, r) }
 
-// next removes the request whose turn it is.
 func (q *rotation) next() *Request {
 	if len(q.turns) == 0 {
 		return shift(&q.requests)
@@ -125,7 +117,6 @@ func (q *rotation) next() *Request {
 	return r
 }
 
-// shift removes and returns the first element of a list.
 func shift[T any](list *[]*T) *T {
 	first := (*list)[0]
 	(*list)[0] = nil

@@ -7,9 +7,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file stops a Proposer. An orderly stop has three steps: Close, the shutdown of raft, and Wait. Fail is for a node that has
-// failed and cannot wait for raft.
-
 // Close stops the proposer: new requests fail, and so do the requests that are not in a log entry yet. Close then waits briefly
 // for the entries in flight, because raft may never complete them once it is shut down. It must be called only once. The caller
 // then shuts raft down, and calls Wait.
@@ -19,7 +16,7 @@ func (p *Proposer) Close() {
 	p.endsWithin(drainWait)
 }
 
-// drainWait is how long Close waits for the entries in flight. It expires only without a quorum, or on a stalled disk.
+// drainWait expires only without a quorum, or on a stalled disk.
 const drainWait = time.Second
 
 // Wait waits until the proposer's goroutines have ended. It is called once raft is shutting down.
@@ -34,20 +31,16 @@ func (p *Proposer) Wait() {
 	}
 }
 
-// futuresWait is how long Wait waits for raft's last futures.
 const futuresWait = 2 * time.Second
 
-// lifecycle holds the signals that stop the proposer's two goroutines, and the signals that they have ended. The goroutine run
-// builds entries and submits them to raft, and awaitEntries waits for their results.
 type lifecycle struct {
-	stop     chan struct{}  // closed by Close
-	abandon  chan struct{}  // closed by the owner after Wait; it ends the wait for a future that raft has dropped
-	runEnded chan struct{}  // closed when run has ended
-	failed   chan error     // carries the error of Fail to run; capacity 1
-	wg       sync.WaitGroup // counts run and awaitEntries
+	stop     chan struct{}
+	abandon  chan struct{} // closed by the owner after Wait, for a future that raft has dropped
+	runEnded chan struct{}
+	failed   chan error // from Fail to run
+	wg       sync.WaitGroup
 }
 
-// endsWithin waits for the proposer's goroutines, and reports whether they have ended in time.
 func (p *Proposer) endsWithin(d time.Duration) bool {
 	ended := make(chan struct{})
 	go func() {
@@ -71,11 +64,11 @@ func (p *Proposer) Fail(err error) {
 	p.stopTaking(err)
 	select {
 	case p.failed <- err:
-	default: // an earlier error is waiting already
+	default:
 	}
 }
 
-// stopTaking makes new requests fail, and suspends the leader lease. If it is called several times, the first error stays.
+// stopTaking makes new requests fail. The first error stays.
 func (p *Proposer) stopTaking(err error) {
 	p.lease.suspend()
 	p.mu.Lock()

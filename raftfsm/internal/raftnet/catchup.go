@@ -8,10 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file keeps the log that a follower needs to catch up. Raft keeps a fixed number of entries behind each snapshot. Under heavy
-// writes the leader takes its next snapshot before the follower has installed the last one, and so would send snapshots forever.
-// So the leader's log store is wrapped, and postpones the deletion of the entries that such a follower still needs.
-
 const (
 	// MaxKeptBytes is how many bytes may be appended to a log while a deletion is postponed. Beyond that, nothing is kept for any
 	// follower.
@@ -20,7 +16,11 @@ const (
 	keptSilence = time.Minute
 )
 
-// CatchUps tracks the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
+// CatchUps postpones a leader's deletion of the entries that a lagging follower still needs. Raft keeps a fixed number of entries
+// behind each snapshot. Under heavy writes the leader takes its next snapshot before the follower has installed the last one, and
+// so would send snapshots forever.
+//
+// The zero value is ready, and safe for concurrent use.
 type CatchUps struct {
 	appended atomic.Int64 // the bytes appended to the log since Raft last deleted all that it wanted to
 	behind   atomic.Bool  // false only if followers is empty; it lets notePipelined skip the lock
@@ -29,14 +29,12 @@ type CatchUps struct {
 	followers map[raft.ServerID]*catchUp
 }
 
-// catchUp is the progress of one follower.
 type catchUp struct {
-	has        uint64    // the last entry that the follower has, or will have once it has installed its snapshot
-	installing bool      // the follower is being sent a snapshot
-	heardAt    time.Time // when its progress was last noted
+	has        uint64 // the last entry that the follower has, or will have once it has installed its snapshot
+	installing bool
+	heardAt    time.Time
 }
 
-// note records how far a follower has come.
 func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -53,9 +51,7 @@ func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 	c.behind.Store(true)
 }
 
-// notePipelined records a follower's progress from a pipelined request, one that is sent without waiting for a response. It updates
-// only followers that are tracked already. Raft also uses the pipeline for all followers that are up to date, and those need no
-// tracking.
+// notePipelined updates only followers that are tracked already, because Raft also uses the pipeline for all that are up to date.
 func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesRequest) {
 	if !c.behind.Load() {
 		return
@@ -68,15 +64,13 @@ func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesReques
 	}
 }
 
-// forget stops keeping entries for a follower.
 func (c *CatchUps) forget(id raft.ServerID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.followers, id)
 }
 
-// deletable returns the last entry that may be deleted, if Raft wants to delete the log up to wanted. It stops tracking a
-// follower that needs none of these entries or has been silent, and all followers once MaxKeptBytes is exceeded.
+// deletable returns the last entry that may be deleted, if Raft wants to delete the log up to wanted.
 func (c *CatchUps) deletable(wanted uint64) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -89,37 +83,33 @@ func (c *CatchUps) deletable(wanted uint64) uint64 {
 			continue
 		}
 
-		// The follower's last entry must stay too, because Raft needs its term. max keeps the subtraction from wrapping around.
+		// The follower's last entry must stay too, because Raft needs its term.
 		last = min(last, max(follower.has, 1)-1)
 	}
 	c.behind.Store(len(c.followers) > 0)
 	return last
 }
 
-// Keep wraps a log, so that it deletes no entry which a follower still needs, as long as mayKeep returns true. mayKeep must
-// return false unless the replica leads. A leader deletes only old entries that a snapshot covers, which can wait. A follower
-// also deletes entries that conflict with its leader's.
+// Keep wraps a log so that it deletes no entry which a follower still needs. mayKeep must return false unless the replica leads:
+// a leader deletes only entries that a snapshot covers, which can wait, but a follower also deletes entries that conflict with
+// its leader's.
 func (c *CatchUps) Keep(log raft.LogStore, mayKeep func() bool) raft.LogStore {
 	return &keptLog{log, c, mayKeep}
 }
 
-// keptLog is the log store that Keep returns.
 type keptLog struct {
 	raft.LogStore
 	catchUps *CatchUps
 	mayKeep  func() bool
 }
 
-// IsMonotonic reports whether the wrapped store allows no gaps.
 func (l *keptLog) IsMonotonic() bool {
 	inner, ok := l.LogStore.(raft.MonotonicLogStore)
 	return ok && inner.IsMonotonic()
 }
 
-// StoreLog stores one entry.
 func (l *keptLog) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
 
-// StoreLogs stores entries, and counts their bytes.
 func (l *keptLog) StoreLogs(entries []*raft.Log) error {
 	size := 0
 	for _, e := range entries {
@@ -138,7 +128,7 @@ func (l *keptLog) DeleteRange(first, wanted uint64) error {
 	if l.mayKeep() {
 		last = l.catchUps.deletable(wanted)
 	}
-	if last == wanted { // nothing is postponed, so the count towards MaxKeptBytes starts again
+	if last == wanted {
 		l.catchUps.appended.Store(0)
 	}
 	if last < first {

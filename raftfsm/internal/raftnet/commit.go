@@ -6,14 +6,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file decides when a follower is told the commit index. Every request with new entries carries that index. When there are
-// no new entries, Raft sends an empty request after every CommitTimeout. That is too late for a follower on which a read is
-// waiting, so AnnounceCommit sends the request early. It is also wasted while the index stays the same, so lastSent recognizes
-// such repetitions. Both work on the follower's pipeline, the connection over which the leader sends requests without waiting for
-// responses.
-
-// AnnounceCommit sends a follower the request that Raft would send after its CommitTimeout. It does nothing if the follower has been
-// told the commit index, is being sent something else, or is still catching up.
+// AnnounceCommit tells a follower the commit index now. Without new entries Raft would do so only after its CommitTimeout, which
+// is too late for a read that waits on the follower. It does nothing if the follower is being sent something else, or is still
+// catching up.
 func (t *Transport) AnnounceCommit(id raft.ServerID) {
 	r := t.cfg.Raft()
 	found, ok := t.pipelines.Load(id)
@@ -22,7 +17,6 @@ func (t *Transport) AnnounceCommit(id raft.ServerID) {
 	}
 	pipeline := found.(*safePipeline)
 
-	// Take the pipeline's lock, unless a send is in progress.
 	select {
 	case pipeline.sending <- struct{}{}:
 		defer func() { <-pipeline.sending }()
@@ -30,7 +24,6 @@ func (t *Transport) AnnounceCommit(id raft.ServerID) {
 		return
 	}
 
-	// Repeat the last request without its entries, with the new commit index.
 	req := pipeline.last.empty
 	committed := min(r.CommitIndex(), req.PrevLogEntry) // only entries that the follower was sent
 	// The term is read after the index. If it is still that of the pipeline, no other leader has replaced the entries that were sent.
@@ -44,21 +37,19 @@ func (t *Transport) AnnounceCommit(id raft.ServerID) {
 const (
 	// repeatAfter is the longest time for which an idle pipeline sends nothing.
 	repeatAfter = 2 * time.Second
-	// minIdle separates two kinds of repeated request. An idle leader repeats its request after each CommitTimeout, which is always
-	// longer than minIdle, and those repeats can be dropped. During a leadership transfer, Raft repeats it without a pause until the
-	// follower has caught up. Those repeats must be sent, or Raft would spin instead of waiting for the network.
+	// minIdle separates two kinds of repeated request. An idle leader's come after each CommitTimeout, which is always longer,
+	// and can be dropped. During a leadership transfer they come without a pause, and must be sent, or Raft would spin instead of
+	// waiting for the network.
 	minIdle = 2 * time.Millisecond
 )
 
-// lastSent is the last request that a pipeline has sent.
 type lastSent struct {
 	// empty is the request without entries that would follow the last request. Its Term is 0 if there was no request yet.
 	empty          raft.AppendEntriesRequest
-	at             time.Time // when the last request was sent
-	lostHeartbeats uint64    // the transport's count of failed heartbeats at that time
+	at             time.Time
+	lostHeartbeats uint64 // the transport's count when the last request was sent
 }
 
-// set records that req is being sent.
 func (s *lastSent) set(req *raft.AppendEntriesRequest, lostHeartbeats uint64) {
 	s.empty = *req
 	s.at = time.Now()
@@ -70,9 +61,8 @@ func (s *lastSent) set(req *raft.AppendEntriesRequest, lostHeartbeats uint64) {
 	}
 }
 
-// isRepeatedBy reports whether req would tell the follower nothing new. Only sending a request reveals a broken connection. So
-// req never counts as a repetition if a heartbeat has failed since the last request, because the follower may have restarted, or
-// if repeatAfter has passed.
+// isRepeatedBy reports whether req would tell the follower nothing new. Only sending reveals a broken connection, so it is false
+// after repeatAfter, and after a failed heartbeat, when the follower may have restarted.
 func (s *lastSent) isRepeatedBy(req *raft.AppendEntriesRequest, lostHeartbeats uint64) bool {
 	hasNews := len(req.Entries) > 0 || req.LeaderCommitIndex != s.empty.LeaderCommitIndex
 	return !hasNews && lostHeartbeats == s.lostHeartbeats && time.Since(s.at) < repeatAfter

@@ -9,16 +9,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file validates the Raft messages that arrive from other nodes, before hashicorp/raft sees them. That library trusts its
-// input: a malformed message could make it panic, or store something that it cannot read at its next start.
-
 // maxAppendEntries is the most that raft.ValidateConfig lets a leader send at once.
 const maxAppendEntries = 1024
 
 var (
 	errMalformed = errors.New("the Raft message is malformed")
-	// errOvertaken is the harmless case of a malformed request. After an election the old leader may still send entries from its
-	// log under its own, older term. By then the log may already contain entries of the new leader.
+	// errOvertaken is the harmless case of a malformed request: after an election, the old leader may still send entries under
+	// its older term, although its log already has some of the new leader's.
 	errOvertaken = errors.New("its leader has been replaced")
 )
 
@@ -26,9 +23,9 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", errMalformed, fmt.Errorf(format, args...))
 }
 
-// checkAppend returns an error if Raft cannot take the request. Raft panics on a nil entry, an unknown type
-// and a configuration that does not decode. It stores other malformed entries, and fails on them at the next
-// start. maxBytes limits an entry's data, and check, if not nil, verifies the data of a command.
+// checkAppend rejects a request that Raft cannot take. Raft trusts its input: it panics on a nil entry, an unknown type and a
+// configuration that does not decode. It stores other malformed entries, and fails on them at the next start. check verifies a
+// command's data, and may be nil.
 func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte) error) error {
 	if len(req.Entries) > maxAppendEntries {
 		return malformed("%d entries, at most %d", len(req.Entries), maxAppendEntries)
@@ -37,7 +34,6 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 		return malformed("entry 0 of term %d", req.PrevLogTerm)
 	}
 
-	// Indexes must be consecutive, and terms must neither fall nor exceed the leader's.
 	index := req.PrevLogEntry
 	term := max(req.PrevLogTerm, 1)
 	for i, l := range req.Entries {
@@ -62,12 +58,11 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 	return nil
 }
 
-// checkEntry verifies an entry's size, its checksum if it has one, and its data. check verifies a command, and may be nil.
 func checkEntry(l *raft.Log, maxBytes int, check func([]byte) error) error {
 	if len(l.Data) > maxBytes {
 		return fmt.Errorf("%d bytes of data, at most %d", len(l.Data), maxBytes)
 	}
-	if len(l.Extensions) > 0 { // the field holds the checksum, which package store calls the seal
+	if len(l.Extensions) > 0 { // the field holds the checksum
 		if err := store.CheckSeal(l); err != nil {
 			return err
 		}
@@ -88,7 +83,6 @@ func checkEntry(l *raft.Log, maxBytes int, check func([]byte) error) error {
 	return nil
 }
 
-// checkInstall returns an error if the description of a snapshot is inconsistent.
 func checkInstall(req *raft.InstallSnapshotRequest) error {
 	switch {
 	case req.SnapshotVersion != raft.SnapshotVersionMax:
@@ -106,8 +100,7 @@ func checkInstall(req *raft.InstallSnapshotRequest) error {
 	return nil
 }
 
-// checkConfiguration applies Raft's own rules for a configuration. Raft applies them only to changes that are
-// requested on this node.
+// checkConfiguration applies Raft's own rules, which Raft applies only to changes that are requested on this node.
 func checkConfiguration(raw []byte) error {
 	c, err := decodeConfiguration(raw)
 	if err != nil {
@@ -136,7 +129,6 @@ func checkConfiguration(raw []byte) error {
 	return nil
 }
 
-// decodeConfiguration is raft.DecodeConfiguration, but returns an error instead of a panic.
 func decodeConfiguration(raw []byte) (c raft.Configuration, err error) {
 	defer func() {
 		if p := recover(); p != nil {

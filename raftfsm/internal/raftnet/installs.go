@@ -11,40 +11,36 @@ import (
 )
 
 const (
-	// maxFruitless is the number of installs in a row without progress at which a replica is reported.
 	maxFruitless = 3
 	// installWindow is how long after its end an install without progress still counts.
 	installWindow = 2 * time.Minute
 )
 
-// InstallWatch detects a replica that receives one snapshot after the other and makes no progress
-// (hashicorp/raft #697). Each install leaves an old entry in the log. The leader's next entries do not match
-// that entry, so the leader sends the snapshot again.
+// InstallWatch detects a replica that receives one snapshot after the other and makes no progress (hashicorp/raft #697). Each
+// install leaves an old entry in the log. The leader's next entries do not match that entry, so the leader sends the snapshot
+// again.
 //
-// An install is fruitless if all its bytes arrived and, when raft begins with the next install, one of these
-// is true:
+// An install is fruitless if all its bytes arrived and, when raft begins with the next install, one of these is true:
 //
 //   - The replica has not reached the last entry of the snapshot: raft refused it.
 //   - The replica has applied nothing after that entry, and the next snapshot ends at no later entry.
 //
-// A slow replica is not reported. A long install counts as one. An install whose connection breaks does not
-// count, however often it begins again. And if the leader goes on during a long install, its next snapshot
-// ends at a later entry.
+// A slow replica is not reported: an install whose connection breaks does not count, and if the leader goes on during a long
+// install, its next snapshot ends at a later entry.
 //
 // Raft reads and installs one snapshot at a time, and calls the methods while it does.
 type InstallWatch struct {
-	applied func() uint64 // returns the last entry that raft has applied
+	applied func() uint64
 	now     func() time.Time
 	report  func(error) // called at most once
 
 	mu        sync.Mutex
-	last      *installSeen // the latest install, or nil
-	fruitless []time.Time  // when each of the latest fruitless installs had arrived completely, oldest first
+	last      *installSeen
+	fruitless []time.Time // when each of the latest fruitless installs had arrived, oldest first
 	reported  bool
 }
 
-// AppliedIndex returns r's applied index. While the replica starts, r is nil, and the result is so high that
-// no install counts as fruitless.
+// AppliedIndex returns r's applied index. While the replica starts, r is nil, and no install counts as fruitless.
 func AppliedIndex(r *raft.Raft) uint64 {
 	if r == nil {
 		return math.MaxUint64
@@ -52,24 +48,20 @@ func AppliedIndex(r *raft.Raft) uint64 {
 	return r.AppliedIndex()
 }
 
-// installSeen is one install of a snapshot.
 type installSeen struct {
 	index       uint64    // the last entry in the snapshot
 	completedAt time.Time // when all its bytes had arrived; zero: not yet
 }
 
-// NewInstallWatch returns a watch that calls report once, when it finds such a replica. applied returns the index of
-// the last entry that raft has applied.
 func NewInstallWatch(applied func() uint64, report func(error)) *InstallWatch {
 	return &InstallWatch{applied: applied, now: time.Now, report: report}
 }
 
-// Follow returns a reader of the snapshot's bytes that notes how far it gets.
 func (w *InstallWatch) Follow(req *raft.InstallSnapshotRequest, body io.Reader) io.Reader {
 	return &installReader{Reader: body, watch: w, index: req.LastLogIndex, left: req.Size}
 }
 
-// begin notes that raft begins with the install of a snapshot that ends at index, and judges the previous install.
+// begin notes the start of an install, and judges the previous one.
 func (w *InstallWatch) begin(index uint64) *installSeen {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -85,8 +77,7 @@ func (w *InstallWatch) begin(index uint64) *installSeen {
 	}
 	w.last = &installSeen{index: index}
 
-	// Forget old failures, and report if too many are left. The install that begins now counts too, because it will end like the
-	// others.
+	// The install that begins now counts too, because it will end like the others.
 	for len(w.fruitless) > 0 && w.now().Sub(w.fruitless[0]) > installWindow {
 		w.fruitless = w.fruitless[1:]
 	}
@@ -104,16 +95,14 @@ func (w *InstallWatch) noteComplete(i *installSeen) {
 	i.completedAt = w.now()
 }
 
-// installReader reads one snapshot's bytes. One goroutine uses it.
 type installReader struct {
 	io.Reader
 	watch *InstallWatch
-	index uint64       // the last entry in the snapshot
-	left  int64        // the bytes that have not been read yet
-	seen  *installSeen // the watch's record of this install; nil until the first Read
+	index uint64
+	left  int64
+	seen  *installSeen // nil until the first Read
 }
 
-// Read notes when the first byte is wanted and when the last one has been read.
 func (r *installReader) Read(b []byte) (int, error) {
 	if r.seen == nil {
 		r.seen = r.watch.begin(r.index)

@@ -9,32 +9,29 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file lets replication resume as soon as a peer is back. After each failed call with entries or a snapshot, Raft doubles its
-// backoff, up to 10.24 s. A successful heartbeat does not end that backoff. So the transport holds a failed call back, and returns
-// its error only when the peer responds to a heartbeat again. Raft thus sees few failures, its backoff stays short, and it soon
-// retries.
-
 const (
 	// promptFailures is how many calls in a row fail without waiting, so that a reset connection is replaced at once. It must be
 	// at least two, for the reason given at RetryNow.
-	promptFailures = 2
-	// replicationPoll is how often a waiting call checks that Raft still replicates to its peer.
+	promptFailures  = 2
 	replicationPoll = 100 * time.Millisecond
 )
 
-// outages tracks the peers to which replication fails. The zero value is ready, and safe for concurrent use.
+// outages lets replication resume as soon as a peer is back. After each failed call with entries or a snapshot, Raft doubles its
+// backoff, up to 10.24 s, and a successful heartbeat does not end it. So the transport holds a failed call back until the peer
+// responds to a heartbeat again, which keeps the backoff short.
+//
+// The zero value is ready, and safe for concurrent use.
 type outages struct {
 	mu    sync.Mutex
 	peers map[raft.ServerID]*outage
 }
 
-// outage is a run of failed calls to one peer.
 type outage struct {
 	failures int
-	ended    chan struct{} // closed when the peer responds again, or by RetryNow
+	ended    chan struct{}
 }
 
-// noteFailure counts a failed call. It returns a channel that is closed at the end of the outage, or nil if the call should not wait.
+// noteFailure returns a channel that is closed at the end of the outage, or nil if the call should not wait.
 func (o *outages) noteFailure(id raft.ServerID) <-chan struct{} {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -53,7 +50,6 @@ func (o *outages) noteFailure(id raft.ServerID) <-chan struct{} {
 	return current.ended
 }
 
-// end ends a peer's outage, if it has one, which releases the calls that wait.
 func (o *outages) end(id raft.ServerID) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -68,8 +64,7 @@ func (o *outages) end(id raft.ServerID) {
 // goroutine does so after at most two more failed calls, which do not wait once the outage has been ended.
 func (t *Transport) RetryNow(id raft.ServerID) { t.outages.end(id) }
 
-// awaitReturn is called after a failed call with entries or a snapshot. It waits until the peer responds again, or Raft no longer
-// replicates to it in this term.
+// awaitReturn holds a failed call back until the peer responds again, or Raft no longer replicates to it in this term.
 func (t *Transport) awaitReturn(id raft.ServerID, term uint64) {
 	ended := t.outages.noteFailure(id)
 	if ended == nil {
@@ -82,15 +77,14 @@ func (t *Transport) awaitReturn(id raft.ServerID, term uint64) {
 		case <-poll.C:
 		case <-ended:
 			return
-		case <-t.cutCh: // this replica was cut off from its group
+		case <-t.cutCh:
 			return
-		case <-t.stop: // the transport was closed
+		case <-t.stop:
 			return
 		}
 	}
 }
 
-// replicatesTo reports whether r leads in this term, and has the peer in its group. r is nil while the replica starts.
 func replicatesTo(r *raft.Raft, id raft.ServerID, term uint64) bool {
 	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != term {
 		return false
@@ -102,6 +96,6 @@ func replicatesTo(r *raft.Raft, id raft.ServerID, term uint64) bool {
 // on the disk after its deletion, with any personal data that was erased since.
 func releaseSnapshot(data io.Reader) {
 	if file, ok := data.(io.Closer); ok {
-		_ = file.Close() // the file was only read; Raft closes it again, and ignores that error
+		_ = file.Close() // Raft closes it again, and ignores that error
 	}
 }

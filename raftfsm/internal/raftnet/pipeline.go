@@ -7,18 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file wraps Raft's pipeline, the connection over which a leader sends entries to one follower without waiting for each
-// response. The wrapper avoids a deadlock in Raft, drops requests that say nothing new, and holds a response back until the
-// leader's own disk has the entries too. The leader sends entries while its disk still writes them, and Raft would otherwise count
-// them as stored. Like the transport, a pipeline sends nothing once the replica is fenced, which means that a fault has cut it off
-// from its group permanently.
-
-// maxBufferedResponses bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
-// replica's own disk. Only a leadership transfer, in which Raft sends without a break, makes that many. The pipeline then
-// ends, and Raft falls back to one request at a time.
+// maxBufferedResponses bounds the responses that wait for Raft or for this replica's own disk. Only a leadership transfer makes
+// that many. The pipeline then ends, and Raft falls back to one request at a time.
 const maxBufferedResponses = 1024
 
-// AppendEntriesPipeline opens a pipeline that Fence cuts as well, and that cannot deadlock.
 func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	if err := t.fenced(); err != nil {
 		return nil, err
@@ -47,14 +39,14 @@ type safePipeline struct {
 	raft.AppendPipeline
 	t         *Transport
 	peer      raft.ServerID
-	responses chan raft.AppendFuture // from relay to Raft
-	once      sync.Once              // closes stop
-	stop      chan struct{}          // tells relay to end
-	done      chan struct{}          // closed when relay has ended
+	responses chan raft.AppendFuture
+	once      sync.Once
+	stop      chan struct{}
+	done      chan struct{}
 
 	sending chan struct{} // a lock of capacity 1, held during a send; it guards last
-	last    lastSent      // the last request that was sent
-	askedAt time.Time     // when Raft last called AppendEntries
+	last    lastSent
+	askedAt time.Time
 }
 
 // AppendEntries sends the request, unless it only repeats the last one. The future is then nil, and Raft never reads it.
@@ -62,8 +54,6 @@ func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft
 	p.sending <- struct{}{}
 	defer func() { <-p.sending }()
 
-	// A repetition is dropped only after a pause. During a leadership transfer Raft asks without a break, and would spin if its
-	// requests were not sent.
 	wasIdle := time.Since(p.askedAt) >= minIdle
 	p.askedAt = time.Now()
 	if wasIdle && p.last.isRepeatedBy(args, p.t.lostHeartbeats.Load()) {
@@ -72,22 +62,19 @@ func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft
 	return p.send(args, resp)
 }
 
-// send sends unless fenced. A response that is in flight at the time of Fence is lost with its connection.
+// send sends unless fenced. A response that is in flight at Fence is lost with its connection.
 func (p *safePipeline) send(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	if err := p.t.fenced(); err != nil {
 		return nil, err
 	}
 	p.last.set(args, p.t.lostHeartbeats.Load())
 
-	// CatchUps keeps the leader from deleting entries that a lagging follower still needs, so tell it how far this follower is.
 	p.t.CatchUps.notePipelined(p.peer, args)
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
 
-// Consumer returns the channel of the responses, in the order of the requests.
 func (p *safePipeline) Consumer() <-chan raft.AppendFuture { return p.responses }
 
-// Close ends the connection.
 func (p *safePipeline) Close() error {
 	p.t.pipelines.CompareAndDelete(p.peer, p)
 	err := p.AppendPipeline.Close()
@@ -96,19 +83,19 @@ func (p *safePipeline) Close() error {
 	return err
 }
 
-// relay is the goroutine that queues the peer's responses, and hands each to Raft once this replica has stored its entries.
+// relay hands each response to Raft only once this replica has stored its entries. The leader sends entries while its disk still
+// writes them, and Raft would otherwise count them as stored.
 func (p *safePipeline) relay() {
 	defer close(p.done)
 	var queue []raft.AppendFuture
-	var awaitingDisk bool          // this replica's own disk does not have the entries of queue[0] yet
-	var writeEnded <-chan struct{} // closed at the end of their write; nil if it failed
+	var awaitingDisk bool
+	var writeEnded <-chan struct{}
 	for {
 		if len(queue) == maxBufferedResponses {
 			_ = p.AppendPipeline.Close() // Raft's next send fails, and it calls Close
 			return
 		}
 
-		// Offer the oldest response to Raft, if it is ready. A nil channel is never chosen.
 		var out chan raft.AppendFuture
 		var next raft.AppendFuture
 		if len(queue) > 0 && !awaitingDisk {
@@ -132,8 +119,8 @@ func (p *safePipeline) relay() {
 	}
 }
 
-// diskWait reports whether the oldest response in queue must wait, because this replica's own disk lacks its entries. writeEnded
-// is then closed at the end of their write. It is nil if the write has failed, so that the response waits forever.
+// diskWait reports whether the oldest response must wait for this replica's own disk. writeEnded is nil if the write has failed,
+// so that the response waits forever.
 func (p *safePipeline) diskWait(queue []raft.AppendFuture) (writeEnded <-chan struct{}, mustWait bool) {
 	if len(queue) == 0 {
 		return nil, false

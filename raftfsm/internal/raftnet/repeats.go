@@ -7,10 +7,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file handles retransmitted entries and snapshots. A leader that has missed a replica's responses sends again what the
-// replica already has. Raft copes with that only while both logs still reach back that far. Otherwise the leader ends up sending a
-// snapshot, and Raft installs it even if the replica is further ahead: it takes the state back in time, deletes the later entries,
-// which it has acknowledged, and panics when it misses them. The Raft paper has the replica keep them (figure 13, step 6).
+// Retransmitted entries and snapshots must not reach Raft. A leader that has missed a replica's responses sends again what the
+// replica already has. Raft copes with that only while both logs still reach back that far. Otherwise the leader ends up sending
+// a snapshot, and Raft installs it even if the replica is further ahead: it takes the state back in time, deletes the later
+// entries, which it has acknowledged, and panics when it misses them. The Raft paper has the replica keep them (figure 13, step
+// 6).
 
 var errHasSnapshot = errors.New("this replica already has the snapshot's entries")
 
@@ -19,7 +20,7 @@ var errHasSnapshot = errors.New("this replica already has the snapshot's entries
 // accepts.
 func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	r := t.cfg.Raft()
-	if r == nil || isHeartbeat(req) { // r is nil while Raft starts
+	if r == nil || isHeartbeat(req) {
 		return
 	}
 	applied := r.AppliedIndex()
@@ -27,16 +28,14 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 		return
 	}
 
-	// After the install of a snapshot, Raft's last index can refer to entries that are no longer in the log on disk. The replica is
-	// then stuck, so leave the request alone. The leader will keep sending snapshots, which lets InstallWatch detect and report the
-	// fault.
+	// After the install of a snapshot, Raft's last index can refer to entries that are no longer in the log on disk. The replica
+	// is then stuck, so leave the request alone. The leader will keep sending snapshots, which InstallWatch reports.
 	if raftLast := r.LastIndex(); raftLast > applied {
 		if stored, err := t.cfg.Log.LastIndex(); err != nil || stored < raftLast {
 			return
 		}
 	}
 
-	// Drop the applied entries from the request.
 	end := req.PrevLogEntry + uint64(len(req.Entries))
 	appliedCount := min(applied, end) - req.PrevLogEntry
 	req.Entries = req.Entries[appliedCount:]
@@ -47,7 +46,6 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // this replica's entries after end may be a deposed leader's
 }
 
-// hasSnapshot reports whether this replica has all entries of a snapshot from the current leader.
 func (t *Transport) hasSnapshot(req *raft.InstallSnapshotRequest) bool {
 	r := t.cfg.Raft()
 	if r == nil || req.Term != r.CurrentTerm() {
@@ -60,7 +58,6 @@ func (t *Transport) hasSnapshot(req *raft.InstallSnapshotRequest) bool {
 	return t.cfg.Log.GetLog(req.LastLogIndex, &last) == nil && last.Term == req.LastLogTerm
 }
 
-// handleSnapshot forwards a snapshot to Raft, or acknowledges it if the replica does not need it.
 func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotRequest) {
 	needed := !t.hasSnapshot(req)
 	if needed {
@@ -76,9 +73,8 @@ func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotReques
 	t.respond(rpc, &raft.InstallSnapshotResponse{ProtocolVersion: req.ProtocolVersion, Term: req.Term, Success: true}, nil)
 }
 
-// recheck reads a snapshot's bytes, and first checks again whether the snapshot is needed. A snapshot waits for Raft's main
-// goroutine, which does the reading, and its entries may arrive in the meantime. The install then fails, and the leader sends the
-// snapshot again.
+// recheck checks again, at the first Read, whether a snapshot is needed, because its entries may arrive while it waits for Raft's
+// main goroutine. The install then fails, and the leader sends the snapshot again.
 type recheck struct {
 	io.Reader
 	isRedundant func() bool

@@ -8,19 +8,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file estimates the network's delay from the heartbeats that a leader sends.
-
 // riseDivisor limits how fast an estimate rises: by this fraction of itself for each heartbeat. A heartbeat can also wait for a CPU
 // or for the peer's disk, so only the fastest ones tell about the network. An estimate doubles in about seven seconds.
 const riseDivisor = 64
 
-// roundTrips holds the estimated round-trip time to each peer. The zero value is ready, and safe for concurrent use.
+// roundTrips estimates the round-trip time to each peer from heartbeats. The zero value is ready, and safe for concurrent use.
 type roundTrips struct {
 	mu    sync.Mutex
 	peers map[raft.ServerID]time.Duration
 }
 
-// note records the round trip of a heartbeat. The peer's estimate falls to a faster measurement at once, but rises only slowly.
 func (r *roundTrips) note(id raft.ServerID, took time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -34,14 +31,13 @@ func (r *roundTrips) note(id raft.ServerID, took time.Duration) {
 	r.peers[id] = took
 }
 
-// forget drops the estimate of a peer that has not responded. It may come back at another location.
+// forget drops the estimate of a silent peer, which may come back at another location.
 func (r *roundTrips) forget(id raft.ServerID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.peers, id)
 }
 
-// toMajority returns the round-trip time within which a leader reaches enough of its voters for a commit, or 0 if that is unknown.
 func (r *roundTrips) toMajority(voters []string) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -65,7 +61,6 @@ func (t *Transport) NetworkDelay(voters []string) time.Duration {
 	return t.roundTrips.toMajority(voters)
 }
 
-// heartbeat sends a heartbeat, and measures its round trip.
 func (t *Transport) heartbeat(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	sent := time.Now()
 	if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
@@ -78,7 +73,6 @@ func (t *Transport) heartbeat(id raft.ServerID, target raft.ServerAddress, args 
 	return nil
 }
 
-// isHeartbeat reports whether a request is a heartbeat, which has no entries and names no previous entry.
 func isHeartbeat(req *raft.AppendEntriesRequest) bool {
 	return req.PrevLogEntry == 0 && len(req.Entries) == 0
 }

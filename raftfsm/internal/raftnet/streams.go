@@ -8,23 +8,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// streams is a stream layer that tracks its connections, and can cut them: close them all, and allow no more. Raft's transport
-// closes only the connections in its pool, so an accepted connection would occupy a goroutine until the peer hangs up. One
-// goroutine of the transport calls Accept, and many call Dial.
+// streams is a stream layer that can cut its connections: close them all, and allow no more. Raft's transport closes only those
+// in its pool, so an accepted connection would occupy a goroutine until the peer hangs up.
 type streams struct {
 	raft.StreamLayer
 
 	mu     sync.Mutex
 	conns  map[*streamConn]struct{}
-	cutErr error // why the layer was cut; once it is set, no connection is made or accepted
-	closed bool  // Close was called
+	cutErr error
+	closed bool
 }
 
 func newStreams(layer raft.StreamLayer) *streams {
 	return &streams{StreamLayer: layer, conns: map[*streamConn]struct{}{}}
 }
 
-// Accept waits for a connection. After cut it closes every new connection and keeps waiting, until Close.
+// Accept keeps waiting after cut, until Close.
 func (s *streams) Accept() (net.Conn, error) {
 	for {
 		c, err := s.StreamLayer.Accept()
@@ -41,7 +40,6 @@ func (s *streams) Accept() (net.Conn, error) {
 	}
 }
 
-// Dial connects to a peer. After cut it fails.
 func (s *streams) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	if err := s.cutError(); err != nil {
 		return nil, err
@@ -53,7 +51,6 @@ func (s *streams) Dial(address raft.ServerAddress, timeout time.Duration) (net.C
 	return s.add(c)
 }
 
-// Close cuts all connections and closes the layer.
 func (s *streams) Close() error {
 	s.mu.Lock()
 	s.closed = true
@@ -76,7 +73,6 @@ func (s *streams) cut(err error) {
 	}
 }
 
-// add tracks a new connection. After cut it closes the connection instead, and returns the error of cut.
 func (s *streams) add(c net.Conn) (net.Conn, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -89,7 +85,6 @@ func (s *streams) add(c net.Conn) (net.Conn, error) {
 	return tracked, nil
 }
 
-// cutError returns the error of cut, or nil if cut has not been called.
 func (s *streams) cutError() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -102,7 +97,6 @@ func (s *streams) isClosed() bool {
 	return s.closed
 }
 
-// streamConn is a tracked connection, which leaves the set of its owner when it is closed.
 type streamConn struct {
 	net.Conn
 	owner *streams

@@ -13,10 +13,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file is the transport of one replica's Raft. It sends Raft's requests to the other nodes, and filters the requests that
-// arrive. Two terms recur. A replica is fenced when a fault has cut it off from its group permanently. The leader lease is a short
-// time after each commit in which a leader serves from memory, relying on no other leader being elected.
-
 const (
 	// transportTimeout bounds each send and each wait for a response. A snapshot gets that much time for every 256 KiB.
 	transportTimeout     = 10 * time.Second
@@ -29,7 +25,6 @@ const (
 
 var errFenced = errors.New("this replica has stopped")
 
-// TransportConfig configures a Transport.
 type TransportConfig struct {
 	// Heartbeat is Raft's HeartbeatTimeout. For that long after its start a node does not vote. It must be the same on all
 	// nodes.
@@ -38,28 +33,26 @@ type TransportConfig struct {
 	VoteHold time.Duration
 	// TransferTimeout bounds the wait for the target of a leadership transfer; 0 is 10 s.
 	TransferTimeout time.Duration
-	// LastEntry, if not nil, returns the end of this replica's log. It is called during a leadership transfer.
+	// LastEntry, if not nil, returns the end of this replica's log.
 	LastEntry func() Position
 	// MaxEntryBytes bounds an entry's data; 0 is 1 MiB.
 	MaxEntryBytes int
-	// Check verifies the data of a LogCommand. It is called from the transport's goroutine. Nil
-	// checks nothing.
+	// Check, if not nil, verifies the data of a LogCommand, on the transport's goroutine.
 	Check func(data []byte) error
 	// Installing, if not nil, gets the bytes of each incoming snapshot and returns the reader that Raft uses
 	// instead. A snapshot that is not needed is read, but not installed.
 	Installing func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader
-	// Raft, if not nil, returns the replica's Raft, or nil until that runs. Log is the replica's log on disk, and must be set
-	// together with Raft. The transport uses both to recognize entries and snapshots that a leader sends twice.
+	// Raft, if not nil, returns the replica's Raft, or nil until that runs. Log, the replica's log on disk, must be set together
+	// with it.
 	Raft func() *raft.Raft
 	Log  raft.LogStore
-	// Storing, if not nil, tells whether this replica's own disk has the entry with this index. It returns nil and nil if so, a
-	// channel that is closed at the end of the write while the entry is being written, and an error if the write has failed.
+	// Storing, if not nil, returns nil and nil if this replica's own disk has the entry. While the entry is being written it
+	// returns a channel that is closed afterwards, and after a failed write an error.
 	Storing func(index uint64) (<-chan struct{}, error)
-	// Logger may be nil: then nothing is logged.
+	// Logger may be nil.
 	Logger hclog.Logger
 }
 
-// fill replaces zero values by their defaults.
 func (c *TransportConfig) fill() {
 	c.TransferTimeout = cmp.Or(c.TransferTimeout, transportTimeout)
 	c.MaxEntryBytes = cmp.Or(c.MaxEntryBytes, defaultMaxEntryBytes)
@@ -81,34 +74,33 @@ func (c *TransportConfig) fill() {
 //     Raft.
 //   - A leader sends an entry while its own disk still writes it. A follower's response reaches Raft only when both
 //     disks have the entry. See store.AheadLog.
-//   - A peer that was away gets entries as soon as it responds to a heartbeat. See outages.go.
-//   - A leader keeps the log that a follower needs after a snapshot. See catchup.go.
+//   - A peer that was away gets entries as soon as it responds to a heartbeat. See outages.
+//   - A leader keeps the log that a follower needs after a snapshot. See CatchUps.
 //   - A follower is told the commit index when it waits for it, and not again while it stays the same. See commit.go.
 //   - Fence cuts the replica off.
 //
 // Transport embeds *raft.NetworkTransport, not the interface raft.Transport. That interface lacks the methods for pre-vote and
-// Close, and Raft would silently do without them. Raft calls the sending methods from many goroutines, and reads Consumer from its
-// main one.
+// Close, and Raft would silently do without them.
 type Transport struct {
 	*raft.NetworkTransport
-	CatchUps CatchUps // the followers for which the leader keeps old entries
+	CatchUps CatchUps
 
 	cfg     TransportConfig
-	streams *streams      // the connections, which Fence closes
-	out     chan raft.RPC // the incoming requests that have passed the filter
-	votes   voteGate      // withholds this replica's vote
-	outages outages       // the peers to which replication is failing
+	streams *streams
+	out     chan raft.RPC // the requests that have passed the filter
+	votes   voteGate
+	outages outages
 
-	pipelines      sync.Map      // the open *safePipeline of each raft.ServerID
-	roundTrips     roundTrips    // the estimated delay to each peer
-	lostHeartbeats atomic.Uint64 // counts the failed heartbeats to all peers
+	pipelines      sync.Map // raft.ServerID to *safePipeline
+	roundTrips     roundTrips
+	lostHeartbeats atomic.Uint64 // to all peers
 
 	cut   atomic.Pointer[error] // the error of Fence, or nil
-	cutCh chan struct{}         // closed by Fence
-	stop  chan struct{}         // closed by Close
-	done  chan struct{}         // closed when the goroutine filter has ended
-	drain sync.WaitGroup        // counts the goroutines that discard the bytes of snapshots
-	once  sync.Once             // closes stop
+	cutCh chan struct{}
+	stop  chan struct{}
+	done  chan struct{}
+	drain sync.WaitGroup // the goroutines that discard the bytes of snapshots
+	once  sync.Once
 }
 
 var (
@@ -117,8 +109,7 @@ var (
 	_ raft.WithClose   = (*Transport)(nil)
 )
 
-// NewTransport serves Raft over layer. Close ends the transport's goroutine and closes layer. The future of
-// raft.Shutdown calls Close, too.
+// NewTransport serves Raft over layer, which Close closes. The future of raft.Shutdown calls Close, too.
 func NewTransport(layer raft.StreamLayer, cfg TransportConfig) *Transport {
 	cfg.fill()
 	s := newStreams(layer)
@@ -137,10 +128,8 @@ func NewTransport(layer raft.StreamLayer, cfg TransportConfig) *Transport {
 // they wait for fsync, which is why HeartbeatTimeout must not be below a second.
 func (t *Transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// Consumer returns the channel of the RPCs that Raft may see.
 func (t *Transport) Consumer() <-chan raft.RPC { return t.out }
 
-// Close ends all connections and the transport's goroutine.
 func (t *Transport) Close() error {
 	t.once.Do(func() { close(t.stop) })
 	err := t.NetworkTransport.Close()
@@ -149,9 +138,8 @@ func (t *Transport) Close() error {
 	return err
 }
 
-// Fence cuts this replica off permanently, because of err. It closes the connections before it returns, so that not
-// even the response to the RPC being handled gets out. Each later call fails. Fence may be called from any goroutine,
-// Raft's own included.
+// Fence cuts this replica off permanently. It closes the connections before it returns, so that not even the response to the RPC
+// being handled gets out. It may be called from any goroutine, Raft's own included.
 func (t *Transport) Fence(err error) {
 	err = fmt.Errorf("%w: %w", errFenced, err)
 	if t.cut.CompareAndSwap(nil, &err) {
@@ -160,7 +148,6 @@ func (t *Transport) Fence(err error) {
 	t.streams.cut(err)
 }
 
-// Fenced reports whether Fence was called.
 func (t *Transport) Fenced() bool { return t.fenced() != nil }
 
 func (t *Transport) fenced() error {
@@ -170,7 +157,7 @@ func (t *Transport) fenced() error {
 	return nil
 }
 
-// unfenced calls send and checks the fence before and after it: a response that arrives after Fence does not count.
+// unfenced checks the fence after send too: a response that arrives after Fence does not count.
 func (t *Transport) unfenced(send func() error) error {
 	if err := t.fenced(); err != nil {
 		return err
@@ -181,7 +168,6 @@ func (t *Transport) unfenced(send func() error) error {
 	return t.fenced()
 }
 
-// storing asks TransportConfig.Storing about the last of the entries. Two nil results mean that this replica's disk has them all.
 func (t *Transport) storing(entries []*raft.Log) (<-chan struct{}, error) {
 	if t.cfg.Storing == nil || len(entries) == 0 {
 		return nil, nil
@@ -189,7 +175,6 @@ func (t *Transport) storing(entries []*raft.Log) (<-chan struct{}, error) {
 	return t.cfg.Storing(entries[len(entries)-1].Index)
 }
 
-// awaitStored waits until this replica's own disk has all of the entries.
 func (t *Transport) awaitStored(entries []*raft.Log) error {
 	for {
 		ended, err := t.storing(entries)
@@ -206,14 +191,13 @@ func (t *Transport) awaitStored(entries []*raft.Log) error {
 	}
 }
 
-// These constants tell CatchUps.note whether a follower is being sent a snapshot.
 const (
 	isInstalling  = true
 	notInstalling = false
 )
 
-// AppendEntries sends entries or a heartbeat, unless the transport is fenced. It records the follower's progress, and returns
-// only when this replica's own disk has the entries too. A failed call with entries may wait until the follower is back.
+// AppendEntries returns only when this replica's own disk has the entries too. A failed call with entries may wait until the
+// follower is back.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	return t.unfenced(func() error {
 		if isHeartbeat(args) {
@@ -232,13 +216,10 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	})
 }
 
-// RequestPreVote sends the RPC, unless the transport is fenced.
 func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	return t.unfenced(func() error { return t.NetworkTransport.RequestPreVote(id, target, args, resp) })
 }
 
-// InstallSnapshot sends a snapshot, unless the transport is fenced. The entries after the snapshot are kept for the follower
-// meanwhile.
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	return t.unfenced(func() error {
 		t.CatchUps.note(id, args.LastLogIndex, isInstalling)
@@ -253,7 +234,6 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	})
 }
 
-// filter is the goroutine that receives all incoming RPCs, until Close.
 func (t *Transport) filter() {
 	defer close(t.done)
 	for {
@@ -266,7 +246,6 @@ func (t *Transport) filter() {
 	}
 }
 
-// handle refuses an RPC that Raft must not see, and forwards any other.
 func (t *Transport) handle(rpc raft.RPC) {
 	if err := t.admit(rpc.Command); err != nil {
 		t.refuse(rpc, err)
@@ -282,7 +261,6 @@ func (t *Transport) handle(rpc raft.RPC) {
 	t.forward(rpc)
 }
 
-// forward hands an RPC to Raft.
 func (t *Transport) forward(rpc raft.RPC) {
 	select {
 	case t.out <- rpc:
@@ -293,7 +271,7 @@ func (t *Transport) forward(rpc raft.RPC) {
 	}
 }
 
-// admit returns an error if Raft must not see a request. It also tells the vote gate of each contact from a leader.
+// admit returns an error if Raft must not see a request, and tells the vote gate of each contact from a leader.
 func (t *Transport) admit(cmd any) error {
 	if err := t.fenced(); err != nil {
 		return err
@@ -323,7 +301,6 @@ func (t *Transport) admit(cmd any) error {
 	return nil
 }
 
-// refuse responds with err.
 func (t *Transport) refuse(rpc raft.RPC, err error) {
 	isRoutine := errors.Is(err, errVoteHeld) || errors.Is(err, errOvertaken) || errors.Is(err, errFenced)
 	if !isRoutine {
@@ -332,9 +309,8 @@ func (t *Transport) refuse(rpc raft.RPC, err error) {
 	t.respond(rpc, nil, err)
 }
 
-// respond responds instead of Raft. A snapshot's bytes follow its request on the same connection. They must be drained first,
-// or they would be parsed as the next request (hashicorp/raft #212). That can take long, so a separate goroutine does
-// it and other peers need not wait.
+// respond responds instead of Raft. A snapshot's bytes follow its request on the same connection. They must be drained first, or
+// they would be parsed as the next request (hashicorp/raft #212). That can take long, and other peers should not wait for it.
 func (t *Transport) respond(rpc raft.RPC, response any, err error) {
 	if rpc.Reader == nil {
 		rpc.Respond(response, err)

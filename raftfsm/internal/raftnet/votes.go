@@ -8,9 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file withholds a replica's vote while the leader may hold a lease. A lease is a short time in which the leader serves from
-// memory without asking anybody. That is safe only if no other leader can be elected meanwhile.
-
 // errVoteHeld must not contain "unexpected command": if a pre-vote fails with these words, Raft counts it
 // as granted (raft.go, preElectSelf).
 var errVoteHeld = errors.New("this node has just started or heard from a leader, and does not vote yet")
@@ -31,19 +28,19 @@ const (
 	Electing               // it has begun an election, or was asked for its vote
 )
 
-// voteGate keeps the promise on which the leader lease rests: a replica that has received entries gives no vote, not
-// even to itself, for TransportConfig.VoteHold. The only exception is a leadership transfer, before which the leader
+// voteGate keeps the promise on which the leader lease rests: a replica that has received entries gives no vote, not even to
+// itself, for TransportConfig.VoteHold. The only exception is the election of a leadership transfer, before which the leader
 // drops its lease.
 //
 // The exception holds only while the candidate's log ends no later than the leader's log did at the transfer. If the transfer
 // fails, the leader's next lease rests on a later entry, which a majority has. A candidate without that entry cannot win, and a
 // candidate with that entry is not exempt.
 //
-// Entries and vote requests pass the gate on one goroutine, in the order in which Raft handles them. So entries either
-// come before a vote request and hold it off, or come after it, when Raft has a newer term and rejects them.
+// Entries and vote requests pass the gate on one goroutine, in the order in which Raft handles them. So entries either come
+// before a vote request and hold it off, or come after it, when Raft has a newer term and rejects them.
 type voteGate struct {
-	hold  time.Duration // how long each message from a leader withholds the vote
-	opens time.Time     // a restart forgets the last contact, so no votes are granted before this time
+	hold  time.Duration
+	opens time.Time // a restart forgets the last contact, so no votes are granted before this time
 
 	mu       sync.Mutex
 	contact  Contact
@@ -51,7 +48,6 @@ type voteGate struct {
 	transfer *Position // where the leader's log ended when it asked this replica to stand; nil if the last such request was local
 }
 
-// heard records a message from a leader, before Raft handles it.
 func (g *voteGate) heard(leader []byte, term uint64) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -66,10 +62,9 @@ func (g *voteGate) heard(leader []byte, term uint64) {
 	g.stance = Loyal
 }
 
-// heldFor returns for how much longer the last contact withholds the vote. The caller must hold mu.
+// heldFor requires that the caller holds mu.
 func (g *voteGate) heldFor() time.Duration { return time.Until(g.contact.At.Add(g.hold)) }
 
-// admitPreVote returns an error if the replica has just started, and so must not vote.
 func (g *voteGate) admitPreVote() error {
 	if time.Now().Before(g.opens) {
 		return errVoteHeld
@@ -77,8 +72,8 @@ func (g *voteGate) admitPreVote() error {
 	return nil
 }
 
-// admitVote returns an error if Raft must not see the request. Raft rejects a candidate while it knows a leader,
-// unless the request is marked as a transfer, so admitVote sets that mark if this replica has given up on the leader.
+// admitVote marks the request as a transfer if this replica has given up on the leader. Without that mark, Raft rejects a
+// candidate while it knows a leader.
 func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -96,8 +91,7 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	return nil
 }
 
-// standing records a request to start an election (TimeoutNow), before Raft handles it. transfer is where the sender's log ended,
-// or nil if the request is this replica's own.
+// standing records a TimeoutNow request, before Raft handles it.
 func (g *voteGate) standing(transfer *Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -105,9 +99,8 @@ func (g *voteGate) standing(transfer *Position) {
 	g.stance = Electing
 }
 
-// soliciting is called when this replica, as a candidate, asks another for its vote. It returns the request to send in place of
-// Raft's, and how long to wait first. A candidate has already voted for itself, so the only way to withhold that vote is to delay
-// asking for the others.
+// soliciting returns the vote request to send in place of Raft's, and how long to wait first. A candidate has already voted for
+// itself, so the only way to withhold that vote is to delay asking for the others.
 //
 // Raft sets LeadershipTransfer in every election that skips the pre-vote. Voters do not withhold their votes from such a request,
 // so only a real transfer may keep the flag.
@@ -125,7 +118,6 @@ func (g *voteGate) soliciting(req raft.RequestVoteRequest) (_ *raft.RequestVoteR
 	return &req, g.heldFor()
 }
 
-// Contact returns the last message from a leader, and what this replica has done about the silence since.
 func (t *Transport) Contact() (Contact, Stance) {
 	t.votes.mu.Lock()
 	defer t.votes.mu.Unlock()
@@ -149,8 +141,7 @@ func (t *Transport) GiveUp(last Contact) bool {
 	return true
 }
 
-// RequestVote sends the RPC once this replica's own vote is no longer withheld. It sends nothing if the replica is fenced, which
-// means that a fault has cut it off from its group; t.unfenced checks that.
+// RequestVote sends the RPC once this replica's own vote is no longer withheld.
 func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	req, wait := t.votes.soliciting(*args) // a copy, since Raft shares args between goroutines
 	if wait > 0 {
@@ -163,9 +154,8 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	return t.unfenced(func() error { return t.NetworkTransport.RequestVote(id, target, req, resp) })
 }
 
-// Stand makes this replica start an election at once, skipping the pre-vote. Voters do not treat it as a transfer. Stand
-// returns when Raft has received the request, so Raft must be running. It has no effect on a replica that is already a
-// candidate.
+// Stand makes this replica start an election at once, skipping the pre-vote. Voters do not treat it as a transfer. Raft must be
+// running. Stand has no effect on a replica that is already a candidate.
 func (t *Transport) Stand() {
 	t.votes.standing(nil)
 	req := raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}

@@ -16,7 +16,7 @@ type Bug uint32
 
 var (
 	lastBug atomic.Uint32
-	fixed   sync.Map // Bug → bool
+	fixed   sync.Map
 )
 
 // NewBug returns a bug that is not fixed.
@@ -28,21 +28,18 @@ func (b Bug) SetFixed(is bool) { fixed.Store(b, is) }
 // Hold returns a command that holds a seat if the bug is fixed, and otherwise panics.
 func (b Bug) Hold(event, seat uint32) *Hold { return &Hold{Bug: b, Event: event, Seat: seat} }
 
-// Hold is a command that holds one seat. The state machine applies it through the methods of the embedded Command. Until the bug is
-// fixed, that field is nil, so applying a Hold panics with a nil dereference.
+// Hold is a command that holds one seat. Until the bug is fixed, the embedded Command is nil, so applying a Hold panics.
 type Hold struct {
-	shard.Command // applies it; nil unless the bug is fixed
-	Bug           Bug
-	Event, Seat   uint32
+	shard.Command
+	Bug         Bug
+	Event, Seat uint32
 }
 
-// opHold registers the command for the log, under the number 255 and from cluster version 1 on.
 var opHold = opcode.Define[Hold](opcode.Op{Number: 255, Since: 1})
 
 func (*Hold) Op() *opcode.Op { return opHold }
 
-// Fields encodes or decodes the command, depending on f. A replica that decodes it after the bug was fixed gets a real hold to
-// apply.
+// Fields encodes or decodes the command. A replica that decodes it after the bug was fixed gets a real hold.
 func (c *Hold) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Bug)
 	fields.Fixed32(f, &c.Event)
