@@ -2,13 +2,6 @@ package waitroom
 
 import "math/bits"
 
-// This file summarizes a queue for other processes, such as gateways and browsers, so that they can compute a ticket's current
-// position without asking a node. They know the ticket's ordinal, which is its fixed number in its lane (the general queue or a
-// priority queue): its slot plus 1. The outline says about how many tickets still wait below each ordinal. It divides a lane into
-// runs, within which the waiting tickets are taken to be evenly spread, and its size grows with the logarithm of the queue's length.
-//
-// A ticket's rank counts the waiting tickets of its own lane up to itself, and its position counts those of all lanes.
-
 // Outline returns the outline of the room's queue at now. last is the zero value, or an earlier outline of this room from any replica.
 func (r *Room) Outline(now int64, last Outline) Outline {
 	outline := Outline{
@@ -40,8 +33,7 @@ func (r *Room) Outline(now int64, last Outline) Outline {
 	return outline
 }
 
-// findFronts returns a lane's front for each of the room's events (nights): the lowest ordinal that still waits for it. No ticket ever
-// gains a night or returns to the queue, so the search continues from the earlier fronts, which may be nil.
+// findFronts continues from the earlier fronts, which may be nil, because no ticket ever gains a night or returns to the queue.
 func (r *Room) findFronts(l *lane, earlier []uint64) []uint64 {
 	fronts := make([]uint64, len(r.events))
 	copy(fronts, earlier)
@@ -52,7 +44,8 @@ func (r *Room) findFronts(l *lane, earlier []uint64) []uint64 {
 	return fronts
 }
 
-// Outline is the summary of a room's queue. The room's events are its nights, and a set of them has bit i for RoomInfo.Events[i].
+// Outline summarizes a room's queue, so that gateways and browsers can compute a ticket's position from its ordinal without
+// asking a node. Its size grows with the logarithm of the queue's length. A set of nights has bit i for RoomInfo.Events[i].
 type Outline struct {
 	Clock     uint64 // the virtual time by which the lanes take turns
 	WithSeats uint64 // the nights with seats left
@@ -68,9 +61,8 @@ type LaneOutline struct {
 	Base, Served uint64 // the Clock when tickets began to wait in the lane, and its admissions since then
 	Waiting      uint32 // how many tickets wait, including those that the draw has yet to reach
 	Runs         []Run  // cover all slots, in order
-	// Fronts holds, for each night, the lowest ordinal that waits for it, or else the first ordinal not given yet. That ordinal is the
-	// night's front. A buyer who wants the night and has a lower ordinal no longer waits. So a client can tell from the front that its
-	// turn may have come.
+	// Fronts holds, for each night, the lowest ordinal that waits for it, or else the first ordinal not given yet. A buyer who
+	// wants the night and has a lower ordinal no longer waits.
 	Fronts []uint64
 }
 
@@ -81,7 +73,7 @@ type Run struct{ Slots, Waiting uint64 }
 // exactPositions is how many positions an outline gives exactly. Later positions are accurate to within 1 %.
 const exactPositions = 1000
 
-// runCutter divides a lane into runs. It bounds the error of positions in the whole room, and not of ranks in the lane: beside a fast
+// runCutter divides a lane into runs. It bounds the error of positions in the whole room, not of ranks in the lane: beside a fast
 // priority lane, one rank can be a thousand positions.
 type runCutter struct {
 	room *Room
@@ -89,26 +81,24 @@ type runCutter struct {
 	runs []Run
 }
 
-// cutPoint is a possible boundary between runs: a slot, and how many tickets wait before it.
+// cutPoint is a slot, and how many tickets wait before it.
 type cutPoint struct{ slot, before uint32 }
 
-// pointAt returns the cutPoint at a slot.
 func (c *runCutter) pointAt(slot uint32) cutPoint {
 	l := &c.room.lanes[c.lane]
 	before := l.rank(slot)
 
-	// A lane's first slots are reserved for the draw, which puts the buyers who came before the opening in random order. Buyers who left
-	// during the draw have no slots yet, so rank still counts them as waiting. Subtract them as if they had the draw's last slots.
+	// Buyers who left during the draw have no slots yet, so rank still counts them. Subtract them as if they had the draw's last slots.
 	if firstVacant := l.drawSlots - l.leftUndrawn; slot > firstVacant {
 		before -= min(slot-firstVacant, l.leftUndrawn)
 	}
 	return cutPoint{slot, before}
 }
 
-// cut adds the runs between two points, halving the stretch until each run is accurate enough.
+// cut halves a stretch until each run is accurate enough.
 func (c *runCutter) cut(from, to cutPoint) {
 	run := Run{Slots: uint64(to.slot - from.slot), Waiting: uint64(to.before - from.before)}
-	isFull := run.Waiting == run.Slots // a ticket waits at every slot, so the run is exact
+	isFull := run.Waiting == run.Slots
 	if !isFull && !c.accurate(from, run, from, to) {
 		middle := c.pointAt((from.slot + to.slot) / 2)
 		c.cut(from, middle)
@@ -116,7 +106,7 @@ func (c *runCutter) cut(from, to cutPoint) {
 		return
 	}
 
-	// Two neighbouring runs are merged if both are empty or both are full, which loses no accuracy.
+	// Merging two empty or two full runs loses no accuracy.
 	if n := len(c.runs); n > 0 {
 		last := &c.runs[n-1]
 		both := Run{Slots: last.Slots + run.Slots, Waiting: last.Waiting + run.Waiting}
@@ -128,15 +118,13 @@ func (c *runCutter) cut(from, to cutPoint) {
 	c.runs = append(c.runs, run)
 }
 
-// accurate reports whether a run that begins at start is sure to give all tickets between from and to their positions within 1 %. from
-// and to are first the ends of the whole run, and then narrow in the recursive calls.
-// Both true and estimated positions grow with the slot, so the values at the two points bound all the values between them.
+// accurate reports whether the run that begins at start is sure to give all tickets between from and to their positions within 1
+// %. True and estimated positions both grow with the slot, so the two ends bound all values between them.
 func (c *runCutter) accurate(start cutPoint, run Run, from, to cutPoint) bool {
 	if from.before == to.before {
-		return true // nobody waits here
+		return true
 	}
 
-	// position is the true position of a rank in the lane, and estimate is the position that the run implies for a slot.
 	position := func(rank uint32) uint64 { return uint64(c.room.positionOfRank(c.lane, rank)) }
 	estimate := func(slot uint32) uint64 {
 		aheadInRun := uint64(slot-start.slot) * run.Waiting / run.Slots
@@ -153,26 +141,23 @@ func (c *runCutter) accurate(start cutPoint, run Run, from, to cutPoint) bool {
 		return false
 	}
 
-	// The bounds are too coarse to decide, so check each half.
 	middle := c.pointAt((from.slot + to.slot) / 2)
 	return c.accurate(start, run, from, middle) && c.accurate(start, run, middle, to)
 }
 
-// frontSlot returns the first slot, beginning at from, whose ticket waits for one of the nights in the set wanted. If there is none,
-// it returns the first slot without a ticket.
+// frontSlot returns the first slot at or after from whose ticket waits for a wanted night, or else the first slot without a ticket.
 func (r *Room) frontSlot(l *lane, from uint32, wanted uint64) uint32 {
 	stop := l.slots
 	if r.phase == Drawing && l.filled < l.drawSlots {
 		stop = l.filled
 	}
 
-	// waitBits has a bit for each slot whose ticket waits. blockNights says which nights may be wanted in each block of slots.
 	slot := max(from, l.firstCandidate)
 	for slot < stop {
 		switch word := l.waitBits[slot/64] >> (slot % 64); {
-		case l.blockNights[slot>>blockShift]&wanted == 0: // skip to the next block, because nobody in this one wants the nights
+		case l.blockNights[slot>>blockShift]&wanted == 0:
 			slot = (slot | (blockSlots - 1)) + 1
-		case word&1 == 0: // skip to the next waiting ticket, or to the next word
+		case word&1 == 0:
 			slot += min(uint32(bits.TrailingZeros64(word)), 64-slot%64)
 		case r.wanted(l.ticket(slot)).within(wanted):
 			return slot

@@ -1,22 +1,17 @@
 package waitroom
 
-// This file implements the two limits on the rate at which a waiting room admits buyers. The pace is a token bucket, which spreads
-// admissions evenly: credit grows with time, up to one second's worth, and each admission spends some. A sliding window enforces the
-// hard limit of Config.NewPerMinute admissions in any 60 seconds. Times are in unix ms.
-
-// creditNow returns the credit that the room has at now.
 func (h *head) creditNow(now int64) int64 {
 	elapsed := min(max(now-h.creditAt, 0), minuteMS)
 	return min(h.credit+elapsed*int64(h.pace), creditCap(h.pace))
 }
 
-// addCredit stores the credit that the room has earned until now. Call it before the pace changes.
+// addCredit must be called before the pace changes.
 func (h *head) addCredit(now int64) {
 	h.credit = h.creditNow(now)
 	h.creditAt = now
 }
 
-// creditCap returns the most credit that a room can save up: one second's worth, and at least one admission.
+// creditCap is the size of the token bucket that spreads admissions evenly: one second's worth, and at least one admission.
 func creditCap(pace uint32) int64 { return max(creditPerAdmission, int64(pace)*1000) }
 
 const (
@@ -26,22 +21,21 @@ const (
 	creditPerAdmission = minuteMS              // chosen so that a pace of n a minute earns n credits each ms
 )
 
-// minuteCounter counts what happened in the last 60 s, in buckets of a tenth of a second. The count is never too low, and includes
-// nothing older than 60.1 s.
+// minuteCounter is a sliding window over the last 60 s, which enforces the hard limit Config.NewPerMinute. Its count is never too
+// low, and includes nothing older than 60.1 s.
 type minuteCounter struct {
 	counts [buckets]uint32 // a ring: bucket b is at index b % buckets
-	newest int64           // the number of the newest bucket, counted from 1970
-	sum    uint32          // the sum of counts
+	newest int64           // the newest bucket's number, counted from 1970
+	sum    uint32
 }
 
-// bucketOf returns the number of the bucket that contains a time.
 func bucketOf(now int64) int64 { return now / bucketMS }
 
-// count returns the count for the minute before now. It does not change the counter, so reads may call it.
+// count does not change the counter, so reads may call it.
 func (m *minuteCounter) count(now int64) uint32 {
 	outdated := m.countOutdated(now)
 	sum := m.sum
-	if outdated == buckets { // as in every idle room
+	if outdated == buckets {
 		return 0
 	}
 
@@ -52,9 +46,7 @@ func (m *minuteCounter) count(now int64) uint32 {
 	return sum
 }
 
-// add counts n occurrences at now.
 func (m *minuteCounter) add(now int64, n uint32) {
-	// Empty the buckets that have fallen out of the minute.
 	outdated := m.countOutdated(now)
 	for k := int64(1); k <= outdated; k++ {
 		count := &m.counts[(m.newest+k)%buckets]
@@ -67,16 +59,14 @@ func (m *minuteCounter) add(now int64, n uint32) {
 	m.sum += n
 }
 
-// countOutdated returns how many buckets are too old at now.
 func (m *minuteCounter) countOutdated(now int64) int64 {
 	return min(max(bucketOf(now)-m.newest, 0), buckets)
 }
 
-// nearMinutes defines the near part of the queue: the tickets that the pace admits within this time. Buyers far behind give up much
-// sooner than buyers near the front, so only the near ones show how fast the queue will shrink before somebody's turn comes.
+// nearMinutes defines the near tickets: those that the pace admits within this time. Buyers far behind give up much sooner, so
+// only the near ones show how fast the queue shrinks before a turn.
 const nearMinutes = 30
 
-// countNear returns how many of the waiting tickets are near.
 func (r *Room) countNear() uint32 {
 	return uint32(min(uint64(r.inState[Waiting]), uint64(r.pace)*nearMinutes))
 }

@@ -7,20 +7,19 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// A promise is always kept, whatever the guest's network holds by then. So a room with a guarantee applies the network's share of
-// unpaid places before it promises anything. A ticket whose turn comes while its network has no room for the promise is parked: it
-// leaves its lane, and holds nobody up. Once the network has room, it is admitted before all tickets in the lanes.
+// A promise is always kept, so a room with a guarantee applies a network's share of unpaid places before it promises anything. A
+// ticket whose network has no room at its turn is parked: it leaves its lane, and holds nobody up. Once the network has room, it
+// is admitted before all tickets in the lanes.
 //
 // A parked ticket is Deferred, but keeps its slot, and still counts towards its network's share of the tickets. If a shop's buyer
-// takes it over, it has no mark any more, and waits only for space in the room.
+// takes it over, it loses its mark, and waits only for space in the room.
 
 // keepsSharesOfPlaces reports whether the room's promises stay within the networks' shares, and are exempt from them afterwards.
 func (r *Room) keepsSharesOfPlaces() bool {
 	return r.Guarantees() && r.rooms.version() >= ShareTurnsVersion
 }
 
-// mustPark reports whether ticket n, which is not parked, cannot be admitted for its network's sake. It may not overtake the parked
-// tickets with the same mark. The event must be on sale.
+// mustPark keeps an unparked ticket from overtaking the parked ones with the same mark. The event must be on sale.
 func (r *Room) mustPark(now int64, n uint32) bool {
 	if !r.keepsSharesOfPlaces() {
 		return false
@@ -29,8 +28,8 @@ func (r *Room) mustPark(now int64, n uint32) bool {
 	return mark.Network() != 0 && (len(r.parked[mark]) > 0 || !r.networkHasRoom(now, n))
 }
 
-// networkHasRoom reports whether the network of ticket n may hold what the ticket would be promised, beside what it holds and is
-// promised already. One full limit always fits, so that the share never excludes a large party.
+// networkHasRoom reports whether ticket n's promise fits beside what its network holds and is promised already. One full limit
+// always fits, so that the share never excludes a large party.
 func (r *Room) networkHasRoom(now int64, n uint32) bool {
 	mark := r.mark(n)
 	if mark == 0 {
@@ -42,7 +41,6 @@ func (r *Room) networkHasRoom(now int64, n uint32) bool {
 	return wanted <= max(share, limit) && r.rooms.stock.NetworkHasKeys(r.events[0], mark)
 }
 
-// park takes waiting ticket n out of its lane.
 func (r *Room) park(n uint32) {
 	r.takeTurnOfLane(n)
 	r.setTicketState(n, Deferred)
@@ -53,8 +51,8 @@ func (r *Room) park(n uint32) {
 	r.version++
 }
 
-// nextParked returns the parked ticket to admit next. It returns false if no network has room for its first one. withSeats is the set
-// of events with seats left. Only a network that nearly fills a share has parked tickets, which bounds the search. Read-only.
+// nextParked returns the parked ticket to admit next, if any network has room. Only a network that nearly fills a share has
+// parked tickets, which bounds the search. Read-only.
 func (r *Room) nextParked(now int64, withSeats uint64) (next uint32, ok bool) {
 	if withSeats == 0 {
 		return 0, false
@@ -69,7 +67,7 @@ func (r *Room) nextParked(now int64, withSeats uint64) (next uint32, ok bool) {
 	return next, next != 0
 }
 
-// compareOrdinals orders tickets that have slots: as in their lane, and the lower lane first among equal ordinals.
+// compareOrdinals needs tickets that have slots.
 func (r *Room) compareOrdinals(a, b uint32) int {
 	first := r.ticket(a)
 	second := r.ticket(b)
@@ -77,7 +75,6 @@ func (r *Room) compareOrdinals(a, b uint32) int {
 	return cmp.Or(byOrdinal, cmp.Compare(first.lane, second.lane))
 }
 
-// isParked reports whether the ticket was deferred at its turn.
 func (t *ticket) isParked() bool { return t.current() == Deferred && t.slot != noSlot }
 
 // parkedTickets lists the parked tickets by their marks, in the order of their turns. No list is empty. Snapshots leave it out.
@@ -92,7 +89,6 @@ func (p *parkedTickets) add(mark network.Mark, n uint32, byTurn func(a, b uint32
 	(*p)[mark] = slices.Insert(list, i, n)
 }
 
-// countOfNetwork returns how many parked tickets a network has.
 func (p parkedTickets) countOfNetwork(id network.ID) int {
 	return len(p[confirmedMark(id)]) + len(p[anonymousMark(id)])
 }

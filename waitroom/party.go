@@ -5,12 +5,8 @@ import (
 	"slices"
 )
 
-// This file applies a waiting room's rules to the waiting lists of its events. A waiting list is a different queue, kept by the box
-// office: its parties get seats that become free, without an admission. So a party must meet the room's conditions for joining, and
-// must not overtake the queue tickets that were there before it. All methods here may write, so they need exclusive access.
-//
-// A party is a buyer on a waiting list, and a holder is a buyer's name. A room may be for invited buyers only, who need a code. Queue
-// tickets are numbered by arrival, and are live until they end.
+// A party on an event's waiting list gets seats without an admission. So it must meet the room's conditions for joining, and must
+// not overtake the tickets that were there before it. The methods for parties may write, and need exclusive access.
 
 // RefuseParty returns why a holder may not join the waiting list of an event, or nil. A holder who has used an invitation need not
 // give a code. seats is the most places that the holder's invitations will allow once the code is used, or 0 for no limit.
@@ -21,12 +17,11 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 		return 0, nil
 	}
 
-	// In a room for invited buyers, the party needs a used invitation or a usable code. An unused code, which has no holder yet, adds its
-	// places to those that the holder's earlier invitations allow.
+	// An unused code adds its places to those of the holder's earlier invitations.
 	allowed, invited := r.invited.byHolder[string(holder)]
 	switch {
-	case !r.cfg.Invited: // anybody may join
-	case code == "" && invited: // the holder has used an invitation before
+	case !r.cfg.Invited:
+	case code == "" && invited:
 	case code == "":
 		return 0, ErrInvitationRequired
 	default:
@@ -39,7 +34,6 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 		}
 	}
 
-	// The party may join only if it could also join the room.
 	switch {
 	case !r.TakesEntrants():
 		return 0, ErrRoomClosed
@@ -98,8 +92,7 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 		return true
 	}
 
-	// The oldest live ticket decides that is neither the party's own, nor was succeeded by it.
-	// r.front caches where the last search for each event has stopped.
+	// Find the oldest live ticket that is neither the party's own nor succeeded by it.
 	night := slices.Index(r.events, event)
 	oldest := &r.front[night]
 	last := r.widen(newest)
@@ -123,9 +116,8 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 // A ticket that has ended never comes back, so the searches only move forward.
 type oldestLive [3]uint64
 
-// nextLive returns the first of the arrivals from…to whose ticket is live and wants r.events[night], or else one above to. It skips
-// tickets that were ever deferred, that is, kept out of the queue because their IP network had too many tickets. Otherwise one network
-// could flood the room, and hold up a waiting list for hours. A ticket counts as live while its successor is.
+// nextLive returns the first of the arrivals from…to whose ticket or successor is live and wants the night, or else one above to.
+// It skips tickets that were ever deferred, or one network could hold up a waiting list for hours.
 func (r *Room) nextLive(from, to uint64, night int) uint64 {
 	for from <= to {
 		n := numberOf(from)
@@ -141,9 +133,8 @@ func (r *Room) nextLive(from, to uint64, night int) uint64 {
 	return from
 }
 
-// noteMoved queues the room's events for TakeMoved. It must be called when a ticket ends, or the room's state changes.
+// noteMoved must be called when a ticket ends or the room's state changes, for TakeMoved.
 func (r *Room) noteMoved() {
-	// toReport counts the room's events that TakeMoved has yet to return. It is 0 if the room is not queued.
 	if rs := r.rooms; r.toReport == 0 {
 		rs.moved = append(rs.moved, r)
 	}

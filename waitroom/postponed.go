@@ -9,8 +9,8 @@ const PostponedSaleVersion = 19
 // not ended. Without it, all sales have begun.
 func (rs *Rooms) FollowSales(begins func(event uint32) int64) { rs.saleBegins = begins }
 
-// postponedUntil returns when the first sale of a general room's events begins, or 0 if one has begun. Once a room has opened, its
-// opening no longer moves with the sale, and a turn before that time would expire unused. A channel's room follows its Supply.
+// postponedUntil returns when the first sale of a general room's events begins, or 0 if one has begun. An open room no longer
+// moves with the sale, and an earlier turn would expire unused. A channel's room follows its Supply.
 func (r *Room) postponedUntil(now int64) int64 {
 	if r.channel != "" || r.rooms.version() < PostponedSaleVersion {
 		return 0
@@ -25,7 +25,7 @@ func (r *Room) postponedUntil(now int64) int64 {
 			return 0
 		}
 	}
-	if first == math.MaxInt64 { // all sales have ended
+	if first == math.MaxInt64 {
 		return 0
 	}
 	return first

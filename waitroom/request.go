@@ -8,10 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file defines a request, by which a waiting buyer says which seats to hold when their turn comes, and packs it for storage. Every
-// request fits into ten bytes of its own queue ticket. No table is shared, so no buyer can fill one up for the others.
-
-// Request is what a buyer asks for. The zero value is no request.
+// Request says which seats to hold when a waiting buyer's turn comes. The zero value is no request.
 type Request struct {
 	Quantity              uint8 // how many places, including Accessible and Companion
 	Accessible, Companion uint8
@@ -35,13 +32,13 @@ const (
 	MaxTypeNames     = 15
 )
 
-// PackedRequest is a Request as logs and snapshots store it. It consists of two little-endian numbers, whose bits are:
+// PackedRequest is a Request as logs and snapshots store it. Each ticket has its own, so no buyer can fill a shared table. It
+// consists of two little-endian numbers, whose bits are:
 //
 //	head  0–3 quantity, 4–6 accessible, 7–9 companion, 10 apart, 11–15 the low 5 bits of the price
 //	rest  0–23 four categories, 24–47 three types with their counts, 48–63 the other bits of the price
 type PackedRequest [10]byte
 
-// The positions and widths of the fields in a PackedRequest.
 const (
 	accessibleShift = 4
 	companionShift  = 7
@@ -108,7 +105,7 @@ const (
 	maxPriceDigits = 1<<18 - 2 // the largest mantissa
 )
 
-// packPrice packs a price. It rounds a price above maxPriceDigits down, and keeps at least five digits.
+// packPrice rounds a price above maxPriceDigits down, and keeps at least five digits.
 func packPrice(price int64) uint64 {
 	digits := uint64(price)
 	exponent := uint64(0)
@@ -119,7 +116,6 @@ func packPrice(price int64) uint64 {
 	return (min(digits, maxPriceDigits)+1)<<exponentBits | exponent
 }
 
-// unpackPrice reverses packPrice. It returns false if the bits hold no price.
 func unpackPrice(bits uint64) (price int64, ok bool) {
 	if bits>>exponentBits == 0 {
 		return 0, false
@@ -144,7 +140,6 @@ func (p *PackedRequest) head() uint16 { return binary.LittleEndian.Uint16(p[:]) 
 
 func (p *PackedRequest) rest() uint64 { return binary.LittleEndian.Uint64(p[2:]) }
 
-// requestSum returns what the request of ticket n adds to the room's digest.
 func requestSum(n uint32, q *PackedRequest) uint64 {
 	if q.Quantity() == 0 {
 		return 0

@@ -5,15 +5,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the commands for requests. A request says which seats to hold for a waiting buyer when their turn comes.
-
 // SetRequest replaces or removes the request of a queue ticket, which keeps its position. It is idempotent.
 type SetRequest struct {
 	TicketRef
 	Request PackedRequest
 }
 
-// apply returns ErrNotWaiting for a ticket whose turn has come, or that has left, unless the ticket has this request already.
+// apply returns ErrNotWaiting for a ticket that no longer waits, unless it has this request already.
 func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
 	r, err := rs.roomOfTicket(c.TicketRef)
 	if err != nil {
@@ -31,7 +29,6 @@ func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
 	return Result{}
 }
 
-// acceptsRequest reports whether a ticket of the room may have this request. The zero request, which means none, is always accepted.
 func (r *Room) acceptsRequest(request *PackedRequest) bool {
 	if request.Quantity() > 0 {
 		return r.takesRequests
@@ -39,8 +36,7 @@ func (r *Room) acceptsRequest(request *PackedRequest) bool {
 	return *request == PackedRequest{}
 }
 
-// changeRequest replaces the request of ticket n. It returns false, and changes nothing, if the ticket no longer waits, or if the
-// search for its seats has begun.
+// changeRequest returns false, and changes nothing, if ticket n no longer waits or the search for its seats has begun.
 func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	t := *r.ticket(n)
 	old := r.request(n)
@@ -58,7 +54,6 @@ func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	page.setRequest(offset, to)
 	r.sum += requestSum(n, to) - requestSum(n, &old)
 
-	// The room's totals of requests and the lane's totals of places follow the change.
 	if t.current().waits() {
 		r.demand.add(r.wanted(n), &old, -1)
 		r.demand.add(r.wanted(n), to, 1)

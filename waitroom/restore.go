@@ -8,22 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file reads a snapshot of a group's waiting rooms. A snapshot is a sequence of checksummed frames: a header, the frames of each
-// room, and a trailer with the digest, which is a hash of the whole state. The frame.Reader keeps its first error in Err, and returns
-// zeros afterwards, so the code checks Err only before it relies on what it has read.
+// Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest
+// and every invariant. An error wraps ErrBadSnapshot, and says where the fault is.
 //
-// A room's head holds its settings and counters, and its records are its queue tickets, admissions and invitations. A finished room
-// may be evicted from memory to the archive, which keeps it as a compressed block.
-
-// Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest and
-// every invariant. It returns either the rooms that were frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
-//
-// The parameter to is the archive, and archived reports whether an event is there. If all events of a room are archived, the room is
-// moved to the archive as soon as it is read. So at most one such room is in memory at a time. If the snapshot has such a room as a
-// compressed block, the block is only copied, and verifying it is left to Check. With a nil archive all rooms stay in memory, and
-// archived is not called.
+// A room whose events are all archived moves to the archive to as soon as it is read, so at most one is in memory at a time. If
+// the snapshot has it as a compressed block, the block is only copied, and Check verifies it. With a nil archive all rooms stay
+// in memory, and archived is not called.
 func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
-	// The header identifies the format, and says how many rooms follow.
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(len(snapshotMagic))) != snapshotMagic {
 		f.Fail("this is not a snapshot of waiting rooms")
@@ -39,7 +30,6 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 	rs.archive = to
 	next := rs.readRooms(f, archived)
 
-	// The trailer must follow the last room, and its digest must match the rooms that were read.
 	if f.Err == nil && next != frameTrailer {
 		f.Fail("a frame of kind %d where a room or the end was expected", next)
 	}
@@ -57,7 +47,7 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 	return rs, nil
 }
 
-// readRooms reads and adds all rooms, and returns the kind of the frame after them.
+// readRooms returns the kind of the frame after the last room.
 func (rs *Rooms) readRooms(f *frame.Reader, archived func(event uint32) bool) frame.Kind {
 	kind := f.Read()
 	for f.Err == nil && beginsRoom(kind) {
@@ -77,12 +67,10 @@ func (rs *Rooms) readRooms(f *frame.Reader, archived func(event uint32) bool) fr
 	return kind
 }
 
-// beginsRoom reports whether a frame of this kind is the first of a room.
 func beginsRoom(kind frame.Kind) bool { return kind == frameRoom || kind == frameEvicted }
 
-// read reads room no, whose first frame is the current one. It returns the room, and the kind of the frame after it.
+// read begins at the current frame, and returns room no with the kind of the frame after it.
 func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
-	// The first frame holds the head, the schedules of the lanes, and the optional fields.
 	r := &Room{rooms: rs}
 	r.no = no
 	r.head.read(f)
@@ -102,7 +90,6 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	f.Done()
 	f.Restart(frameRoom)
 
-	// A message has a frame of its own.
 	kind := f.Read()
 	if f.Err == nil && kind == frameMessage {
 		r.message = string(f.Str(MaxMessage))
@@ -113,7 +100,6 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		kind = f.Read()
 	}
 
-	// The records follow in any number of frames. The derived state is rebuilt when all are read.
 	for ; f.Err == nil && holdsRecords(kind); kind = f.Read() {
 		switch kind {
 		case frameTickets:
@@ -137,7 +123,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	return r, kind
 }
 
-// readForgotten reads what head.writeForgotten writes. It also validates the head, which is complete only now.
+// readForgotten also validates the head, which is complete only now.
 func (r *Room) readForgotten(f *frame.Reader) {
 	if r.forgotten > 0 {
 		for i := range r.lanes {
@@ -152,7 +138,7 @@ func (r *Room) readForgotten(f *frame.Reader) {
 	}
 }
 
-// hasAllPages reports whether the pages that were read can be all that the room keeps. The newest page is never forgotten.
+// hasAllPages relies on the newest page never being forgotten.
 func (r *Room) hasAllPages() bool {
 	if r.tickets == 0 {
 		return r.forgotten == 0
@@ -161,15 +147,12 @@ func (r *Room) hasAllPages() bool {
 	return r.keepsPage(newest) && r.pages[newest].lap == r.lap
 }
 
-// holdsRecords reports whether a frame of this kind holds tickets, marks, admissions or invitations of the current room. A mark names the
-// network of a ticket's buyer, if that buyer has no account.
 func holdsRecords(kind frame.Kind) bool {
 	return kind == frameTickets || kind == frameMarks || kind == frameActive || kind == frameInvitations
 }
 
-// readEvicted reads a room that the snapshot stores as a summary, which is the current frame, and a compressed block. It returns the
-// kind of the frame after the room. The block is copied to the given archive, and is parsed only if one of the room's events is in
-// memory.
+// readEvicted reads a room's summary and compressed block, and returns the kind of the next frame. It parses the block only if
+// one of the room's events is in memory.
 func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(event uint32) bool) frame.Kind {
 	summary := new(archivedRoom)
 	no := uint32(len(rs.list))
@@ -182,7 +165,6 @@ func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(ev
 	}
 	f.Done()
 
-	// Read the block: into the archive if the room stays there, and otherwise only into memory.
 	staysArchived := allArchived(summary.events, archived)
 	if !staysArchived {
 		to = to.InMemory()
@@ -200,7 +182,6 @@ func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(ev
 		return f.Read()
 	}
 
-	// One of the room's events is in memory, so the room is needed there too.
 	data, err := summary.stored.Load()
 	var r *Room
 	if err == nil {
@@ -214,7 +195,6 @@ func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(ev
 	return f.Read()
 }
 
-// addRestored checks the invariants of a room that was read, and adds the room.
 func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
 	rs.failIfDuplicate(f, r.keys())
 	if f.Err != nil {
@@ -227,7 +207,6 @@ func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
 	rs.add(r)
 }
 
-// failIfDuplicate fails if a room's id is taken, if one of its events has another general room, or if it lists an event twice.
 func (rs *Rooms) failIfDuplicate(f *frame.Reader, keys roomKeys) {
 	if _, twice := rs.byID[keys.id]; twice {
 		f.Fail("room %s twice", keys.id)
@@ -244,7 +223,6 @@ func (rs *Rooms) failIfDuplicate(f *frame.Reader, keys roomKeys) {
 	}
 }
 
-// read reads the fields of a head in the order in which head.write writes them, and fails if the settings are invalid.
 func (h *head) read(f *frame.Reader) {
 	h.id = string(f.Str(MaxID))
 	h.events = f.U32s(MaxNights)
@@ -283,9 +261,8 @@ func (h *head) read(f *frame.Reader) {
 	}
 }
 
-// valid reports whether the head's values are possible. It does not read the tickets.
 func (h *head) valid() bool {
-	// A room has an id, an event and a signing key. Its first era, which lasts until a restore from a backup, is the zero value.
+	// The first era, which lasts until a restore from a backup, is the zero value.
 	if h.id == "" || len(h.events) == 0 || h.keyNo == 0 {
 		return false
 	}
@@ -302,43 +279,37 @@ func (h *head) valid() bool {
 	return h.paceIsValid() && h.cfg.valid() && h.drawIsValid()
 }
 
-// paceIsValid reports whether the rate of admissions, and the credit that the room has saved up for them, are within their limits.
 func (h *head) paceIsValid() bool {
 	paceOK := h.pace >= 1 && h.pace <= h.cfg.NewPerMinute
 	creditOK := h.credit >= 0 && h.credit <= creditCap(h.pace)
 	return paceOK && creditOK
 }
 
-// drawIsValid reports whether the progress of the draw fits the room's phase and its number of tickets. The draw orders the entrants, the
-// buyers who came before the opening. It first scans the tickets to list the entrants, and then draws a slot in the queue for each.
+// drawIsValid checks the draw's progress. A draw first scans the tickets to list all entrants, and only then draws their slots.
 func (h *head) drawIsValid() bool {
 	if h.drawAt < 0 {
 		return false
 	}
 
-	// No stage of the draw can count more than the stage before it.
 	if max(h.entrants, h.scanned) > h.highestNumber() || h.listed > min(h.entrants, h.scanned) || h.drawn > h.listed {
 		return false
 	}
 
-	// Slots are drawn only when all entrants are listed.
 	if h.drawn > 0 && h.listed != h.entrants {
 		return false
 	}
 
-	// The room is in the phase Drawing exactly while some entrants have no slot.
 	if (h.phase == Drawing) != (h.drawn < h.entrants) {
 		return false
 	}
 
-	// A draw that has not begun has made no progress, and none begins before the opening.
 	if h.drawAt == 0 {
 		return h.entrants == 0 && h.scanned == 0
 	}
 	return h.phase != Before
 }
 
-// read reads the settings. It reads at most one tier too many, which is enough for Config.valid to reject them.
+// read reads at most one tier too many, which is enough for Config.valid to reject them.
 func (c *Config) read(f *frame.Reader) {
 	c.MaxActive = f.U32()
 	c.NewPerMinute = f.U32()
@@ -353,7 +324,7 @@ func (c *Config) read(f *frame.Reader) {
 	}
 }
 
-// read reads the buckets, oldest first, and recomputes their sum.
+// read expects the oldest bucket first.
 func (m *minuteCounter) read(f *frame.Reader) {
 	m.newest = f.I64()
 	if m.newest < 0 || m.newest > bucketOf(math.MaxInt64) {
@@ -372,8 +343,7 @@ func (m *minuteCounter) read(f *frame.Reader) {
 	}
 }
 
-// readTrimmed decodes data that must be exactly as fields.Append writes it, without trailing zeros, because equal rooms must have equal
-// snapshots.
+// readTrimmed rejects trailing zeros, which fields.Append never writes, because equal rooms must have equal snapshots.
 func readTrimmed(data []byte, v fields.Value) error {
 	if len(data) > 0 && data[len(data)-1] == 0 {
 		return fields.ErrCorrupt

@@ -2,16 +2,7 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/frame"
 
-// This file rebuilds the state of a waiting room that a snapshot leaves out, because it follows from the queue tickets: the lanes
-// (the room's queues, in which each ticket has a slot), the counts, the index of entrants, and the working memory of a draw. The draw
-// is the shuffle that gives slots to the tickets that came before the opening.
-//
-// An entrant is a buyer with a ticket. The early tickets wait in the lobby. The draw first scans the tickets to list those entrants,
-// and then shuffles the list step by step, so a snapshot may catch it in either stage. r.scanned, r.listed and r.drawn record its
-// progress, out of r.entrants. The digest, r.sum, is a sum of one hash for each record.
-
-// finishRestore rebuilds the derived state of a room whose records have been read. It verifies only what it needs, and Check does the
-// rest.
+// finishRestore rebuilds the state that a snapshot leaves out. It verifies only what it needs, and Check does the rest.
 func (r *Room) finishRestore(f *frame.Reader) {
 	if r.forgotten == 0 {
 		r.sizeWholeLanes()
@@ -19,7 +10,6 @@ func (r *Room) finishRestore(f *frame.Reader) {
 		r.sizeTrimmedLanes(f)
 	}
 
-	// Put each ticket into its lane, the counts and the index, and add the tickets and admissions to the digest.
 	for n := range r.kept() {
 		if f.Err != nil {
 			return
@@ -73,14 +63,12 @@ func (r *Room) sizeTrimmedLanes(f *frame.Reader) {
 	}
 }
 
-// slotCounts describes the slots of one lane.
 type slotCounts struct {
 	given   uint32 // the slots up to the last one that has a ticket
 	drawn   uint32 // the slots that the draw has filled
 	undrawn uint32 // the slots that the draw has yet to fill
 }
 
-// countSlots returns the slotCounts of each lane.
 func (r *Room) countSlots() []slotCounts {
 	list := make([]slotCounts, len(r.lanes))
 	for n := range r.kept() {
@@ -102,12 +90,10 @@ func (r *Room) countSlots() []slotCounts {
 	return list
 }
 
-// restoreTicket adds ticket n to all derived state, and fails if the ticket conflicts with an earlier one.
 func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	t := r.ticket(n)
 	l := &r.lanes[t.lane]
 
-	// Add the ticket to the room's totals.
 	r.sum += r.pages[(n-1)>>ticketShift].sum(n)
 	if t.current().waits() {
 		r.demand.add(r.wanted(n), new(r.request(n)), 1)
@@ -118,7 +104,6 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 		r.pin(n, more)
 	}
 
-	// The lane's counts depend on the ticket's state.
 	slot := r.slotInLane(t)
 	if slot != noSlot {
 		if earlier := l.ticket(slot); earlier != 0 && r.ticket(earlier).current() != GaveUp { // else this ticket is its successor
@@ -146,7 +131,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 		}
 	}
 
-	// Tickets are restored oldest first, so this one is its entrant's newest so far, and the one before must have ended.
+	// Tickets are restored oldest first, so the entrant's previous ticket must have ended.
 	newest := r.index.entry(r, &t.id, nil)
 	if old := newest.ticket(); old != 0 && r.ticket(old).current().live() {
 		f.Fail("tickets %d and %d of room %s are one entrant's", old, n, r.id)
@@ -155,9 +140,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	newest.set(n)
 }
 
-// resumeDraw rebuilds the working memory of a draw in progress, and fails if the tickets do not agree with the recorded progress.
 func (r *Room) resumeDraw(f *frame.Reader) {
-	// List the entrants again, as far as the draw had come.
 	draw := &r.draw
 	r.beginListing()
 	for n := uint32(1); n <= r.scanned; n++ {
@@ -177,7 +160,6 @@ func (r *Room) resumeDraw(f *frame.Reader) {
 		return
 	}
 
-	// The listing was complete, so the shuffle had begun.
 	if [32]byte(draw.hash.Sum(nil)) != r.drawDigest {
 		f.Fail("the entrants in the draw of room %s do not match", r.id)
 		return
@@ -186,8 +168,8 @@ func (r *Room) resumeDraw(f *frame.Reader) {
 	r.repeatDraw(f)
 }
 
-// repeatDraw repeats the finished steps of the shuffle, which brings the generator to where it was. It fails if a ticket has a
-// different slot than the shuffle gives it.
+// repeatDraw repeats the finished steps of the shuffle, which brings the generator to where it was, and checks the tickets' slots
+// against them.
 func (r *Room) repeatDraw(f *frame.Reader) {
 	given := make([]uint32, len(r.lanes))
 	r.draw.sink += shuffle(r.draw.rng, r.draw.list, 0, r.drawn) // sink only keeps the shuffle's prefetching reads alive

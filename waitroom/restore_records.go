@@ -5,16 +5,10 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file reads the records of one waiting room from a snapshot: its queue tickets, admissions and invitations. Each function reads
-// the current frame, and records its first error in the frame.Reader. Equal rooms must have equal snapshots, and an optional list is
-// written only if it has content, so an empty one is an error.
-//
-// A frame is one checksummed piece of the snapshot.
+// Equal rooms must have equal snapshots, and an optional list is written only if it has content, so an empty one is an error.
 
-// readTickets reads one page of tickets. A ticket waits at a slot of a lane, one of the room's queues, and wants some of the room's
-// events, its nights. Pages are copied on write, and a restored page belongs to the current generation, r.rooms.gen.
 func (r *Room) readTickets(f *frame.Reader) {
-	// Pages come in order, and all but the newest are full. Only forgotten pages are left out.
+	// All pages but the newest are full. Only forgotten pages are left out.
 	pageNo := f.U32()
 	used := f.U32()
 	f.InOrder(pageNo)
@@ -32,7 +26,7 @@ func (r *Room) readTickets(f *frame.Reader) {
 	list := page.tickets[:used]
 	readTicketFields(f, list)
 
-	// lowNights can name only the first NarrowNights events. In a larger room, a flag says whether the further bits follow.
+	// In a room with more than NarrowNights events, a flag says whether the further bits follow.
 	if len(r.events) > NarrowNights && f.Flag() {
 		for i := range used {
 			page.setWanted(i, Nights{list[i].lowNights, f.U64()})
@@ -56,7 +50,7 @@ func (r *Room) readTickets(f *frame.Reader) {
 	r.readRequests(f, &r.pages[pageNo], used)
 }
 
-// readTicketFields fills a list of tickets. They are stored field by field: first all ids, then all slots, and so on.
+// readTicketFields reads tickets that are stored field by field: first all ids, then all slots, and so on.
 func readTicketFields(f *frame.Reader, list []ticket) {
 	for i := range list {
 		copy(list[i].id[:], f.Take(16))
@@ -75,7 +69,6 @@ func readTicketFields(f *frame.Reader, list []ticket) {
 	}
 }
 
-// ticketIsInRange reports whether a ticket's state, lane and slot can exist in the room.
 func (r *Room) ticketIsInRange(t *ticket) bool {
 	stateOK := t.current() < ticketStates
 	laneOK := int(t.lane) < len(r.lanes)
@@ -83,8 +76,7 @@ func (r *Room) ticketIsInRange(t *ticket) bool {
 	return stateOK && laneOK && slotOK
 }
 
-// readRequests reads the optional lists that follow a page's tickets: their requests for seats, and then their contacts for mail. used is
-// the number of tickets in the page.
+// readRequests reads the optional lists that follow a page's tickets: requests, and then contacts.
 func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 	if !f.More() {
 		return
@@ -99,8 +91,7 @@ func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 		}
 	}
 
-	// Contacts can be stored only after a list of requests. So a page that has contacts but no requests has an empty list of requests,
-	// and only the last list must have content.
+	// Contacts can only follow a list of requests, so only the last list must have content.
 	if f.More() {
 		for offset := range used {
 			var contact Contact
@@ -117,10 +108,10 @@ func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 	}
 }
 
-// readMarks reads the marks for the page of tickets that was read last. A mark names the network of a guest, a buyer without an account.
+// readMarks belongs to the page of tickets that was read last.
 func (r *Room) readMarks(f *frame.Reader) {
 	last := len(r.pages) - 1
-	pastTickets := r.active.byTicket.Len() > 0 || r.cfg.Invited // a frame of admissions or invitations was read
+	pastTickets := r.active.byTicket.Len() > 0 || r.cfg.Invited
 	if last < 0 || r.pages[last].marks != nil || pastTickets {
 		f.Fail("room %s has marks that follow no tickets", r.id)
 		return
@@ -136,7 +127,6 @@ func (r *Room) readMarks(f *frame.Reader) {
 	}
 }
 
-// readActive reads a frame of admissions. An admission is a ticket's permission to claim seats during a shopping session.
 func (r *Room) readActive(f *frame.Reader) {
 	// Frames come in order, and all but the last are full.
 	frameNo := f.U32()
@@ -146,7 +136,7 @@ func (r *Room) readActive(f *frame.Reader) {
 		f.Fail("%d admissions in frame %d, %d before", count, frameNo, r.active.byTicket.Len())
 	}
 
-	// The admissions are sorted by ticket, and each lists the holds of its session.
+	// The admissions are sorted by ticket.
 	var tickets []uint32
 	for last := uint32(0); count > 0 && f.Err == nil; count-- {
 		ticket := f.U32()
@@ -170,8 +160,7 @@ func (r *Room) readActive(f *frame.Reader) {
 		}
 	}
 
-	// Two optional lists follow, with an element for each admission. An offer is the result of the buyer's request for seats. The extras
-	// are the fields that later releases added to an admission.
+	// Two optional lists follow, with an element for each admission: the offers, and the fields that later releases added.
 	if r.takesRequests {
 		for _, ticket := range tickets {
 			r.active.change(r.rooms.gen, ticket, func(a *admissionRecord) { a.offer.read(f) })
@@ -182,7 +171,6 @@ func (r *Room) readActive(f *frame.Reader) {
 	}
 }
 
-// readActiveExtras reads the list that ends a frame of admissions if one of them has extras.
 func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 	empty := true
 	for _, ticket := range tickets {
@@ -200,14 +188,14 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 	}
 }
 
-// readInvitations reads a frame of invitations. The first such frame makes the room one for invited buyers.
+// readInvitations also makes the room one for invited buyers.
 func (r *Room) readInvitations(f *frame.Reader) {
 	frameNo := f.U32()
 	lastNumber := f.U32()
 	count := f.U32()
 	f.InOrder(frameNo)
 
-	// Invitations refer to tickets, so they come after all of those.
+	// Invitations refer to tickets, so they come after all pages.
 	list := &r.invited
 	ticketsAreRead := len(r.pages)*ticketsInPage >= int(r.tickets)
 	withinLimits := lastNumber <= maxTickets && count <= invitationsInFrame
@@ -222,8 +210,8 @@ func (r *Room) readInvitations(f *frame.Reader) {
 	}
 }
 
-// continuesInvitations reports whether a frame of count invitations fits the frames before it. lastNumber is the number of the room's
-// newest invitation, which every frame repeats.
+// continuesInvitations reports whether a frame fits the frames before it. Every frame repeats lastNumber, the number of the
+// room's newest invitation.
 func (r *Room) continuesInvitations(frameNo, lastNumber, count uint32) bool {
 	earlierFramesAreFull := uint64(frameNo)*invitationsInFrame == uint64(len(r.invited.byCode))
 	if !earlierFramesAreFull {
@@ -236,7 +224,6 @@ func (r *Room) continuesInvitations(frameNo, lastNumber, count uint32) bool {
 	return hadEarlierFrame && lastNumber == r.lastInvitation && count > 0 // only the first frame may be empty
 }
 
-// readInvitation reads and adds one invitation.
 func (r *Room) readInvitation(f *frame.Reader) {
 	number := f.U32()
 	record := invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxHolder))}

@@ -8,35 +8,29 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file holds the waiting rooms of one Raft group, creates them, and finds them by number, id or event. A general room serves an
-// event or a series. A sales channel can have a further room for the same events, and together these rooms are a family.
+// Rooms is the set of a group's waiting rooms. A general room and the rooms of its events' sales channels are a family.
 //
-// A room's events are also called its nights. A finished room may be archived: it is evicted, and is loaded again when needed. The
-// Raft leader takes a step in the rooms whenever time makes work due, such as an opening or an expiry.
-
-// Rooms is the set of a group's waiting rooms. Len, Find, ForEvent, Room, Due, Check, Digest and the methods marked Read-only may run
-// concurrently. All other methods are commands: they run one at a time, and no read may run meanwhile.
+// Len, Find, ForEvent, Room, Due, Check, Digest and the methods marked Read-only may run concurrently. All other methods are
+// commands: they run one at a time, and no read may run meanwhile.
 type Rooms struct {
-	// The rooms ask their group about seats through these interfaces.
 	inv    Inventory
 	seller Seller
 	stock  Stock
 
-	gen      uint64          // the current generation; a snapshot may share pages of a lower one, so they are copied before a write
-	list     []*Room         // the rooms by number; nil for an archived room
-	archived []*archivedRoom // the summaries of archived rooms by number; nil for a room in memory
-	archive  frame.Archive   // where Restore has put rooms; may be nil
+	gen      uint64          // a snapshot may share pages of a lower generation, so they are copied before a write
+	list     []*Room         // by number; nil for an archived room
+	archived []*archivedRoom // by number; nil for a room in memory
+	archive  frame.Archive   // may be nil
 
-	byID     map[string]uint32   // maps a room's id to its number
-	byEvent  map[uint32]uint32   // maps an event to its general room
-	families map[uint32][]uint32 // maps a general room to all rooms of its family
+	byID     map[string]uint32
+	byEvent  map[uint32]uint32   // an event's general room
+	families map[uint32][]uint32 // all rooms of a family, by its general room
 
-	entryWork int     // the work that the current log entry has spent on holding seats, out of its budget offerWork
+	entryWork int     // how much of offerWork the current log entry has spent
 	sharing   int     // how many rooms share offerWork in the current step; 0 outside a step
 	entropy   Entropy // that of the current Admit; zero outside one
-	moved     []*Room // the rooms whose queues have moved, so that their events' waiting lists may proceed
+	moved     []*Room // the rooms that TakeMoved has yet to report
 
-	// OnWrite, FollowVersion and FollowGuestRules set these functions.
 	onWrite    func(event uint32)
 	version    func() uint32
 	guestRules func(event uint32) network.Rules
@@ -92,7 +86,6 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 	return no, nil
 }
 
-// addEvent adds an event to general room no, and to the other rooms of its family.
 func (rs *Rooms) addEvent(no, event uint32) error {
 	general := rs.roomForWrite(no)
 	nights := len(general.events)
@@ -116,7 +109,7 @@ func (rs *Rooms) addEvent(no, event uint32) error {
 	return nil
 }
 
-// add appends a new or restored room, whose number must be the next one.
+// add appends a room, whose number must be the next one.
 func (rs *Rooms) add(r *Room) {
 	rs.list = append(rs.list, r)
 	rs.archived = append(rs.archived, nil)
@@ -124,7 +117,6 @@ func (rs *Rooms) add(r *Room) {
 	rs.index(r.no, r.keys())
 }
 
-// index makes room no findable by its id, its events and its family.
 func (rs *Rooms) index(no uint32, keys roomKeys) {
 	rs.byID[keys.id] = no
 	if keys.ofChannel {
@@ -163,7 +155,7 @@ func (rs *Rooms) Room(no uint32) *Room {
 	return rs.load(no)
 }
 
-// room returns room no for a command to change, or ErrUnknownRoom.
+// room returns a room for writing, or ErrUnknownRoom.
 func (rs *Rooms) room(no uint32) (*Room, error) {
 	if int(no) < len(rs.list) {
 		return rs.roomForWrite(no), nil
@@ -171,7 +163,7 @@ func (rs *Rooms) room(no uint32) (*Room, error) {
 	return nil, ErrUnknownRoom
 }
 
-// roomOfTicket returns a ticket's room for a command to change. Errors: ErrUnknownRoom, ErrUnknownTicket.
+// roomOfTicket returns a room for writing. Errors: ErrUnknownRoom, ErrUnknownTicket.
 func (rs *Rooms) roomOfTicket(ref TicketRef) (*Room, error) {
 	r, err := rs.room(ref.Room)
 	if err == nil && !r.hasTicket(ref.Ticket) {
@@ -180,7 +172,7 @@ func (rs *Rooms) roomOfTicket(ref TicketRef) (*Room, error) {
 	return r, err
 }
 
-// roomOfEvent returns an event's general room for a command to change, or nil if the event has none.
+// roomOfEvent returns an event's general room for writing, or nil.
 func (rs *Rooms) roomOfEvent(event uint32) *Room {
 	if no, ok := rs.byEvent[event]; ok {
 		return rs.roomForWrite(no)
@@ -232,7 +224,6 @@ func (rs *Rooms) FollowGuestRules(rules func(event uint32) network.Rules) { rs.g
 // OnWrite sets a function that is called for each event of a room whose due times a command may change.
 func (rs *Rooms) OnWrite(note func(event uint32)) { rs.onWrite = note }
 
-// noteWrite reports to the OnWrite function that the room's due times may change.
 func (r *Room) noteWrite() {
 	for _, event := range r.events {
 		r.rooms.onWrite(event)

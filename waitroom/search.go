@@ -6,14 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file searches for the seats that a buyer has requested, when the turn of the buyer's queue ticket comes. The resulting hold is
-// called an offer. The search tries one event after the other, which can exceed the work budget of a log entry. It then continues in
-// the next entry. The ticket waits meanwhile, and cannot change its request, because each change would hold up the queue again.
-
-// searchOffer begins or continues the search for ticket n, until the log entry's work reaches budget. It returns false if the search
-// was interrupted. A ticket without a request gets the zero Offer at once. withSeats is the bit set of the events with seats left.
+// searchOffer searches event by event for the seats that ticket n has requested. If the log entry's work reaches budget, it
+// returns false, and continues in the next entry. A ticket without a request gets the zero Offer.
 func (r *Room) searchOffer(now int64, n uint32, withSeats uint64, budget int) (_ Offer, complete bool) {
-	// An interrupted search is resumed only for the same ticket.
 	earlier := r.search
 	r.search = partialSearch{}
 	if r.ticket(n).quantity() == 0 {
@@ -23,7 +18,6 @@ func (r *Room) searchOffer(now int64, n uint32, withSeats uint64, budget int) (_
 		earlier = partialSearch{}
 	}
 
-	// Let the seller try the wanted events that it has not tried yet.
 	wanted := r.wantedEvents(n, withSeats)
 	wasTried := func(event uint32) bool { return slices.Contains(earlier.tried, event) }
 	request := r.request(n)
@@ -50,20 +44,19 @@ func (r *Room) searchOffer(now int64, n uint32, withSeats uint64, budget int) (_
 		return offer, true
 	}
 
-	// The budget ran out. Record the progress for the next log entry.
 	isPostponed := func(event uint32) bool { return slices.Contains(turn.Postponed, event) }
 	r.search = partialSearch{ticket: n, tried: slices.DeleteFunc(wanted, isPostponed), miss: offer.Miss}
 	return Offer{}, false
 }
 
-// partialSearch says how far an interrupted search has come. The zero value means that there is none.
+// partialSearch is an interrupted search, or zero if there is none. Its ticket waits, and cannot change its request, because each
+// change would hold up the queue again.
 type partialSearch struct {
 	ticket uint32
 	tried  []uint32 // the events where nothing fitted; replaced and never changed, because snapshots share the list
 	miss   Miss     // the highest of the reasons why nothing fitted there
 }
 
-// list encodes or decodes the search for a snapshot.
 func (s *partialSearch) list(f *fields.Fields) {
 	f.U32(&s.ticket)
 	f.U32s(&s.tried, MaxNights)

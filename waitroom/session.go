@@ -2,15 +2,6 @@ package waitroom
 
 import "slices"
 
-// This file follows an admission, the permission to claim seats that a queue ticket gets at its turn, from its first use to its end.
-// The first use begins a shopping session. An admission expires if it is not used in time. A session ends when its time is up, when
-// the buyer leaves, or when a booking leaves it without an active hold.
-//
-// A ticket is Admitted before the first use, and InShop after it. A pending offer is a hold that the room made for the buyer, who has
-// not accepted it yet.
-//
-// noteWrite tells the Raft leader, which drives expiry, that a room's next deadline may have changed.
-
 // Enter checks an admission for an event, and returns when its session ends, in unix ms. The first call begins the session.
 // Errors: ErrUnknownRoom, ErrUnknownTicket, ErrOtherEvent, ErrNotAdmitted, ErrLapsed, ErrSessionOver.
 func (rs *Rooms) Enter(now int64, ref TicketRef, event uint32) (int64, error) {
@@ -23,14 +14,13 @@ func (rs *Rooms) Enter(now int64, ref TicketRef, event uint32) (int64, error) {
 		return admission.deadline, nil
 	}
 
-	// The session's end replaces the deadline for the first use. The leader must hear of that only if the new deadline is earlier.
+	// The leader must hear of the new deadline only if it is earlier.
 	if now+r.cfg.Session < admission.deadline {
 		r.noteWrite()
 	}
 	return r.startSession(now, ref.Ticket), nil
 }
 
-// refuseEntry returns the reason why a ticket has no valid admission for an event. It ends an admission that has expired.
 func (rs *Rooms) refuseEntry(now int64, ref TicketRef, event uint32) error {
 	r, err := rs.room(ref.Room)
 	if err != nil {
@@ -58,8 +48,8 @@ func (rs *Rooms) refuseEntry(now int64, ref TicketRef, event uint32) error {
 	}
 }
 
-// inside returns a ticket's room and the record of its admission. The record is nil if there is none. Every claim calls inside, so it
-// does not call noteWrite as Rooms.room does, which would cost a call for each event of the room.
+// inside returns a ticket's room and its admission, which may be nil. Every claim calls it, so it skips noteWrite, which costs a
+// call for each event of the room.
 func (rs *Rooms) inside(ref TicketRef) (*Room, *admissionRecord) {
 	if int(ref.Room) >= len(rs.list) || rs.list[ref.Room] == nil { // nobody is inside an archived room
 		return nil, nil
@@ -68,7 +58,6 @@ func (rs *Rooms) inside(ref TicketRef) (*Room, *admissionRecord) {
 	return r, r.active.get(ref.Ticket)
 }
 
-// startSession begins the session of admitted ticket n, and returns when the session ends.
 func (r *Room) startSession(now int64, n uint32) int64 {
 	r.setTicketState(n, InShop)
 	end := now + r.cfg.Session
@@ -130,9 +119,8 @@ type Admission struct {
 // InSession reports whether the session has begun, and has not ended at now.
 func (a *Admission) InSession(now int64) bool { return a.State == InShop && a.Deadline > now }
 
-// expire ends at most limit admissions whose deadlines have passed. The heap of deadlines keeps an outdated entry when an admission ends
-// or gets a new deadline. Outdated entries do not count against limit. A replica that was restored from a snapshot has none of them, and
-// all replicas must end the same admissions.
+// expire ends at most limit overdue admissions. Outdated entries in the heap of deadlines do not count against limit, because a
+// restored replica has none, and all replicas must end the same admissions.
 func (r *Room) expire(now int64, limit int) {
 	for ; limit > 0; limit-- {
 		admission := r.active.firstOverdue(now)
@@ -140,7 +128,7 @@ func (r *Room) expire(now int64, limit int) {
 			return
 		}
 
-		// Releasing the seats of a pending offer counts against the log entry's budget.
+		// Releasing a pending offer counts against the log entry's budget.
 		if admission.offer.Pending {
 			if r.rooms.entryWork >= offerWork {
 				return
@@ -151,7 +139,6 @@ func (r *Room) expire(now int64, limit int) {
 	}
 }
 
-// endOverdue ends the admission of ticket n, whose deadline has passed.
 func (r *Room) endOverdue(now int64, n uint32) {
 	if r.ticket(n).current() == Admitted {
 		r.endAdmission(now, n, Lapsed)
@@ -160,16 +147,13 @@ func (r *Room) endOverdue(now int64, n uint32) {
 	}
 }
 
-// endAdmission ends the admission of ticket n, and gives the ticket its final state.
 func (r *Room) endAdmission(now int64, n uint32, final TicketState) {
-	// Free the places that were held or promised for the buyer.
 	if offer := r.active.get(n).offer; offer.Pending {
 		r.rooms.seller.EndOffer(now, offer)
 	}
 	r.endPromise(now, n)
 
-	// Ending a ticket removes its contact, the buyer's e-mail address. The contact is put back if a mailed link still opens one of
-	// the session's holds.
+	// Ending a ticket removes its contact, which must stay if a mailed link still opens one of the session's holds.
 	contact := r.lastingContact(n)
 	r.sum -= r.active.remove(r.rooms.gen, n)
 	r.endTicket(now, n, final)

@@ -2,13 +2,6 @@ package waitroom
 
 import "slices"
 
-// This file tracks the holds of each shopping session, which is the time that an admitted buyer has for claiming seats. The room needs
-// them to see when the buyer is done: a booking that leaves no other active hold ends the session early, and lets the next buyer in.
-//
-// A session's holds are listed in the record of its admission, and r.active.byHold maps each hold back to the queue ticket, or to 0. A
-// record is updated through r.active.change, which returns the difference to add to the room's digest, r.sum. An offer is a hold that
-// the room itself made for the buyer.
-
 // NoteHold records that a hold was granted to a session. A hold that belongs to another session stays there. A session lists up to
 // maxHolds holds, and one more element marks its list as incomplete.
 func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
@@ -34,8 +27,8 @@ func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
 	r.active.byHold.Set(added.key(), ref.Ticket)
 }
 
-// forgetEndedHolds makes space in a session's list of holds. A season has a hold for each event, so a buyer who chooses its seats a
-// second time would overflow the list. The hold of the admission's offer stays in the list, because AdmissionOf must still find it.
+// forgetEndedHolds makes space in a session's list, which a buyer who chooses a season's seats twice would overflow. The offer's
+// hold stays, because AdmissionOf must still find it.
 func (r *Room) forgetEndedHolds(a *admissionRecord) {
 	var kept []holdRef
 	for _, h := range a.holds {
@@ -77,7 +70,7 @@ func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
 		a.holds = slices.Clone(a.holds)
 		a.holds[slices.Index(a.holds, from)] = to
 
-		// If the old hold was the admission's offer, the buyer's page must now show the new hold.
+		// The buyer's page must show the hold that has replaced the offer.
 		if a.offer.Event == event && a.offer.Hold == old {
 			a.offer.Hold = hold
 			a.offer.TypesLost = false
@@ -89,8 +82,7 @@ func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
 	r.active.byHold.Set(to.key(), ticket)
 }
 
-// sessionOf returns the room and the ticket whose admission has a hold. The ticket is 0 if there is none. Archived rooms are skipped,
-// because nobody is inside them.
+// sessionOf returns ticket 0 if no admission has the hold. Nobody is inside an archived room.
 func (rs *Rooms) sessionOf(hold holdRef) (*Room, uint32) {
 	for _, no := range rs.Family(hold.event) {
 		if r := rs.list[no]; r != nil {

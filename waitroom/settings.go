@@ -5,12 +5,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file changes the settings of a running room: its limits, its state, its message and its opening time. Most changes to an
-// event's general room also go to the rooms of that event's sales channels.
-//
-// The pace is the number of admissions per minute that a room aims at. It equals NewPerMinute, unless Config.Auto lets the engine
-// lower it. Time earns credit at that pace, and each admission spends some. A general room and the rooms of its channels are a family.
-
 // Set changes the settings that the command names. A general room forwards them, except for the pace, to the rooms of its channels.
 // Errors: ErrUnknownRoom, ErrBadRequest; then no setting has changed.
 func (rs *Rooms) Set(now int64, c *Set) error {
@@ -24,8 +18,7 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	}
 	r.set(now, c)
 
-	// Forward the command to the channels' rooms without the pace, because each room has its own. If the pace was all that it set, the
-	// copy is empty, fails valid, and is not forwarded.
+	// Each room has its own pace. If the command set nothing else, the copy fails valid, and is not forwarded.
 	shared := *c
 	shared.Mask &^= SetPace
 	if r.channel == "" && shared.valid(r) {
@@ -37,7 +30,6 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	return nil
 }
 
-// set applies a valid command to one room.
 func (r *Room) set(now int64, c *Set) {
 	// The time until now earns admissions at the old pace.
 	r.addCredit(now)
@@ -67,15 +59,12 @@ func (r *Room) set(now int64, c *Set) {
 		r.message = c.Message
 	}
 
-	// The new settings apply at once: a lower pace caps the saved credit, and higher limits admit tickets.
 	r.credit = min(r.credit, creditCap(r.pace))
 	r.version++
 	r.admit(now, admitOnTheWay)
 }
 
-// setState pauses, closes, drains or reopens the room.
 func (r *Room) setState(now int64, c *Set) {
-	// admitsSince records since when the room has been admitting without interruption.
 	admits := func(s State) bool { return s == Open || s == Draining }
 	if !admits(c.State) {
 		r.admitsSince = 0
@@ -87,12 +76,11 @@ func (r *Room) setState(now int64, c *Set) {
 	r.noteMoved() // a paused or closed room holds up the waiting lists of its events
 }
 
-// valid reports whether the command changes something, and all its values are allowed in room r.
 func (c *Set) valid(r *Room) bool {
 	const firstUnknownBit = SetNewKey << 1
 	sets := func(bit uint8) bool { return c.Mask&bit != 0 }
 	switch {
-	case c.Mask == 0 && !c.Announce: // the command changes nothing
+	case c.Mask == 0 && !c.Announce:
 		return false
 	case c.Mask >= firstUnknownBit:
 		return false
@@ -114,7 +102,6 @@ func (c *Set) valid(r *Room) bool {
 	return true
 }
 
-// stateIsValid reports whether State is known, and Reason fits it. Only a pause or a closure can have a reason.
 func (c *Set) stateIsValid() bool {
 	switch c.State {
 	case Paused, Closed:

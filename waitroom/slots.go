@@ -6,11 +6,11 @@ import (
 	"sort"
 )
 
-// This file stores the order of one lane, which is a queue within a waiting room. Each queue ticket gets the next slot, and keeps it.
-// A slot is never given twice, so nothing moves when somebody leaves: one bit says whether the slot's ticket still waits. The number of
-// tickets ahead of a slot is then a count of bits, which a tree over blocks of 512 slots gives in O(log n).
+// Each ticket gets the next slot of its lane, and keeps it. Nothing moves when somebody leaves: one bit says whether the slot's
+// ticket still waits. The tickets ahead of a slot are then a count of bits, which a tree over blocks of 512 slots gives in O(log
+// n).
 
-// slotTable holds the slots of a lane, without those that dropBefore has dropped. Its methods count slots from origin.
+// slotTable holds the slots of a lane. Its methods count slots from origin.
 type slotTable struct {
 	origin uint64 // how many slots were dropped; replicas may differ in it
 	slots  uint32 // how many slots were given since
@@ -27,7 +27,7 @@ type slotTable struct {
 
 const (
 	blockShift = 9
-	blockSlots = 1 << blockShift // 512
+	blockSlots = 1 << blockShift
 	blockWords = blockSlots / 64
 
 	slotPageShift = 12
@@ -38,7 +38,6 @@ const (
 	slotMask = 1<<31 - 1 // the bits of a slot that a ticket stores; far more than maxLaneSpan, and never noSlot
 )
 
-// given returns how many slots the lane has ever given.
 func (l *slotTable) given() uint64 { return l.origin + uint64(l.slots) }
 
 // stored returns the value of ticket.slot for a slot.
@@ -80,11 +79,9 @@ func (l *slotTable) dropBefore(slot uint32) (dropped uint32) {
 
 // rank returns how many tickets wait at slots below slot.
 func (l *slotTable) rank(slot uint32) (ahead uint32) {
-	// The tree counts the earlier blocks.
 	block := slot >> blockShift
 	ahead = l.waitCounts.below(block)
 
-	// Within the block, count the bits of the earlier words, and then the lower bits of the slot's own word.
 	for word := block * blockWords; word < slot/64; word++ {
 		ahead += uint32(bits.OnesCount64(l.waitBits[word]))
 	}
@@ -94,7 +91,6 @@ func (l *slotTable) rank(slot uint32) (ahead uint32) {
 	return ahead
 }
 
-// extend adds n slots without tickets.
 func (l *slotTable) extend(n uint32) {
 	l.slots += n
 	for uint32(len(l.tickets))<<slotPageShift < l.slots {
@@ -112,7 +108,6 @@ func (l *slotTable) addBlock() {
 	l.requested.grow()
 }
 
-// at returns the slot's element of tickets, which holds both the ticket and its quantity, for writing.
 func (l *slotTable) at(slot uint32) *uint32 {
 	page := &l.tickets[slot>>slotPageShift]
 	if *page == nil {
@@ -121,7 +116,6 @@ func (l *slotTable) at(slot uint32) *uint32 {
 	return &(*page)[slot&(slotsInPage-1)]
 }
 
-// get returns the slot's element of tickets.
 func (l *slotTable) get(slot uint32) uint32 {
 	page := l.tickets[slot>>slotPageShift]
 	if page == nil {
@@ -130,19 +124,17 @@ func (l *slotTable) get(slot uint32) uint32 {
 	return page[slot&(slotsInPage-1)]
 }
 
-// put sets the ticket at a slot. The slot keeps its quantity, which the tree has counted.
+// put keeps the slot's quantity, which the tree has counted.
 func (l *slotTable) put(slot, ticket uint32) {
 	element := l.at(slot)
 	*element = *element>>quantityShift<<quantityShift | ticket
 }
 
-// ticket returns the number of the ticket at a slot.
 func (l *slotTable) ticket(slot uint32) uint32 { return l.get(slot) & (1<<quantityShift - 1) }
 
-// quantity returns how many places the waiting ticket at a slot has requested.
 func (l *slotTable) quantity(slot uint32) uint32 { return l.get(slot) >> quantityShift }
 
-// setQuantity sets how many places the ticket at a slot waits for. A decrease wraps around, and so subtracts.
+// setQuantity lets a decrease wrap around, and so subtract.
 func (l *slotTable) setQuantity(slot, quantity uint32) {
 	if difference := quantity - l.quantity(slot); difference != 0 {
 		*l.at(slot) += difference << quantityShift
@@ -150,14 +142,12 @@ func (l *slotTable) setQuantity(slot, quantity uint32) {
 	}
 }
 
-// requestedByFirst returns the sum of the quantities of the first n waiting tickets. At least n tickets must wait.
+// requestedByFirst sums the quantities of the first n waiting tickets. At least n must wait.
 func (l *slotTable) requestedByFirst(n uint32) uint32 {
-	// Find the block of the n-th waiting ticket. The trees give the totals of the earlier blocks.
 	block := uint32(sort.Search(len(l.blockNights), func(b int) bool { return l.waitCounts.below(uint32(b)+1) >= n }))
 	sum := l.requested.below(block)
 	counted := l.waitCounts.below(block)
 
-	// Add that block's tickets one by one.
 	for slot := block << blockShift; counted < n; slot++ {
 		if l.waits(slot) {
 			sum += l.quantity(slot)
@@ -167,7 +157,6 @@ func (l *slotTable) requestedByFirst(n uint32) uint32 {
 	return sum
 }
 
-// noteNights adds the events that the ticket at a slot wants to the summary of its block.
 func (l *slotTable) noteNights(slot uint32, wanted Nights) {
 	l.blockNights[slot>>blockShift] |= wanted.explicitSet()
 }
@@ -187,7 +176,7 @@ func (l *slotTable) unmarkWaiting(slot uint32) {
 	l.waitCounts.add(slot>>blockShift, minusOne)
 }
 
-// markAllWaiting sets the bits of slots from…to-1, which must be clear. It works a word at a time, and updates the tree once a block.
+// markAllWaiting sets the bits of slots from…to-1, which must be clear.
 func (l *slotTable) markAllWaiting(from, to uint32) {
 	for start := from; start < to; {
 		blockEnd := min(to, (start>>blockShift+1)<<blockShift)
@@ -202,7 +191,6 @@ func (l *slotTable) markAllWaiting(from, to uint32) {
 	}
 }
 
-// bytes returns about how much memory the table takes.
 func (l *slotTable) bytes() int {
 	total := 8*cap(l.waitBits) + 4*cap(l.waitCounts) + 4*cap(l.requested) + 8*cap(l.blockNights)
 	for _, page := range l.tickets {
@@ -211,21 +199,18 @@ func (l *slotTable) bytes() int {
 	return total
 }
 
-// fenwick holds a number for each block, and both changes a number and sums a prefix in O(log n). Element i, counted from 1, is the
-// sum of the lowestBit(i) blocks that end with block i-1.
+// fenwick holds a number for each block. Element i, counted from 1, is the sum of the lowestBit(i) blocks that end with block i-1.
 //
 // Source: P. M. Fenwick, A new data structure for cumulative frequency tables, 1994.
 type fenwick []uint32
 
 func lowestBit(i int) int { return i & -i }
 
-// grow appends a block whose number is 0.
 func (t *fenwick) grow() {
 	if len(*t) == 0 {
 		*t = append(*t, 0) // element 0 is unused
 	}
 
-	// The new element also covers some earlier blocks.
 	i := len(*t)
 	sum := uint32(0)
 	for k := i - 1; k > i-lowestBit(i); k -= lowestBit(k) {
@@ -234,7 +219,6 @@ func (t *fenwick) grow() {
 	*t = append(*t, sum)
 }
 
-// from returns a tree of the blocks from first on.
 func (t fenwick) from(first uint32) (rest fenwick) {
 	for block := first; int(block)+1 < len(t); block++ {
 		rest.grow()
@@ -243,14 +227,12 @@ func (t fenwick) from(first uint32) (rest fenwick) {
 	return rest
 }
 
-// add adds to the number of a block.
 func (t fenwick) add(block, by uint32) {
 	for i := int(block) + 1; i < len(t); i += lowestBit(i) {
 		t[i] += by
 	}
 }
 
-// below returns the sum of the numbers of all earlier blocks.
 func (t fenwick) below(block uint32) (sum uint32) {
 	for i := int(block); i > 0; i -= lowestBit(i) {
 		sum += t[i]

@@ -8,12 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file writes a snapshot of a group's waiting rooms. Freeze captures the rooms cheaply between two commands, and WriteTo can then
-// encode them while further commands run. A snapshot is a sequence of checksummed frames: a header, the frames of each room, and a
-// trailer with the digest, which is a hash of the whole state. docs/internals/formats.md specifies the bytes.
-//
-// A finished room may be archived: only a summary of it stays in memory, and its frames are kept in the archive as one compressed
-// block.
+// A snapshot is a sequence of checksummed frames: a header, the frames of each room, and a trailer with the digest.
+// docs/internals/formats.md specifies the bytes.
 
 // Freeze returns the rooms as they are now. It copies only the references to pages, about one for each thousand tickets. It also begins
 // a new generation, so commands copy an older page before they write to it.
@@ -51,13 +47,13 @@ type Frozen struct {
 	ended   map[int]*Eviction // the rooms in memory that are written as blocks, by number
 }
 
-// frozenRoom holds what a snapshot stores of one room. Its pages are shared with the room, and never change.
+// frozenRoom shares its pages with the room. They never change.
 type frozenRoom struct {
 	head
-	sched   []schedule        // how far each of the room's queues has had its turns
-	pages   []ticketPage      // the queue tickets
-	active  []*activePage     // the admissions
-	invited []*invitationPage // the invitation codes
+	sched   []schedule
+	pages   []ticketPage
+	active  []*activePage
+	invited []*invitationPage
 }
 
 func (r *Room) freeze() frozenRoom {
@@ -88,8 +84,8 @@ const (
 const (
 	frameHeader      frame.Kind = 1
 	frameRoom        frame.Kind = 2
-	frameTickets     frame.Kind = 3 // one page of queue tickets
-	frameActive      frame.Kind = 4 // admissions
+	frameTickets     frame.Kind = 3
+	frameActive      frame.Kind = 4
 	frameTrailer     frame.Kind = 5
 	frameInvitations frame.Kind = 6 // a room has at least one such frame if and only if it has Config.Invited
 	frameMessage     frame.Kind = 7 // directly after frameRoom, and only of a room with a message
@@ -97,7 +93,6 @@ const (
 	frameMarks       frame.Kind = 9 // after a frameTickets that has live tickets of guests
 )
 
-// maxFrame is the largest size of a frame, in bytes.
 const maxFrame = 1 << 20
 
 // WriteTo writes the snapshot. Equal rooms give the same bytes, whatever commands made them, unless they have different blocks.
@@ -121,7 +116,6 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	return f.Written(), f.Err
 }
 
-// writeRoom writes a room in the form that the snapshot needs, and returns its digest.
 func (z *Frozen) writeRoom(f *frame.Writer, no int) uint64 {
 	archived := z.archived[no]
 	if ended := z.ended[no]; ended != nil {
@@ -130,7 +124,7 @@ func (z *Frozen) writeRoom(f *frame.Writer, no int) uint64 {
 		archived = &eviction.into
 	}
 	switch {
-	case archived == nil: // the room is in memory
+	case archived == nil:
 		return z.rooms[no].write(f)
 	case z.scratch == nil: // the snapshot has no blocks, so the room's frames are copied from the archive
 		frame.CopyFrames(f, archived.stored, archived.id)
@@ -140,7 +134,6 @@ func (z *Frozen) writeRoom(f *frame.Writer, no int) uint64 {
 	return archived.digest
 }
 
-// writeBlock writes an archived room as its summary and its compressed block.
 func (a *archivedRoom) writeBlock(f *frame.Writer) {
 	f.Begin(frameEvicted)
 	f.Str(fields.Append(nil, a))

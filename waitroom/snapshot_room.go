@@ -9,17 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file encodes one waiting room for a snapshot or the archive: its head (the settings and counters), its pages of queue tickets,
-// its admissions and its invitations. Equal rooms must give equal bytes, so records are written in a fixed order, and optional data
-// only if there is some. The digest that the functions return is a sum of hashes, by which a reader verifies the room.
-//
-// A frame is one checksummed piece of the output. A lane is one of the room's queues, and a night is one of its events. A ticket may
-// have optional data: a request for seats, a contact to mail at the admission, and a mark that names the network of a guest, who has
-// no account. Extras are fields that later releases added. A Fields method both encodes and decodes.
+// Equal rooms must give equal bytes, so records are written in a fixed order, and optional data only if there is some. The write
+// methods return the digest of what they wrote.
 
-// write writes the frames of a room, and returns the room's digest.
 func (z *frozenRoom) write(f *frame.Writer) uint64 {
-	// The room's own frame holds its head and the schedules of its lanes. A message has a frame of its own.
 	f.Begin(frameRoom)
 	z.head.write(f)
 	for _, s := range z.sched {
@@ -35,7 +28,6 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 		f.End()
 	}
 
-	// The tickets, the admissions and the invitations follow, and each adds its hash to the digest.
 	sum := z.head.headSum(z.sched)
 	for i, page := range z.pages {
 		if page.isForgotten() {
@@ -91,7 +83,6 @@ func (h *head) write(f *frame.Writer) {
 	h.gaveUpNear.write(f)
 }
 
-// hasExtras reports whether snapshots and digests include the headExtras.
 func (h *head) hasExtras() bool {
 	hasOwnExtras := h.channel != "" || h.takesRequests || h.pacing != Pacing{} || h.drawEntropy != Entropy{} || h.forgotten > 0
 	return hasOwnExtras || h.cfg.hasOptions()
@@ -103,7 +94,7 @@ func (h *head) writeExtras(f *frame.Writer) {
 	}
 }
 
-// writeForgotten writes what a room needs only once it has forgotten tickets: each lane's number of slots, and each era's lap.
+// writeForgotten writes each lane's number of slots and each era's lap, but only once the room has forgotten tickets.
 func (h *head) writeForgotten(f *frame.Writer, sched []schedule) {
 	if h.forgotten == 0 {
 		return
@@ -116,10 +107,8 @@ func (h *head) writeForgotten(f *frame.Writer, sched []schedule) {
 	}
 }
 
-// headExtras encodes the extras of a head together with the options of its Config.
 type headExtras struct{ *head }
 
-// Fields implements fields.Value.
 func (x headExtras) Fields(f *fields.Fields) {
 	f.Text(&x.channel, maxChannelName)
 	f.U32(&x.generalNo)
@@ -157,7 +146,6 @@ func (m *minuteCounter) write(f *frame.Writer) {
 	}
 }
 
-// write writes page number no of a room.
 func (p *ticketPage) write(f *frame.Writer, room *head, no uint32) {
 	used := room.usedIn(no)
 	list := p.tickets[:used]
@@ -168,7 +156,7 @@ func (p *ticketPage) write(f *frame.Writer, room *head, no uint32) {
 		f.U32(p.lap)
 	}
 
-	// The tickets are written field by field, so that similar bytes are together and compress well.
+	// Writing field by field keeps similar bytes together, which compress well.
 	for i := range list {
 		f.Raw(list[i].id[:])
 	}
@@ -222,7 +210,6 @@ func (p *ticketPage) writeRequests(f *frame.Writer, used uint32) {
 	}
 }
 
-// writeMarks writes the networks of the page's guests, if it has any.
 func (p *ticketPage) writeMarks(f *frame.Writer, used uint32) {
 	if p.marks == nil || *p.marks == [ticketsInPage]network.Mark{} {
 		return
@@ -234,7 +221,6 @@ func (p *ticketPage) writeMarks(f *frame.Writer, used uint32) {
 	f.End()
 }
 
-// writeActive writes the admissions in the order of their tickets, and returns their digest.
 func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 	frameNo := uint32(0)
 	for chunk := range slices.Chunk(z.sortedAdmissions(), activeInFrame) {
@@ -259,7 +245,7 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 	return sum
 }
 
-// sortedAdmissions returns the admissions in the order of their tickets. Their order in memory differs between replicas.
+// sortedAdmissions orders by ticket, because the order in memory differs between replicas.
 func (z *frozenRoom) sortedAdmissions() (list []admissionRecord) {
 	for _, page := range z.active {
 		for i := range page.recs {
@@ -272,7 +258,6 @@ func (z *frozenRoom) sortedAdmissions() (list []admissionRecord) {
 	return list
 }
 
-// writeOffersAndExtras writes the two optional lists that end a frame of admissions. An offer is the result of a request for seats.
 func (z *frozenRoom) writeOffersAndExtras(f *frame.Writer, chunk []admissionRecord) {
 	if z.takesRequests {
 		for i := range chunk {
@@ -286,15 +271,13 @@ func (z *frozenRoom) writeOffersAndExtras(f *frame.Writer, chunk []admissionReco
 	}
 }
 
-// activeInFrame is how many admissions one frame holds. They fit into maxFrame with all their holds.
+// activeInFrame admissions fit into maxFrame with all their holds.
 const activeInFrame = 1024
 
-// writeInvitations writes the invitations in the order of their numbers, and returns their digest. It writes at least one frame,
-// which is how a snapshot says that a room is for invited buyers.
+// writeInvitations writes at least one frame, which is how a snapshot says that a room is for invited buyers.
 func (z *frozenRoom) writeInvitations(f *frame.Writer) (sum uint64) {
 	next := uint32(1)
 	for frameNo := uint32(0); frameNo == 0 || next <= z.lastInvitation; frameNo++ {
-		// Collect the numbers for one frame, and find where the next frame begins.
 		var numbers []uint32
 		after := z.lastInvitation + 1
 		eachInvitation(z.invited, next, z.lastInvitation, func(n uint32, _ *invitation) bool {
@@ -325,5 +308,5 @@ func (z *frozenRoom) writeInvitations(f *frame.Writer) (sum uint64) {
 	return sum
 }
 
-// invitationsInFrame is how many invitations one frame holds. They fit into maxFrame even with the longest texts.
+// invitationsInFrame invitations fit into maxFrame even with the longest texts.
 const invitationsInFrame = 1024

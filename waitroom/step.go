@@ -2,11 +2,8 @@ package waitroom
 
 import "math"
 
-// This file does the work that time alone makes due in waiting rooms: opening them, continuing their draws, ending expired admissions
-// and admitting buyers. The rooms have no clock. The leader asks when work is due, and then writes an Admit command to the log, which
-// makes every replica take the same step. Times are in unix ms.
-//
-// A draw puts the buyers who came before the opening in random order. It is done in pieces of bounded size, one in each step.
+// The rooms have no clock. The leader asks when work is due, and then writes an Admit command to the log, which makes every
+// replica take the same step. Times are in unix ms.
 
 // Step does the work that is due in all rooms. In each room it ends at most limit admissions, does one piece of a draw, and admits at
 // most limit tickets. more reports whether further work is due at once.
@@ -16,12 +13,11 @@ func (rs *Rooms) Step(now int64, limit int) (admitted uint32, more bool) {
 	return rs.step(now, limit, concurrentDraws)
 }
 
-// StepShared is a Step whose total work is bounded, however many rooms there are. The rooms with a draw share one piece. The rooms whose
-// buyers have requested seats share the budget for holding those seats. The rooms that are due share roomsInStep times the limit.
+// StepShared is a Step whose total work is bounded. The rooms with a draw share one piece, those with requests share the budget
+// for holding seats, and those that are due share roomsInStep times the limit.
 func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 	rs.DropOutdated(now, onlyRoomsWithRequests)
 
-	// Count the rooms that compete for each kind of work.
 	due := 0
 	withRequests := 0
 	draws := uint32(0)
@@ -38,28 +34,25 @@ func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 		}
 	}
 
-	// Divide the limits among them.
 	if due > roomsInStep {
-		limit = (limit*roomsInStep + due - 1) / due // rounded up
+		limit = (limit*roomsInStep + due - 1) / due
 	}
 	rs.sharing = withRequests
 	defer func() { rs.sharing = 0 }()
 	return rs.step(now, limit, draws)
 }
 
-// roomsInStep is how many rooms can use their whole limit in StepShared.
+// roomsInStep rooms can use their whole limit in StepShared.
 const roomsInStep = 4
 
-// step does the due work of each room. draws is the number of rooms that share one piece of a draw.
+// step divides one piece of a draw among draws rooms.
 func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more bool) {
 	for r := range rs.inMemory() {
 		if !r.due(now) {
 			continue
 		}
 
-		// Before admitting, make space by ending expired admissions, and fill the queue from the draw and the deferred tickets. Those were
-		// kept out because their buyers' networks had too many tickets. They are promoted into the queue if that bound is lifted, or if
-		// the room has nobody else to admit.
+		// Before admitting, make space by ending expired admissions, and fill the queue from the draw and the deferred tickets.
 		r.noteWrite()
 		r.openIfDue(now)
 		r.expire(now, limit)
@@ -75,12 +68,11 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 	return admitted, more
 }
 
-// DropOutdated keeps replicas in agreement about which rooms are due, and is called before a step. When an admission ends or gets a new
-// deadline, its old deadline stays in the room's heap, and later makes the room look due. A replica that was restored from a snapshot has
-// no such deadlines. It would count fewer due rooms, and divide the step's work differently. So every replica discards them first.
+// DropOutdated discards the deadlines that ended or changed admissions have left in a room's heap, and is called before a step.
+// They make the room look due, but a restored replica has none, and would divide the step's work differently.
 //
-// Unless all is set, only the rooms that take requests for seats are affected. Such rooms exist only from cluster version 17 on, so
-// older logs still apply as they did.
+// Unless all is set, only the rooms that take requests are affected. Those exist only from cluster version 17 on, so older logs
+// still apply as they did.
 func (rs *Rooms) DropOutdated(now int64, all bool) {
 	for r := range rs.inMemory() {
 		if all || r.takesRequests {
@@ -89,7 +81,6 @@ func (rs *Rooms) DropOutdated(now int64, all bool) {
 	}
 }
 
-// onlyRoomsWithRequests is the value of DropOutdated's parameter all in a step.
 const onlyRoomsWithRequests = false
 
 // Due reports whether Step would change anything at now. Read-only.
@@ -102,8 +93,8 @@ func (rs *Rooms) Due(now int64) bool {
 	return false
 }
 
-// NextDue returns a time before which Due stays false if no command comes. While a room waits only for its pace (its rate of
-// admissions), that time is now. Read-only.
+// NextDue returns a time before which Due stays false if no command comes. While a room waits only for its pace, that time is
+// now. Read-only.
 func (rs *Rooms) NextDue(now int64) int64 {
 	next := int64(math.MaxInt64)
 	for r := range rs.inMemory() {
@@ -128,22 +119,20 @@ func (rs *Rooms) EventDue(event uint32, now int64) int64 {
 	return next
 }
 
-// due reports whether a step would change the room at now.
 func (r *Room) due(now int64) bool {
 	mustOpen := r.phase == Before && now >= r.cfg.OpensAt
 	if mustOpen || r.phase == Drawing || r.active.dueBy(now) || r.pagesToForget(now) > 0 {
 		return true
 	}
-	searchIsInterrupted := r.search.ticket != 0 // the search for a buyer's requested seats ran out of budget
+	searchIsInterrupted := r.search.ticket != 0
 	return searchIsInterrupted || r.boundIsLifted(now) || r.mayAdmit(now)
 }
 
-// mayAdmit reports whether a ticket can have its turn at now.
 func (r *Room) mayAdmit(now int64) bool {
 	return r.inState[Waiting]+r.inState[Deferred] > 0 && r.allowedAdmissions(now) > 0 && r.hasNext(now)
 }
 
-// hasNext reports whether a waiting or deferred ticket could be admitted, if the room's limits allowed it.
+// hasNext ignores the room's limits.
 func (r *Room) hasNext(now int64) bool {
 	withSeats := r.eventsWithSeats(now)
 	if r.inState[Waiting] > 0 && r.anyPossible(withSeats) {
@@ -155,10 +144,9 @@ func (r *Room) hasNext(now int64) bool {
 	return r.spareAdmissions(now) > 0 && r.anyDeferredPossible(now, withSeats)
 }
 
-// nextDue returns a time before which due stays false if no command comes.
 func (r *Room) nextDue(now int64) int64 {
-	// Three things happen at known times: the opening, a deadline, and the start of a sale for the room's channel. Otherwise seats,
-	// and space under MaxActive, become free only by commands.
+	// Only the opening, a deadline and the start of a channel's sale happen at known times. Otherwise seats and space become free
+	// only by commands.
 	next := int64(math.MaxInt64)
 	if r.phase == Before {
 		next = r.cfg.OpensAt

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A ticket's entrant never changes, because the draw's list and the admission tokens name it. So an anonymous guest who becomes another
-// holder gets a successor: a new ticket with the old one's slot and admission. The old ticket ends as GaveUp, and keeps the number of its
-// slot for the draw's list.
+// A ticket's entrant never changes, because the draw's list and the admission tokens name it. So a guest who becomes another
+// holder gets a successor: a new ticket with the old one's slot and admission. The old ticket ends as GaveUp, and keeps its
+// slot's number for the draw's list.
 
 // TakeoverVersion is the first cluster version in which a ticket can have a successor.
 const TakeoverVersion = 19
@@ -23,8 +23,8 @@ type Takeover struct {
 // GuestUse says what the buyer of some tickets has made of them.
 type GuestUse struct {
 	Drawing bool // a ticket's room is in its draw, and no slot can be given away
-	Invited bool // the buyer has used an invitation
-	InShop  bool // a session has begun
+	Invited bool
+	InShop  bool
 	// Untracked means that the room may not know all that a session has taken: it is at a shop with its own inventory, or has had too
 	// many holds.
 	Untracked bool
@@ -105,7 +105,6 @@ func (r *Room) takeOverTicket(now int64, t *Takeover) {
 	r.version++
 }
 
-// usableTicket returns a holder's live ticket, or 0. It first ends an admission that is overdue.
 func (r *Room) usableTicket(now int64, holder string) uint32 {
 	n := r.LiveTicket(holder)
 	if admission := r.active.get(n); admission != nil && admission.deadline <= now {
@@ -115,7 +114,7 @@ func (r *Room) usableTicket(now int64, holder string) uint32 {
 	return n
 }
 
-// isAhead reports whether live ticket a is nearer to its turn than live ticket b. A ticket that is passed over is behind one that is not.
+// isAhead compares two live tickets. One that is passed over is behind one that is not.
 func (r *Room) isAhead(now int64, a, b uint32) bool {
 	withSeats := r.eventsWithSeats(now)
 	getsTurn := func(n uint32) bool { return r.ticket(n).current().isInside() || r.wanted(n).within(withSeats) }
@@ -125,7 +124,6 @@ func (r *Room) isAhead(now int64, a, b uint32) bool {
 	return r.distance(a) < r.distance(b)
 }
 
-// distance orders live tickets by how far they are from an admission.
 func (r *Room) distance(n uint32) uint64 {
 	const behindTheLine = 1 << 32
 	switch t := r.ticket(n); {
@@ -141,7 +139,7 @@ func (r *Room) distance(n uint32) uint64 {
 	return behindTheLine + 1
 }
 
-// succeed gives live ticket old its successor. The old ticket ends, unless it has no slot: then the caller makes it leave.
+// succeed ends the old ticket only if it has a slot. Otherwise the caller makes it leave.
 func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 	before := *r.ticket(old)
 	entrant := &Entrant{ID: HashHolder(&r.entrantKey, t.To), Lane: before.lane, Wanted: r.wanted(old), Request: r.request(old)}
@@ -167,12 +165,12 @@ func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 	}
 }
 
-// addQueued gives an entrant who has no live ticket one in the lobby or at the end of the lane, whatever the room's state is.
+// addQueued gives an entrant without a live ticket a new one, whatever the room's state is.
 func (r *Room) addQueued(entrant *Entrant) uint32 {
 	return r.addTicket(entrant, func(n uint32, t *ticket) { r.enqueue(n, t, entrant.Wanted, &entrant.Request, entrant.Mark) })
 }
 
-// addAtSlot gives an entrant who has no live ticket one with the state and the slot of another ticket, which must then end.
+// addAtSlot gives an entrant without a live ticket the state and slot of another ticket, which must then end.
 func (r *Room) addAtSlot(entrant *Entrant, other *ticket) uint32 {
 	return r.addTicket(entrant, func(n uint32, t *ticket) {
 		t.state = other.state &^ inDraw
@@ -187,7 +185,7 @@ func (r *Room) addAtSlot(entrant *Entrant, other *ticket) uint32 {
 	})
 }
 
-// addTicket makes an entrant's newest ticket, and counts it once setUp has given it a state.
+// addTicket counts the new ticket once setUp has given it a state.
 func (r *Room) addTicket(entrant *Entrant, setUp func(n uint32, t *ticket)) uint32 {
 	newest := r.index.entry(r, &entrant.ID, nil)
 	n, t := r.newTicket(entrant)
@@ -198,7 +196,7 @@ func (r *Room) addTicket(entrant *Entrant, setUp func(n uint32, t *ticket)) uint
 	return n
 }
 
-// passAdmission moves the admission of ticket from, if it has one, to ticket to. Its deadline and its promise stay as they are.
+// passAdmission keeps the admission's deadline and promise.
 func (r *Room) passAdmission(from, to uint32) {
 	if r.search.ticket == from {
 		r.search = partialSearch{}
@@ -220,14 +218,13 @@ func (r *Room) passAdmission(from, to uint32) {
 	r.byNetwork.countPromise(r.mark(to).Network(), 0, moved.promise.left)
 }
 
-// takeOverInvitations gives t.To the invitations that t.From has used in the general room r.
 func (r *Room) takeOverInvitations(now int64, t *Takeover) {
 	guest := HashHolder(&r.entrantKey, t.From) // an erasure may have replaced the name in the invitation
 	if _, invited := r.invited.byEntrant[guest]; !invited {
 		return
 	}
 
-	// An invitation names a ticket of its holder. One who has none gets a ticket, and gives it up at once.
+	// An invitation must name a ticket of its holder.
 	ticket := r.LiveTicket(t.To)
 	if ticket == 0 {
 		ticket = r.addQueued(&Entrant{ID: HashHolder(&r.entrantKey, t.To)})
@@ -258,7 +255,7 @@ func (r *Room) successorOrSelf(n uint32) uint32 {
 	return n
 }
 
-// isSucceeded reports whether ticket n has ended, and has passed its slot to a later ticket.
+// isSucceeded reports whether ticket n has passed its slot to a later ticket.
 func (r *Room) isSucceeded(n uint32, l *lane, slot uint32) bool {
 	t := r.ticket(n)
 	if t.current() != GaveUp || slot >= l.slots || l.ticket(slot) <= n {

@@ -2,8 +2,6 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/network"
 
-// This file reports the state of one queue ticket to its buyer. Nothing here changes the room.
-
 // Ticket returns the state of a ticket at now. It returns false if there is no such ticket.
 func (r *Room) Ticket(number uint32, now int64) (TicketInfo, bool) {
 	if !r.hasTicket(number) {
@@ -26,7 +24,6 @@ func (r *Room) Ticket(number uint32, now int64) (TicketInfo, bool) {
 		info.Ordinal = r.lanes[t.lane].ordinal(t)
 	}
 
-	// The remaining fields apply only while the ticket waits, or only while it is admitted.
 	switch info.State {
 	case Waiting:
 		info.Position = r.positionOf(t)

@@ -7,15 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file serves shops that use only the waiting room, and keep their own inventory. Such a shop makes no claims, so the room cannot
-// see its buyers' activity. The shop sends Visit commands instead, which say which browser uses an admission, and that the visitor is
-// still there.
-//
-// An admission is the permission to shop that a queue ticket gets at its turn. Its first use begins a session, which has a deadline.
-// r.active.change updates the admission's record, and returns the difference to add to the room's digest, r.sum.
-
 // Visit begins or checks the session of an admission, as Enter does. It can also bind the admission to one browser, and end the
-// session when the visitor is idle. Errors: those of Rooms.Enter, ErrInUse, ErrBadRequest.
+// session when the visitor is idle. A shop with its own inventory sends it, because the room sees no claims from such a shop.
+// Errors: those of Rooms.Enter, ErrInUse, ErrBadRequest.
 type Visit struct {
 	TicketRef
 	Event uint32
@@ -36,7 +30,6 @@ func (c *Visit) apply(rs *Rooms, now int64) Result {
 		return Result{Err: err}
 	}
 
-	// The first browser that is named keeps the admission.
 	r, a := rs.inside(c.TicketRef)
 	if c.Session != 0 && a.session != 0 && c.Session != a.session {
 		return Result{Err: ErrInUse}
@@ -50,8 +43,7 @@ func (c *Visit) apply(rs *Rooms, now int64) Result {
 	return Result{Expires: deadline}
 }
 
-// moveDeadline makes the session of ticket n end at the wanted time, or at its original end if that is earlier. It returns the new
-// deadline.
+// moveDeadline never moves a session past its original end. It returns the new deadline.
 func (r *Room) moveDeadline(n uint32, wanted int64) int64 {
 	_, lastEnd := r.Session(n)
 	deadline := min(wanted, lastEnd)
