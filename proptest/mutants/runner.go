@@ -15,7 +15,7 @@ import (
 // suite is the tests of one model, which must kill its mutants.
 type suite struct {
 	name  string
-	dir   string
+	dir   string // its package, below proptest
 	tests string // a pattern for its tests, which leaves out those that use rapid, because shrinking takes time
 
 	// seeds matches what the first of the suite's tests plays in an ordinary run with the build tag slow.

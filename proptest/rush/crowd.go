@@ -24,14 +24,14 @@ const (
 type crowd struct {
 	gate      string
 	transport *http.Transport
-	line      chan *visitor // the visitors who wait, in order
+	line      chan *visitor
 	failures  atomic.Int64
 }
 
 type visitor struct {
 	client  *http.Client
 	address string // for X-Forwarded-For, so that each visitor has a network of their own
-	ticket  string // set when the gate sends the visitor to the queue page
+	ticket  string
 	event   string
 	token   string // a guest's token, with which the queue page reads the position
 }

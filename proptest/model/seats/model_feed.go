@@ -121,6 +121,7 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	return nil
 }
 
+// setAside counts the affected dead letters in out.Count. With Seq 0, AsideRetry and AsideDrop apply to all of them.
 func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	byOperator := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
 	switch {

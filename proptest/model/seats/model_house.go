@@ -217,6 +217,7 @@ func seatsFrom(first, n int) (seats []uint32) {
 	return seats
 }
 
+// best returns the best group, or with Apart the best smaller groups, or nil.
 func (h *house) best(q *seating.Best, policy seating.Orphans) []uint32 {
 	all := int(q.Quantity)
 	accessible := int(q.Accessible)
@@ -299,6 +300,7 @@ func (h *house) moveParty(wanted []uint32, policy seating.Orphans) []uint32 {
 	return h.group(q, n, 0, 0, policy)
 }
 
+// substitute returns the nearest seat like gone that is free and next to the party, or -1.
 func (h *house) substitute(gone uint32, party []uint32) int {
 	best := -1
 	least := 0

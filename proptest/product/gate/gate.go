@@ -219,7 +219,7 @@ func (b *browser) waits(target string) (ticket, back string) {
 	return ticket, strings.TrimPrefix(got.Request.URL.Query().Get("return_url"), b.origin)
 }
 
-// comesBack reloads back until the browser is admitted. It must then arrive at target.
+// comesBack reloads back until the browser is admitted, and expects to arrive at target.
 func (b *browser) comesBack(back, target string) {
 	b.t.Helper()
 	var got page

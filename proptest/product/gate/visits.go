@@ -51,7 +51,6 @@ func checkHarmless(t *testing.T, origin string) {
 	ada.with("Sec-Fetch-Mode", "no-cors", "Sec-Fetch-Dest", "image", "Sec-Fetch-Site", "cross-site").reaches("/buy/thanks")
 	ada.with("Accept", "application/json").reaches("/buy")
 
-	// The room is full.
 	busy := crawler.get("/buy")
 	equal(t, "a crawler", busy.Status+" "+busy.Header.Get("Retry-After"), "503 Service Unavailable 60")
 	provider := newBrowser(t, origin).withoutCookies().with("Accept", "*/*")
@@ -128,7 +127,6 @@ func checkVisits(t *testing.T, origin string) {
 	equal(t, "the queue", refused.Header.Get("Usher-Queue"), origin+"/.usher/enter?to=Lw")
 	equal(t, "caching", refused.Header.Get("Cache-Control"), "no-store")
 
-	// Ada is admitted at once, and her requests arrive unchanged.
 	ada := newBrowser(t, origin)
 	ada.reaches(target)
 	for _, size := range []int{5, 500_000} {

@@ -8,7 +8,7 @@ import (
 type Block struct {
 	Line     int    // the line number of the opening fence, from 1
 	Heading  string // the nearest heading above the block
-	Above    string // the last line of text between the previous block and this one
+	Above    string // the last line of text since the previous block
 	Language string
 	Text     string // without the indentation of a list
 }

@@ -30,7 +30,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-// The addresses at which a server listens if no flag says otherwise.
 const (
 	API        = "127.0.0.1:8080"
 	Operations = "127.0.0.1:9090"
@@ -46,7 +45,7 @@ type Guide struct {
 	shown  []string // pairs: a text that is printed, and how the page shows it
 	shell  io.Writer
 	out    testkit.Text
-	read   int // how many bytes of out have been consumed
+	read   int
 }
 
 // Open reads a page, given by its path in the repository, and replaces its loopback addresses by free ones. instead lists further
@@ -141,7 +140,7 @@ func (g *Guide) startShell() {
 	}
 	g.shell = in
 	g.t.Cleanup(func() {
-		kill()       // the shell, and what it started in the background
+		kill()
 		_ = c.Wait() // it was killed
 	})
 }

@@ -151,7 +151,6 @@ func (c *conn) close() {
 	}
 }
 
-// reset breaks the connection at once, even across a blocked link.
 func (c *conn) reset() {
 	c.broken = true
 	c.inbox = []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}

@@ -34,7 +34,7 @@ type Disk struct {
 
 	files  map[inode]*unsynced
 	dirs   map[inode]*directory
-	caller *Process       // of the system call that is being recorded
+	caller *Process
 	kept   map[inode]bool // the files with an extra hard link, so that a power loss can undo their removal
 }
 
@@ -42,7 +42,7 @@ type inode = uint64
 
 // unsynced records a file's durable state, where that differs from the page cache.
 type unsynced struct {
-	writer  *Process         // the process that made the first unsynced write
+	writer  *Process         // of the first unsynced write
 	size    int64            // the durable size
 	sectors map[int64][]byte // the durable content of each overwritten sector, by offset
 	lost    map[int64]bool   // the sectors whose fsync has failed
@@ -265,7 +265,7 @@ func (d *Disk) sync(fd int) (err error) {
 		time.Sleep(d.HangsUntil - Now() + Between(0, d.SyncTime))
 	}
 
-	// A fault may kill the process at this moment, and the call then never returns.
+	// A fault may kill the process here, and the call then never returns.
 	if d.OnSync != nil {
 		outside(d.OnSync)
 		if current().Dead() {

@@ -122,7 +122,7 @@ func (h *Host) PowerOn() {
 	rewire()
 }
 
-// Process is one run of a program. It implements engine.Clock.
+// Process implements engine.Clock.
 type Process struct {
 	Host *Host
 	// OnPanic is called outside the process, after a panic has killed it.
@@ -153,7 +153,6 @@ func outside(f func()) {
 	f()
 }
 
-// Go starts a goroutine outside any process.
 func Go(f func()) { processes[noProcess].Go(f) }
 
 func (p *Process) Go(f func()) {
@@ -175,7 +174,7 @@ func (p *Process) Kill() {
 	}
 }
 
-// Pause stops the process as SIGSTOP does. Its clock goes on.
+// Pause stops the process, but not its clock.
 func (p *Process) Pause() { p.setState(paused) }
 
 func (p *Process) Resume() { p.setState(running) }

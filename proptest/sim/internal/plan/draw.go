@@ -61,8 +61,8 @@ const (
 
 type kindRule struct {
 	kind    Kind
-	weight  int    // how likely it is, relative to the other kinds; 0 if it is drawn apart from them
-	targets string // a regular expression that matches its valid targets
+	weight  int    // relative to the other kinds; 0 if it is drawn apart from them
+	targets string // a regular expression
 }
 
 const (

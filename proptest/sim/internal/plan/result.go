@@ -3,7 +3,7 @@ package plan
 import "time"
 
 type Result struct {
-	TraceHash uint64 // of all calls, log lines and packets, with their times
+	TraceHash uint64
 	Simulated time.Duration
 	Counters  map[string]int
 	Failure   *Failure // nil if the run has passed
@@ -29,14 +29,11 @@ var Measures = []string{Calls, Faults, Elections, LongestPause, Recovery}
 // RarePaths returns the counters that a long run must raise. If one stays at 0, the simulator no longer tests what it counts.
 func RarePaths() []string {
 	paths := []string{
-		// the kernel
 		"lost write", "torn write", "lost directory change", "full send buffer", "unwritten pages evicted",
 		"full disk in a chosen write", "full disk in a truncation", "snapshot's number flipped",
-		// the nodes
 		"snapshot installed", "crash in an install", "snapshot restored", "log suffix replaced", "early election", "node stopped itself", "corruption detected",
 		"disk replaced", "node joined", "node left", "digests compared",
 		"two nodes moved at once", "address reused", "moved with an old list", "start with a new list",
-		// the workloads
 		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
 		"exchange", "exchange paid", "exchange declined", "exchange contested", "exchange retried", "exchange with a voucher", "night cancelled",

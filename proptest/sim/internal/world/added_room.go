@@ -80,7 +80,6 @@ func (r *rush) add() {
 	}
 }
 
-// addRoom adds a room to the first night, and thereby to the others.
 func addRoom(nights []*event, room engine.WaitingRoom) callTimes {
 	c := engine.EventChange{EventID: nights[0].id, IfVersion: 1, IdempotencyKey: "add-room"}
 	c.Change = func(spec *engine.EventSpec) error {
@@ -98,7 +97,6 @@ func checkHasRoom(ev engine.Event) {
 	}
 }
 
-// shop claims two seats without an admission: before the room is added, at the same time, or just after it.
 func (r *rush) shop(firstSeat int) {
 	switch rand.N(4) {
 	case 0:

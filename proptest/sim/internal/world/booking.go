@@ -15,22 +15,12 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file has the steps of a simulated buyer from payment on: booking, moving and cancelling. The buyer records each response in the
-// histories of its seats, with the call's start and end, and the final audit checks those histories for linearizability. b.parts is
-// what the buyer has in each event, and script is the run's plan.
-//
-// Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
-// before a call that may free them, and adds what is left afterwards.
-//
-// fail ends the run, expect does so for an error that it does not list, and count records that a rare path was reached.
-
-// paymentOutcomes are the outcomes that buyers request from the sandbox provider. The eight empty ones mean success.
+// paymentOutcomes are requested from the sandbox provider. The empty ones mean success.
 var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pending", "late")
 
-// pay books the hold, and reports whether the buyer has a booking to keep.
 func (b *buyer) pay() bool { return b.payWith(oneOf(paymentOutcomes)) }
 
-// payWith books the hold with one of paymentOutcomes, and reports whether the buyer has a booking to keep.
+// payWith reports whether the buyer has a booking to keep.
 func (b *buyer) payWith(outcome string) bool {
 	b.countTaken(mayBeFreed)
 	booking, times, err := b.sendPayment(outcome)
@@ -48,13 +38,11 @@ func (b *buyer) payWith(outcome string) bool {
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
 		count("capture failed")
 
-		// An operation that takes effect at some unknown later time is recorded with the constant never as its end.
 		b.recordOp(book, times.start, never)
 		b.recordOp(free, times.start, never)
 		return false
 	}
 
-	// The payment has succeeded. Record the booking and its seats.
 	expect(b.holder+"'s payment", err)
 	b.countTaken(stillTaken)
 	b.status = engine.SeatBooked
@@ -97,8 +85,8 @@ func paymentOptions(outcome string) []byte {
 	return fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
 }
 
-// awaitAllNights waits until every event of a multi-event booking shows the booking. If the buyer cancelled first, an event that
-// never shows it would go unnoticed.
+// awaitAllNights waits until every event shows the booking. If the buyer cancelled first, an event that never shows it would go
+// unnoticed.
 func (b *buyer) awaitAllNights() {
 	for _, p := range b.parts {
 		eventually("multi-event booking", func() error {
@@ -111,7 +99,6 @@ func (b *buyer) awaitAllNights() {
 	}
 }
 
-// changeBooking may change or use some tickets, and mostly cancels the booking in the end.
 func (b *buyer) changeBooking() {
 	think()
 	b.changeTickets()
@@ -130,8 +117,6 @@ func (b *buyer) changeBooking() {
 	}
 }
 
-// changeTickets may resell, exchange, move or cancel one ticket, if the buyer has a pair of seats or a package. A package is one seat on
-// all nights of a series. If the buyer has a stay, which is one place on consecutive nights, changeTickets changes its nights instead.
 func (b *buyer) changeTickets() {
 	if b.isStay() {
 		b.changeStays()
@@ -177,7 +162,6 @@ func (b *buyer) cancelAll() {
 	b.checkEnded(ticket)
 }
 
-// cancelFirstSeat sends a request that ends the ticket of the buyer's first seat.
 func (b *buyer) cancelFirstSeat(r engine.CancelRequest) {
 	response, s := b.cancel(r)
 	b.giveUp(b.parts[0].SeatIDs[0], s)
@@ -185,19 +169,17 @@ func (b *buyer) cancelFirstSeat(r engine.CancelRequest) {
 	b.update(response)
 }
 
-// cancelNight cancels the first of two nights with one seat each.
 func (b *buyer) cancelNight() {
 	b.cancelFirstSeat(engine.CancelRequest{EventIDs: []string{b.parts[0].EventID}, IdempotencyKey: b.holder + "-cancel-night"})
 	count("night cancelled")
 }
 
-// cancelSeat cancels the buyer's first seat. The organizer may keep its price at first, and refund it in a second call.
 func (b *buyer) cancelSeat() {
 	seat := b.parts[0].SeatIDs[0]
 	r := engine.CancelRequest{SeatIDs: []string{seat}, KeepAll: kernel.OneIn(2), IdempotencyKey: b.holder + "-cancel-seat"}
 	b.cancelFirstSeat(r)
 	count("partial refund")
-	if r.KeepAll { // refund the kept price; checkMoney verifies that it is refunded exactly once
+	if r.KeepAll { // checkMoney verifies that the kept price is refunded exactly once
 		refund := ledger.KeptRefund{BookingID: b.booking.BookingID, IdempotencyKey: b.holder + "-refund-kept"}
 		refunded, _ := mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
 			return boxoffice.Of(e).RefundKept(ctx, refund)
@@ -207,14 +189,12 @@ func (b *buyer) cancelSeat() {
 	}
 }
 
-// giveUp records that a call has freed one seat of the buyer's first part.
 func (b *buyer) giveUp(seat string, times callTimes) {
 	p := &b.parts[0]
 	eventByID(p.EventID).record([]string{seat}, operation{holder: b.holder, verb: free, start: times.start, end: times.end})
 	p.SeatIDs = slices.DeleteFunc(slices.Clone(p.SeatIDs), func(id string) bool { return id == seat })
 }
 
-// take records that a change of the booking has added a seat to its first part.
 func (b *buyer) take(seat string, times callTimes) {
 	ev := eventByID(b.parts[0].EventID)
 	ev.record([]string{seat}, operation{holder: b.holder, verb: hold, start: times.start, end: times.end})
@@ -223,7 +203,6 @@ func (b *buyer) take(seat string, times callTimes) {
 	b.parts[0].SeatIDs = append(b.parts[0].SeatIDs, seat)
 }
 
-// move exchanges a ticket for a seat that may cost more or less.
 func (b *buyer) move() {
 	from := b.parts[0].SeatIDs[rand.N(2)]
 	to := seatID(firstMoveTarget + rand.N(2*seatsPerRow))
@@ -250,8 +229,6 @@ func (b *buyer) move() {
 		return times, nil
 	}
 
-	// times.unsure means that an earlier attempt got no clear response, and may still win although the move was rejected. The final
-	// audit then calls b.tryMove again.
 	if times, err := b.tryMove(); err != nil && times.unsure {
 		b.unsureMove = times.start
 	}

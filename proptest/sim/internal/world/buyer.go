@@ -15,12 +15,6 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file is the simulator's ordinary buyer. Each call to the cluster is retried until it has a final response. The buyer records what
-// it was told in the history of each seat, which the audit checks for linearizability, and keeps in parts what it has in each event.
-// script is the run's plan, fail ends the run, and count records that a rare path was reached.
-//
-// A call is unsure if one of its attempts got no clear response, and so may still take effect after a retry was rejected.
-
 const (
 	// hotSeats is how many seats, from the first, most buyers want.
 	hotSeats = 4
@@ -36,9 +30,9 @@ type buyer struct {
 	request engine.HoldRequest
 	hold    engine.Hold    // zero if the claim was rejected
 	booking engine.Booking // as last changed; zero without one
-	booked  callTimes      // when the payment began and ended
+	booked  callTimes
 
-	// These fields say who makes the calls. With neither, the caller is trusted.
+	// With neither of these fields, the caller is trusted.
 	guestToken string
 	usesKey    bool // the buyer calls with the second organizer's API key
 
@@ -49,17 +43,17 @@ type buyer struct {
 	earlyIn   string          // the event of that seat
 	forSale   []engine.Ticket // listed for resale, and not sold yet
 
-	// A claim or a move may be rejected while an earlier attempt of it is still in flight, and that attempt may yet succeed. These
-	// fields then hold the time at which the call began. Otherwise they are zero.
+	// These hold the start of a claim or a move that was rejected while an earlier attempt may yet succeed, or else zero. The
+	// audit repeats such a call.
 	unsureClaim, unsureMove time.Duration
 	tryMove                 func() (callTimes, error) // sends the move, and records its result
 	resolve                 func()                    // if not nil, the audit first calls it to undo what a delayed attempt may have done
 
 	stays       [][]string // for each change of a multi-night stay: the places before it, and those asked for
-	erasure     string     // the id of the erasure of the buyer's data, if there was one
-	usedTicket  string     // the id of the ticket that was checked in
-	takesBack   bool       // has tried to withdraw a ticket from resale
-	changedLate bool       // has begun to change a booking of a past event
+	erasure     string
+	usedTicket  string
+	takesBack   bool // has tried to withdraw a ticket from resale
+	changedLate bool // has begun to change a booking of a past event
 }
 
 var buyers []*buyer
@@ -75,7 +69,6 @@ func customers() []*buyer {
 	return slices.DeleteFunc(slices.Clone(buyers), func(b *buyer) bool { return b.booking.BookingID == "" })
 }
 
-// runBuyers lets buyers arrive until the end of the sale, and returns when all have left.
 func runBuyers() {
 	var wg sync.WaitGroup
 	active := 0
@@ -91,7 +84,6 @@ func runBuyers() {
 	wg.Wait()
 }
 
-// shop makes a random claim of a kind that the plan allows, and goes on with the hold or the waiting list.
 func (b *buyer) shop(ev *event) {
 	var held bool
 	switch {
@@ -101,7 +93,6 @@ func (b *buyer) shop(ev *event) {
 		held = b.claimAnyOf()
 	case script.Choices && kernel.OneIn(10):
 		held = b.claimSameSeats()
-	// The inn is a series of events that are sold as stays of consecutive nights.
 	case slices.Contains(inn, ev) && !kernel.OneIn(4):
 		held = b.visitInn()
 	case script.Packages && slices.Contains(series, ev) && kernel.OneIn(3):
@@ -120,7 +111,6 @@ func think() { time.Sleep(rand.N(400 * time.Millisecond)) }
 
 func pair(first int) []string { return []string{seatID(first), seatID(first + 1)} }
 
-// randomClaim returns a random claim, usually of two places and with a child's ticket, as at a real on-sale.
 func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	r := engine.HoldRequest{EventID: ev.id, TTL: time.Hour}
 	switch kind := rand.N(10); {
@@ -128,17 +118,15 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 		r.EventID = ""
 		r.Items = sharedSeats()
 	case kind < 4:
-		// The pit is a small standing area.
 		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
 	case kind < 6:
 		r.Best = &engine.BestRequest{Quantity: 2}
 		r.Tickets = []engine.TicketRequest{{Type: "child"}}
 	default:
-		among := oneOf([]int{hotSeats, seatCount}) // half of the pairs are among the hot seats
+		among := oneOf([]int{hotSeats, seatCount})
 		r.SeatIDs = pair(rand.N(among - 1))
 		r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: r.SeatIDs[1]}}
 		if script.Pricing && !kernel.OneIn(3) {
-			// Each event has only a few tickets of this type.
 			r.Tickets[0].Type = earlyBird
 		}
 	}
@@ -151,7 +139,6 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	return r
 }
 
-// send makes a claim, through the gateway or at the nodes.
 func (b *buyer) send(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	what := fmt.Sprint(r.IdempotencyKey, " claims ", r.EventID, r.SeatIDs)
 	if script.Gateway && gatewayCanSend(r) && kernel.OneIn(3) {
@@ -163,17 +150,16 @@ func (b *buyer) send(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	return call(what, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))
 }
 
-// gatewayCanSend reports whether holdAtGateway can express a claim. It knows only named seats and standing places of one event.
+// gatewayCanSend reports whether holdAtGateway can express a claim.
 func gatewayCanSend(r engine.HoldRequest) bool {
 	hasSeveralEvents := len(r.Items) > 0 || r.Package != "" || r.Through != ""
 	return !hasSeveralEvents && r.Best == nil
 }
 
-// claim sends a claim, records the response, and reports whether the buyer has a hold to go on with.
+// claim reports whether the buyer has a hold to go on with.
 func (b *buyer) claim(r engine.HoldRequest) bool {
 	r.HolderID, r.IdempotencyKey = b.holder, b.holder
 	if r.EventID != "" && r.AdmissionToken == "" {
-		// signIn may make the buyer a guest, who has no account and gets a holder id from the cluster.
 		r.HolderID = b.signIn(r.EventID)
 	}
 	b.request = r
@@ -182,7 +168,6 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 		b.unsureClaim = times.start
 	}
 
-	// Some rejections are expected. Any other error fails the run.
 	if errors.Is(err, engine.ErrTicketTypeSoldOut) {
 		count("ticket type sold out")
 		return false
@@ -200,7 +185,6 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 	}
 	expect(b.holder+"'s claim", err)
 
-	// Record the hold. A short hold is left to expire.
 	b.hold = h
 	b.recordHold(h, times.start, times.end)
 	for _, p := range b.parts {
@@ -213,7 +197,7 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 	return r.TTL != shortTTL
 }
 
-// rejected checks that a rejection is not stale, and records the status that it shows for each seat.
+// rejected checks that a rejection is not stale, and records the statuses that it shows.
 func (b *buyer) rejected(taken *engine.SeatsUnavailableError, times callTimes) {
 	if b.request.AnyOf || b.request.SameSeats { // the rejection is about several events
 		return
@@ -238,7 +222,6 @@ func (b *buyer) rejected(taken *engine.SeatsUnavailableError, times callTimes) {
 	}
 }
 
-// partsOf returns what a hold or a booking has in each event: its items if it has several events, and otherwise single.
 func partsOf(items []engine.HoldItem, single engine.HoldItem) []engine.HoldItem {
 	if len(items) > 0 {
 		return items
@@ -261,7 +244,7 @@ func places(areas []engine.AreaRequest) (n int) {
 	return n
 }
 
-// recordHold records a hold that was granted between two times, and checks that no area, ticket type or voucher is oversold.
+// recordHold also checks that no area, ticket type or voucher is oversold.
 func (b *buyer) recordHold(h engine.Hold, start, end time.Duration) {
 	b.status = engine.SeatHeld
 	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
@@ -290,9 +273,8 @@ func (b *buyer) recordHold(h engine.Hold, start, end time.Duration) {
 	}
 }
 
-// recordOp records an operation in the history of each of the buyer's seats. If the hold covers unrelated events, these may be in
-// different Raft groups, and some groups may apply the operation after the response. The operation then gets the end never, which
-// means that it takes effect at some unknown later time.
+// recordOp records an operation in the history of each of the buyer's seats. Unrelated events may be in different groups, some of
+// which apply it after the response, so it then gets the end never.
 func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	if len(b.parts) > 1 && !b.inSeries() && !b.isStay() {
 		end = never
@@ -305,14 +287,12 @@ func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	}
 }
 
-// These are the signs for countTaken.
 const (
 	mayBeFreed = -1 // before a call that may free what the buyer has
 	stillTaken = 1  // after that call, for what the buyer has left
 )
 
-// countTaken updates the events' counts of standing places, early-bird tickets and vouchers that are certainly taken. It subtracts or
-// adds what the buyer has, according to sign.
+// countTaken updates the events' counts of what is certainly taken.
 func (b *buyer) countTaken(sign int) {
 	for _, p := range b.parts {
 		ev := eventByID(p.EventID)
@@ -325,7 +305,7 @@ func (b *buyer) countTaken(sign int) {
 	}
 }
 
-// proceed does something with the hold. Most buyers free their seats in the end, so that the hall does not sell out.
+// proceed mostly frees the seats in the end, so that the hall does not sell out.
 func (b *buyer) proceed() {
 	think()
 	if b.request.HolderID != "" && kernel.OneIn(8) {
@@ -345,7 +325,6 @@ func (b *buyer) proceed() {
 	}
 }
 
-// retryLate sends the claim again, and expects the first response.
 func (b *buyer) retryLate() {
 	count("late retry")
 	again, _, err := b.send(b.request)
@@ -358,9 +337,8 @@ func (b *buyer) checkRetry(again engine.Hold, err error) {
 	}
 }
 
-// exceedLimit checks the limit per holder: with two places held, a claim of holderLimit-1 more must be rejected. An attempt of that
-// claim may be delayed until the buyer's hold has ended, and then succeed. So it asks for a short hold on the lawn, an area so large
-// that the hold disturbs no other buyer.
+// exceedLimit checks the limit per holder. An attempt may be delayed until the buyer's hold has ended, and then succeed, so it
+// asks for a short hold on the lawn, which disturbs no other buyer.
 func (b *buyer) exceedLimit() {
 	r := engine.HoldRequest{
 		EventID: b.hold.EventID, HolderID: b.hold.HolderID, IdempotencyKey: b.holder + "-more", TTL: time.Second,
@@ -381,8 +359,7 @@ func (b *buyer) release() {
 	b.recordOp(free, times.start, times.end)
 }
 
-// resolveClaim finds out whether a rejected claim has won after all, through a delayed attempt. It is called once no attempt can be in
-// flight any more, and repeats the claim. The response is the hold that the delayed attempt has won, a new hold, or a rejection.
+// resolveClaim repeats a rejected claim, to learn whether a delayed attempt has won after all. No attempt may be in flight any more.
 func (b *buyer) resolveClaim() {
 	h, _, err := b.send(b.request)
 	expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrVoucherUsedUp,

@@ -16,18 +16,12 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// Most calls are trusted. This file has the callers that each node must authenticate: guests, and a second organizer, who owns
-// the venue of the first night and replaces its key during the sale.
-//
-// A guest is a buyer without an account. nights lists the basic events on sale, and script is the run's plan. attempt tries a call
-// once at one node, while mustCall retries at random nodes and fails the run on a final error.
-
 var (
-	organizerKey access.Created // the current key
+	organizerKey access.Created
 	revokedKeys  []access.Created
 )
 
-// signIn chooses who makes the buyer's calls about an event, and returns the holder id for them.
+// signIn chooses who makes the buyer's calls about an event, and returns their holder id.
 func (b *buyer) signIn(eventID string) (holderID string) {
 	if script.Guests && kernel.OneIn(4) {
 		token, _ := mustCall(b.holder+" becomes a guest", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
@@ -40,8 +34,7 @@ func (b *buyer) signIn(eventID string) (holderID string) {
 	return b.holder
 }
 
-// withSecret makes one attempt with the buyer's token or key, which is empty for a trusted caller. If the key is replaced
-// meanwhile, the error is retryable, and the retry has the new key.
+// withSecret makes one attempt with the buyer's token or key. If the key is replaced meanwhile, the error is retryable.
 func withSecret[T any](b *buyer, try func(secret string) (T, error)) (T, error) {
 	if !b.usesKey {
 		return try(b.guestToken)
@@ -54,14 +47,13 @@ func withSecret[T any](b *buyer, try func(secret string) (T, error)) (T, error) 
 	return v, err
 }
 
-// asBuyer wraps a call of the engine, so that it is made with the buyer's token or key.
 func asBuyer[T any](b *buyer, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	return func(ctx context.Context, e *engine.Engine) (T, error) {
 		return withSecret(b, func(secret string) (T, error) { return authenticated(secret, f)(ctx, e) })
 	}
 }
 
-// authenticated wraps a call of the engine, so that it first authenticates a token or key, as package transport does.
+// authenticated makes a call authenticate its secret first, as package transport does.
 func authenticated[T any](secret string, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	if secret == "" {
 		return f
@@ -96,7 +88,7 @@ func createKey() {
 	})
 }
 
-// rotateKeys replaces the organizer's key a few times. Once a revocation is acknowledged, no node may sell with the old key.
+// rotateKeys replaces the second organizer's key a few times. Once a revocation is acknowledged, no node may sell with the old key.
 func rotateKeys() {
 	for {
 		time.Sleep(rand.N(script.Length / 4))
@@ -118,7 +110,6 @@ func rotateKeys() {
 	}
 }
 
-// tryNewKey checks that a node does not reject a key which another node has just created.
 func tryNewKey(n *node, key access.Created) {
 	_, err := attempt(n, func(ctx context.Context, e *engine.Engine) (*access.Identity, error) {
 		return e.Access().Recognise(ctx, key.Secret)
@@ -128,8 +119,7 @@ func tryNewKey(n *node, key access.Created) {
 	}
 }
 
-// tryRevokedKey checks that a node refuses a claim with a revoked key. The hold would outlast the run, so the final audit also
-// finds a claim that has won without a response.
+// tryRevokedKey asks for a hold that would outlast the run, so that the audit also finds a claim that has won without a response.
 func tryRevokedKey(n *node, key access.Created) {
 	r := engine.HoldRequest{EventID: nights[0].id, HolderID: "thief", TTL: time.Hour, Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: 1}}}
 	_, err := attempt(n, authenticated(key.Secret, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))
@@ -141,7 +131,7 @@ func tryRevokedKey(n *node, key access.Created) {
 	}
 }
 
-// checkRevocations checks that an engine accepts no revoked key, even if it was restored to a moment before the revocation.
+// checkRevocations checks that an engine accepts no revoked key, even after a restore to a moment before the revocation.
 func checkRevocations(ctx context.Context, e *engine.Engine) error {
 	for _, key := range revokedKeys {
 		if _, err := e.Access().Recognise(ctx, key.Secret); !errors.Is(err, access.ErrUnauthenticated) {

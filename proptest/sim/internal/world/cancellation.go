@@ -14,18 +14,14 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This workload cancels an event while its buyers claim and pay. Most of them also want a place on the terrace of another event.
-// They keep that place only if both events are in one series.
-//
-// The terrace is a standing area. b.parts is what a buyer has in each event, which the final audit compares with the cluster.
-// script is the run's plan, and count records that a rare path was reached.
+// An event is cancelled while its buyers claim and pay. Most of them also want a place on the terrace of another event, which
+// they keep only if both events are in one series.
 
 const cancelledBuyers = 12
 
 // cancelBegun is set before the first attempt to cancel the event.
 var cancelBegun bool
 
-// cancelEvent returns when the event is cancelled, and its buyers have left.
 func cancelEvent() {
 	cancelAfter := kernel.Between(script.Length/4, script.Length)
 	var wg sync.WaitGroup
@@ -34,7 +30,6 @@ func cancelEvent() {
 		b := newBuyer()
 		affected = append(affected, b)
 		wg.Go(func() {
-			// Half of the buyers come at the last moment.
 			window := cancelAfter
 			if i%2 == 1 {
 				window = time.Second / 2
@@ -54,7 +49,6 @@ func cancelEvent() {
 	}
 }
 
-// buyBeforeCancellation claims and pays for a seat of the event, unless the cancellation comes first.
 func (b *buyer) buyBeforeCancellation(seat string) {
 	r := engine.HoldRequest{HolderID: b.holder, IdempotencyKey: b.holder, TTL: time.Hour}
 	r.Items = []engine.ItemRequest{{EventID: cancelledEvent.id, SeatIDs: []string{seat}}}
@@ -63,8 +57,7 @@ func (b *buyer) buyBeforeCancellation(seat string) {
 		r.Items = slices.Insert(r.Items, rand.N(2), other)
 	}
 	h, times, err := b.send(r)
-	// A claim of two events can lose against itself: an attempt that timed out may still hold its seat in one Raft group when the retry
-	// arrives there.
+	// A claim of two events can lose against itself: an attempt that timed out may still hold its seat in one group.
 	metOwnAttempt := len(r.Items) > 1 && times.lastAttempt > times.start && errors.Is(err, engine.ErrSeatsUnavailable)
 	if metOwnAttempt || b.isTooLate(err) {
 		return
@@ -72,7 +65,6 @@ func (b *buyer) buyBeforeCancellation(seat string) {
 	b.hold = h
 	think()
 
-	// Pay with an outcome that succeeds, at once ("") or after a delay.
 	booking, _, err := b.sendPayment(oneOf([]string{"", "", "pending", "late"}))
 	if b.isTooLate(err) {
 		count("payment met a cancellation")
@@ -95,7 +87,6 @@ func (b *buyer) isTooLate(err error) bool {
 	return false
 }
 
-// loseCancelledEvent records what the cancellation leaves of a booking.
 func (b *buyer) loseCancelledEvent() {
 	if b.parts == nil {
 		return

@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This simulated workload makes claims that leave a choice to the cluster: between events, or of seats in several events. nights
-// lists the basic events, and their shared row is the row that multi-event claims use. b.parts is what a buyer holds in each
-// event. fail ends the run, and count records that a rare path was reached.
-
 // claimAnyOf claims a seat on any night while a rival holds the first choice. When the rival has gone, it retries at every node.
 // A node that lags does not know the first result, and could grant the first choice as well.
 func (b *buyer) claimAnyOf() bool {
@@ -39,7 +35,6 @@ func (b *buyer) claimAnyOf() bool {
 	return true
 }
 
-// retryAt sends the claim once more. If the node responds, it must return the first hold.
 func (b *buyer) retryAt(n *node) {
 	again, err := attempt(n, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, b.request) })
 	if !isAny(err, retryable...) {
@@ -47,7 +42,6 @@ func (b *buyer) retryAt(n *node) {
 	}
 }
 
-// claimSameSeats claims the best seat of the shared row that is free on all nights.
 func (b *buyer) claimSameSeats() bool {
 	r := engine.HoldRequest{SameSeats: true, TTL: time.Hour}
 	for _, item := range sharedSeats() {
@@ -64,7 +58,6 @@ func (b *buyer) claimSameSeats() bool {
 	return true
 }
 
-// sharedSeats returns a random seat of the shared row for each night, in a random order.
 func sharedSeats() (items []engine.ItemRequest) {
 	for _, i := range rand.Perm(len(nights)) {
 		items = append(items, engine.ItemRequest{EventID: nights[i].id, SeatIDs: []string{seatID(firstShared + rand.N(seatsPerRow))}})

@@ -14,16 +14,12 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file is how simulated clients call the cluster. An attempt is one try at one node, and may time out or lose its node. A call
-// repeats attempts until it has a final response, as Usher's real clients do.
-
 var (
 	errRefused    = errors.New("connection refused")
 	errNoResponse = errors.New("no response")
 )
 
-// retryable lists the errors after which Usher's clients retry: those that get no response or a 503 over HTTP, and a payment that
-// is pending. Any other error is a final response, and fails the run unless the workload expects it.
+// retryable lists the errors after which Usher's clients retry: no response, a 503, or a pending payment.
 var retryable = []error{
 	errRefused, errNoResponse, context.DeadlineExceeded,
 	engine.ErrStarting, engine.ErrNoQuorum, engine.ErrOverloaded, engine.ErrClosed, engine.ErrHalted, engine.ErrPaymentPending,
@@ -37,8 +33,7 @@ func oneOf[T any](values []T) T { return values[rand.N(len(values))] }
 
 func anyNode() *node { return oneOf(members()) }
 
-// attempt calls f in a node's process. If the node is paused, f runs when the node resumes, just as a real request would wait in the
-// node's socket.
+// attempt tries f once in a node's process. At a paused node, f runs when the node resumes, as a real request would wait in its socket.
 func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error)) (v T, err error) {
 	time.Sleep(kernel.Between(100*time.Microsecond, time.Millisecond))
 	e := n.running()
@@ -68,7 +63,6 @@ func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error))
 	return v, errNoResponse
 }
 
-// callTimes records when a call began, when its last attempt began, and when it ended.
 type callTimes struct {
 	start, lastAttempt, end time.Duration
 	// unsure is true if an attempt got no clear response, so that it may take effect even if the last attempt was rejected. Usher does
@@ -79,7 +73,7 @@ type callTimes struct {
 // retry repeats a call, with backoff, until it has a final response. A write must have an idempotency key.
 func retry[T any](what string, try func() (v T, where string, err error)) (T, callTimes, error) {
 	times := callTimes{start: kernel.Now()}
-	waitingFor := wait(what) // the report of a stuck run shows this text, until it is emptied
+	waitingFor := wait(what)
 	for backoff := 100 * time.Millisecond; ; backoff = min(2*backoff, 2*time.Second) {
 		times.lastAttempt = kernel.Now()
 		v, where, err := try()
@@ -98,7 +92,6 @@ func retry[T any](what string, try func() (v T, where string, err error)) (T, ca
 	}
 }
 
-// call calls the engine until it has a final response, each time at a random node.
 func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, callTimes, error) {
 	return retry(what, func() (T, string, error) {
 		n := anyNode()
@@ -107,14 +100,12 @@ func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)
 	})
 }
 
-// mustCall calls the engine with retries, and fails the run if the final response is an error.
 func mustCall[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, callTimes) {
 	v, s, err := call(what, f)
 	expect(what, err)
 	return v, s
 }
 
-// mustRead makes a linearizable read with retries, and fails the run if the final response is an error.
 func mustRead[T any](what string, f func(context.Context, *engine.Engine) (T, error)) T {
 	v, _ := mustCall(what, linearizable(f))
 	return v
@@ -126,7 +117,6 @@ func linearizable[T any](f func(context.Context, *engine.Engine) (T, error)) fun
 	}
 }
 
-// expect fails the run unless err is nil or one of allowed.
 func expect(what string, err error, allowed ...error) {
 	if err != nil && !isAny(err, allowed...) {
 		fail("response", "%s: %v", what, err)

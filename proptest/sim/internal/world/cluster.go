@@ -23,10 +23,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file runs the nodes of the simulated cluster. Each is a real engine in a process of the simulated kernel, and is started again
-// whenever it ends. The file also checks that a node stops only for a reason that an injected fault explains, and that all replicas of a
-// group have the same digest. script is the run's plan.
-
 const (
 	maxNodes = 6
 	// closeLimit is how long Engine.Close may take. It may wait for a hung disk, or a slow one.
@@ -42,7 +38,6 @@ type server struct {
 	gone     bool // it was removed from the cluster, and never starts again
 }
 
-// supervise runs a program until the server is gone. When the program returns, its process ends.
 func (s *server) supervise(program func(*kernel.Process)) {
 	for {
 		until(s.Name+" may start", func() bool { return s.keptDown == 0 })
@@ -63,7 +58,6 @@ func (s *server) supervise(program func(*kernel.Process)) {
 	}
 }
 
-// node is a server of the cluster.
 type node struct {
 	server
 	engine *engine.Engine     // of the process; nil while it opens
@@ -77,11 +71,10 @@ type node struct {
 	corrupt      bool            // its files may be corrupt, through no fault of Usher's
 	flippedUnder *kernel.Process // its latest process at the time of the last flipped bit
 
-	// Faults set these hooks to strike at a chosen moment. They are nil otherwise.
+	// Faults set these hooks to strike at a chosen moment.
 	onTruncate func(group int) // called before it removes a suffix of a log
 	onInstall  func()          // called when it has received a snapshot
 
-	// These fields track what the operator does with the node.
 	joining  bool // it is new, or has a new disk, and does not vote yet
 	replaced int  // how often its disk was replaced
 	leaving  bool // the operator is removing it
@@ -112,12 +105,11 @@ func addNode() *node {
 	return n
 }
 
-// members returns the nodes that are not gone.
 func members() []*node {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n.gone })
 }
 
-// running returns the node's engine; nil if it is down or still opens.
+// running returns nil while the node is down or still opens.
 func (n *node) running() *engine.Engine {
 	if n.process == nil || n.process.Dead() {
 		return nil
@@ -130,7 +122,6 @@ func (n *node) dataDir() string { return filepath.Join(n.Disk.Dir, "data") }
 // tune sets Raft options that the public API lacks. The simulator's build sets it: see testdata/overlay/world.go in package sim.
 var tune func(*engine.Config, raftfsm.Tuning)
 
-// config returns the engine's configuration for the node's process p, with the optional workloads that the plan has.
 func (n *node) config(p *kernel.Process) engine.Config {
 	c := engine.Config{
 		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
@@ -157,7 +148,7 @@ func (n *node) config(p *kernel.Process) engine.Config {
 	}
 	if script.Eviction {
 		c.Clock = holidayClock{p}
-		// Each node evicts ended events after another time, and the seed rotates these times among the nodes.
+		// The seed rotates the eviction times among the nodes.
 		rotation := int(script.Seed % maxNodes)
 		c.ArchiveAfter = archiveAfter[(slices.Index(nodes, n)+rotation)%maxNodes]
 	}
@@ -179,7 +170,6 @@ func (n *node) fileSystem(string) (disk.FileSystem, error) {
 	return disk.FileSystem{Free: 1 << 39, Total: 1 << 40}, nil
 }
 
-// serve is the node's program: an application that embeds the engine.
 func (n *node) serve(p *kernel.Process) {
 	started := kernel.Now()
 	p.OnPanic = func(report string) { n.stopped(p, started, fmt.Errorf("%w: %s", errPanic, report)) }
@@ -187,11 +177,9 @@ func (n *node) serve(p *kernel.Process) {
 	defer stop()
 	n.engine = nil
 	n.stop = stop
-	// A killed process of the simulation never closes its files, and so keeps the data directory's lock. The simulated disk
-	// ignores bbolt's locks, but does not see this lock, so its file is removed.
+	// A killed process never closes its files, and the simulated disk does not see the data directory's lock, so its file is removed.
 	_ = os.Remove(filepath.Join(n.dataDir(), disk.LockFile))
 
-	// Run the engine until it is stopped or stops itself, and then close it.
 	e, err := engine.Start(ctx, n.config(p))
 	if err == nil {
 		n.checkSynced()
@@ -213,9 +201,8 @@ func (n *node) serve(p *kernel.Process) {
 	n.stopped(p, started, err)
 }
 
-// checkSynced is called when a node has opened its groups. If the node's previous process was killed, it may have left writes in the
-// page cache, and the new process must have synced them by now. Without this check, a missing fsync would show only if a power loss
-// happened to follow.
+// checkSynced checks that a node has synced what its killed predecessor left in the page cache. Otherwise a missing fsync would
+// show only if a power loss happened to follow.
 func (n *node) checkSynced() {
 	for _, file := range filesBelow(filepath.Join(n.dataDir(), "groups")) {
 		if n.Disk.Inherited(file) {
@@ -226,7 +213,7 @@ func (n *node) checkSynced() {
 
 var errPanic = errors.New("the process has crashed")
 
-// stopped checks that a process had a reason to end with err: its removal, a failed or stalled disk, or corrupt files.
+// stopped checks that an injected fault or the node's removal explains err.
 func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 	if err == nil {
 		note("%s has stopped", n.Name)
@@ -252,7 +239,6 @@ func says(err error, text string) bool {
 	return !errors.Is(err, errPanic) && strings.Contains(err.Error(), text)
 }
 
-// reportsFailedDisk reports whether err names a failure of the disk, and a write has indeed failed in the process.
 func reportsFailedDisk(p *kernel.Process, err error) bool {
 	if !p.DiskFailed {
 		return false
@@ -260,12 +246,10 @@ func reportsFailedDisk(p *kernel.Process, err error) bool {
 	return says(err, syscall.ENOSPC.Error()) || says(err, syscall.EIO.Error())
 }
 
-// reportsStalledDisk reports whether err names a stalled disk, and a fault may have stalled it since the process started.
 func (n *node) reportsStalledDisk(started time.Duration, err error) bool {
 	return started < n.stalledUntil && says(err, "the disk is stalled")
 }
 
-// hasMetCorruption reports whether a corrupt file explains why the process p has ended with err.
 func (n *node) hasMetCorruption(p *kernel.Process, err error) bool {
 	// A start verifies all files, and must say that one is corrupt.
 	if says(err, engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged) {
@@ -296,7 +280,6 @@ func firstLine(text string) string {
 	return line
 }
 
-// serveAPI serves HTTP, if there is a gateway to call it.
 func serveAPI(e *engine.Engine, addr string) (stop func()) {
 	if !script.Gateway {
 		return func() {}
@@ -313,7 +296,6 @@ func serveAPI(e *engine.Engine, addr string) (stop func()) {
 	}
 }
 
-// logPosition is an entry of a group's log.
 type logPosition struct {
 	group int
 	index uint64
@@ -324,13 +306,12 @@ type nodeDigest struct {
 	digest uint64
 }
 
-// digests holds the first digest, a hash of the whole state, that any replica had at a position.
+// digests holds the first digest that any replica had at a position.
 var digests = map[logPosition]nodeDigest{}
 
 // digestEvery is the number of entries between comparisons of digests. A divergence persists, so the next comparison finds it.
 const digestEvery = 8
 
-// compareDigest fails the run if a replica's state differs from another replica's after the same entry.
 func (n *node) compareDigest(group int, index uint64, m machine.Machine) {
 	if index%digestEvery != 0 || n.restored {
 		return

@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// confirmLate confirms a hold that has expired. Its places are on the lawn of one or two events, which never sells out. Sometimes a second
-// hold uses up the holder's limit for a while, so that the confirmation is rejected, and must stay so when that hold has expired too.
+// confirmLate confirms an expired hold on the lawn, which never sells out. Sometimes a second hold uses up the holder's limit for
+// a while, and the rejection must then stand when that hold has expired too.
 func (b *buyer) confirmLate() {
 	const ttl = time.Second
 	onLawn := func(key string, quantity int, on []*event) (engine.Hold, error) {
@@ -60,7 +60,6 @@ func (b *buyer) confirmLate() {
 	r.checkRetry()
 }
 
-// whole returns the booking that a payment has bought, with its tickets.
 func (r *receipt) whole() engine.Booking {
 	if !r.confirms {
 		return r.booking

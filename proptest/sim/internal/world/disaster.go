@@ -15,18 +15,13 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// A simulated run may end in a disaster: the backup is restored on one machine, and then the old cluster comes back. Once the two meet,
-// at the nodes or at a gateway, the old cluster must stop selling, unless the restore was only a rehearsal. A "probe" is one attempt to
-// hold a place.
-//
-// script is the run's plan. A node starts whenever its keptDown count is 0. eventually retries a check until it passes, and fails
-// the run if it never does.
+// In a disaster, the backup is restored on one machine, and then the old cluster comes back. Once the two meet, at the nodes or
+// at a gateway, the old cluster must stop selling, unless the restore was a rehearsal.
 
 // afterDisaster stops the seat map watchers, whose checks do not allow for a restore.
 var afterDisaster bool
 
-// checkDisaster restores the backup on one machine, with its usual configuration. Once that sells, the other machines boot with their old
-// disks, which are a majority of the old cluster. All nodes are down when it begins.
+// checkDisaster begins with all nodes down. The machines with old disks are a majority of the old cluster.
 func checkDisaster(store *storetest.Memory) {
 	afterDisaster = true
 	restored, old := members()[0], members()[1:]
@@ -72,7 +67,6 @@ func (n *node) stayDown() {
 	n.process.Kill()
 }
 
-// boot lets nodes that are kept down start, each within two seconds.
 func boot(all []*node) {
 	for _, n := range all {
 		time.AfterFunc(kernel.Between(0, 2*time.Second), func() { n.keptDown-- })
@@ -95,12 +89,10 @@ func awaitReplaced(old []*node, sells func() bool) {
 	})
 }
 
-// probeEach returns a function that reports whether any of the nodes sells.
 func probeEach(all []*node) func() bool {
 	return func() bool { return slices.ContainsFunc(all, func(n *node) bool { return probe(n, nights[0]) == nil }) }
 }
 
-// probeGateway tries once to hold a standing place through the gateway.
 func probeGateway() error {
 	probes++
 	id := fmt.Sprint("probe", probes)

@@ -14,11 +14,7 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload checks tickets in at the door. Each ticket must admit exactly once, whatever happens to the nodes. fail ends
-// the run, and count records that a rare path was reached.
-
-// checkIn presents a ticket at two doors at once. Exactly one door must admit it. A buyer with a package or a stay shows the
-// second door a pass instead, the one code for the same seat on every night.
+// checkIn presents a ticket at two doors at once, the second time perhaps as a pass. Exactly one door must admit it.
 func (b *buyer) checkIn() {
 	ticket := oneOf(b.tickets())
 	codes := []string{ticket.TicketID, ticket.TicketID}

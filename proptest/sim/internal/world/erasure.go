@@ -14,8 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This simulated workload erases buyers' personal data. The audit then searches every node's files for their email addresses.
-
 func (b *buyer) email() string { return b.holder + "@buyers.example" }
 
 func (b *buyer) erase() {
@@ -25,8 +23,8 @@ func (b *buyer) erase() {
 	b.erasure = erasure.ErasureID
 }
 
-// checkErasures waits until all erasures are done. No file of any node may then contain an erased address. Each node's files must contain
-// the other addresses, or the search would prove nothing.
+// checkErasures checks that no node's files contain an erased address. They must contain the other addresses, or the search would
+// prove nothing.
 func checkErasures() {
 	for _, b := range buyers {
 		if b.erasure == "" {
@@ -57,7 +55,6 @@ func checkErasures() {
 	}
 }
 
-// addressesIn maps each buyer's address that occurs in a file below dir to one such file.
 func addressesIn(dir string) map[string]string {
 	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
 	must(err)
@@ -78,8 +75,8 @@ func addressesIn(dir string) map[string]string {
 	return found
 }
 
-// decompressSnapshot returns a snapshot's content, followed by the content of the compressed blocks inside it, which hold evicted
-// events. It ignores errors, because a snapshot may be unfinished, and because other data follows each block.
+// decompressSnapshot returns a snapshot's content, followed by that of its compressed blocks of evicted events. It ignores
+// errors, because a snapshot may be unfinished, and other data follows each block.
 func decompressSnapshot(decoder *zstd.Decoder, file []byte) []byte {
 	const magic = "\x28\xb5\x2f\xfd" // RFC 8878, section 3.1.1
 	content, _ := decoder.DecodeAll(file, nil)

@@ -17,10 +17,7 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file creates the events that the simulator sells, according to the plan in script, and holds what clients have learned about each.
-// It also has the "probes", single attempts to sell a place, which measure when nodes sell again after faults.
-
-// These constants describe the hall, which all events share. Seats are numbered in chart order.
+// All events share one hall, whose seats are numbered in chart order.
 const (
 	seatsPerRow     = 10
 	seatCount       = 80
@@ -54,17 +51,15 @@ type event struct {
 	id    string
 	seats [seatCount]seatHistory
 
-	// acknowledged lists the event's versions that writes have returned, each with its time. Each entry is later, and has a higher
-	// version, than the one before it.
+	// acknowledged lists the versions that writes have returned, ascending in both time and version.
 	acknowledged []versionAt
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
 	lastRead     time.Duration     // when the last recorded read of the seat map ended
 
-	// These fields say what buyers have been granted.
-	inPit      int               // places that are certainly taken in the pit, the small standing area
-	earlyBirds int               // tickets that certainly have the capped early-bird type
-	vouchers   int               // holds and bookings that certainly use the voucher
-	checkedIn  int               // tickets that were admitted at the door
+	inPit      int // places that are certainly taken in the pit, the small standing area
+	earlyBirds int // tickets that certainly have the capped early-bird type
+	vouchers   int // holds and bookings that certainly use the voucher
+	checkedIn  int
 	sellers    [seatCount]*buyer // who has last listed each seat for resale
 }
 
@@ -80,10 +75,8 @@ func eventByID(id string) *event {
 	return events[slices.IndexFunc(events, func(e *event) bool { return e.id == id })]
 }
 
-// onSale returns the events of the ordinary buyers.
 func onSale() []*event { return slices.Concat(nights, series, inn) }
 
-// categoryOf returns a seat's category. Only premium seats have another price than the rest.
 func categoryOf(no int) string {
 	switch {
 	case no < hotSeats:
@@ -96,15 +89,13 @@ func categoryOf(no int) string {
 	return "premium"
 }
 
-// seatPrices returns a price list in which all seats cost the same.
 func seatPrices(cents int64) map[string]engine.Money {
 	return map[string]engine.Money{"front": euros(cents), "shared": euros(cents), "seated": euros(cents), "premium": euros(cents)}
 }
 
 func euros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
 
-// createEvents stores the chart, and creates the events of all workloads. Each group gets at least one night, since the directory spreads
-// them.
+// createEvents gives each group at least one night, since the directory spreads them.
 func createEvents() {
 	hall := enginetest.Chart(enginetest.Layout{
 		Seats: seatCount, PerRow: seatsPerRow,
@@ -123,7 +114,6 @@ func createEvents() {
 		nights = append(nights, createEvent(nil))
 	}
 
-	// Add the events of the optional workloads that the plan has.
 	if script.Keys {
 		createOrganizer()
 	}
@@ -160,7 +150,6 @@ func createEvents() {
 	}
 }
 
-// createEvent creates an event in the hall, and adds it to events. change, if not nil, adjusts its settings first.
 func createEvent(change func(*engine.EventSpec)) *event {
 	spec := engine.EventSpec{
 		VenueID: fmt.Sprint("v", len(events)+1), EventDate: "2099-12-31", ChartID: "hall", IdempotencyKey: fmt.Sprint("event-", len(events)),
@@ -195,10 +184,9 @@ func createUnaudited(spec engine.EventSpec) (id string) {
 	return created.EventID
 }
 
-// probes counts the probes, so that each has its own holder and idempotency key.
 var probes int
 
-// probe tries once to sell a place at a node. Nothing else uses its area, and its hold soon expires.
+// probe tries once to sell a place at a node, with a short hold in an area that never sells out.
 func probe(n *node, ev *event) error {
 	probes++
 	r := engine.HoldRequest{
@@ -214,7 +202,7 @@ func probe(n *node, ev *event) error {
 	return err
 }
 
-// checkRecovery checks that every node sells every event within recoveryLimit, except those that the operator is replacing or removing.
+// checkRecovery checks that every node sells every event in time, except nodes that are joining or leaving.
 func checkRecovery() {
 	start := kernel.Now()
 	limit := recoveryLimit
@@ -244,7 +232,6 @@ func checkRecovery() {
 	kernel.Counters[plan.Recovery] = int((kernel.Now() - start).Milliseconds())
 }
 
-// measurePauses measures the longest time for which no node sells one of the events.
 func measurePauses() {
 	lastSoldAt := slices.Repeat([]time.Duration{kernel.Now()}, len(events))
 	for ; kernel.Now() < saleEnd; time.Sleep(20 * time.Millisecond) {

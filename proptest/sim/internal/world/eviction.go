@@ -13,12 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This workload gives the cluster a past. An event is evicted only when its idempotency keys have expired, a day after its last
-// change. So the cluster first sells three events, and is then shut down while the nodes' clocks advance by some days. During the
-// sale and its faults, each node evicts these events at its own time, and late refunds and erasures load them again.
-//
-// To evict an ended event is to move it from memory to disk. script is the run's plan, and count records that a rare path was
-// reached.
+// An event is evicted only when its idempotency keys have expired, a day after its last change. So the cluster first sells past
+// events, and is then shut down while the nodes' clocks advance by some days. During the sale, each node evicts these events at
+// its own time, and late refunds and erasures load them again.
 
 const (
 	day = 24 * time.Hour
@@ -70,7 +67,6 @@ func (c holidayClock) Boot() (string, time.Duration) {
 	return id, uptime + holiday
 }
 
-// sellPastEvents sells packages of last season, and bookings of a gala, some together with a night that is still to come.
 func sellPastEvents() {
 	lastSeason = createSeries("last", "2026-12-29", "2026-12-30")
 	putPackage(lastSeason)
@@ -87,8 +83,6 @@ func sellPastEvents() {
 	skipHoliday()
 }
 
-// buyPastEvent makes the purchase of past buyer i. Buyers 0 and 1 book the gala together with a future event, in either order.
-// Buyers 2 to 4 book a pair of seats at the gala. The others book last season's package, which is one seat on both of its nights.
 func (b *buyer) buyPastEvent(gala *event, i int) {
 	switch {
 	case i < 2:
@@ -113,7 +107,6 @@ func (b *buyer) payBeforeHoliday() {
 	b.request = engine.HoldRequest{} // its idempotency key expires, so it must not be retried
 }
 
-// skipHoliday stops all nodes, moves their clocks past the holiday, and starts them again.
 func skipHoliday() {
 	awaitReady()
 	upsets = append(upsets, kernel.Now()) // like a fault, the restart excuses a repeated mail
@@ -139,7 +132,6 @@ func awaitReady() {
 	}
 }
 
-// changePastBookings returns when some of the past customers have been refunded or erased, or have changed their stays.
 func changePastBookings() {
 	var wg sync.WaitGroup
 	for _, b := range pastCustomers {
@@ -150,7 +142,6 @@ func changePastBookings() {
 	wg.Wait()
 }
 
-// changeLate changes a booking of a past event during the sale, when some nodes may have evicted that event.
 func (b *buyer) changeLate() {
 	time.Sleep(kernel.Between(script.Length/6, script.Length))
 	b.retryConfirmations()
@@ -176,7 +167,6 @@ func (b *buyer) changeLate() {
 	}
 }
 
-// noteEvicted records the evicted events of a replica that has applied an entry.
 func (n *node) noteEvicted(group int, m machine.Machine) {
 	seats, ok := m.(*machine.Seats)
 	if !ok {
@@ -194,7 +184,6 @@ func (n *node) noteEvicted(group int, m machine.Machine) {
 	evicted[replica{n.Name, group}] = ids
 }
 
-// isEvicted reports whether any node has evicted an event, or the bookings of the old stock.
 func isEvicted(eventID string) bool {
 	for _, ids := range evicted {
 		if slices.Contains(ids, eventID) {

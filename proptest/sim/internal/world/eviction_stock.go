@@ -55,7 +55,6 @@ func orderSocks() {
 	o.bookingID = booking.BookingID
 }
 
-// changeOldStock returns when some of the old orders have been changed, and new ones made.
 func changeOldStock() {
 	var wg sync.WaitGroup
 	for _, o := range sockOrders {
@@ -87,7 +86,6 @@ func (o *sockOrder) change() {
 	}
 }
 
-// compare checks that a booking is as its order was left.
 func (o *sockOrder) compare(got engine.Booking) error {
 	status := engine.BookingBooked
 	if o.returned {
@@ -100,7 +98,6 @@ func (o *sockOrder) compare(got engine.Booking) error {
 	return nil
 }
 
-// checkOldStock checks the stock's level, and that each order is found by its ID and, unless it was erased, by its address.
 func checkOldStock(ctx context.Context, e *engine.Engine) error {
 	if len(sockOrders) == 0 {
 		return nil

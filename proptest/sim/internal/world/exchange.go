@@ -13,22 +13,11 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload exchanges tickets between the two nights of a series. A buyer's parts are what it has on each night. Each step
-// records what it was told in the seats' histories, which the audit checks. fail ends the run, and count records that a rare path was
-// reached.
-//
-// If a change is rejected although an earlier attempt may still win, b.unsureMove records when it began, and the audit calls
-// b.tryMove again.
-//
-// Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
-// before a call that may free them, and adds what is left afterwards.
-
 // exchangeTargets is how many seats exchanges compete for. Half of them are premium seats.
 const exchangeTargets = 12
 
 func (b *buyer) inSeries() bool { return slices.Contains(series, eventByID(b.parts[0].EventID)) }
 
-// changeNights exchanges a booking's two tickets back and forth. If they end up on different nights, it may cancel one of these.
 func (b *buyer) changeNights() {
 	for i := range 1 + rand.N(3) {
 		b.exchange(fmt.Sprint(b.holder, "-exchange-", i))
@@ -42,11 +31,9 @@ func (b *buyer) changeNights() {
 	}
 }
 
-// exchange asks for seats on the other night, for some tickets of the buyer's first part.
 func (b *buyer) exchange(key string) {
-	// Choose the tickets and their new seats. Give up if the buyer already has one of those seats.
 	from := b.parts[0]
-	to := series[1-slices.Index(series, eventByID(from.EventID))] // the other of the two nights
+	to := series[1-slices.Index(series, eventByID(from.EventID))]
 	r := engine.MoveRequest{
 		BookingID: b.booking.BookingID, EventIDs: []string{from.EventID}, EventID: to.id, Seats: map[string]string{}, IdempotencyKey: key, PaymentMethod: "bank",
 	}
@@ -62,7 +49,6 @@ func (b *buyer) exchange(key string) {
 		}
 	}
 
-	// The call is kept as a function, because the audit repeats it if its outcome is uncertain.
 	b.tryMove = func() (callTimes, error) {
 		stopWatching := b.watchBooking(b.checkHasTwoTickets)
 		defer stopWatching()
@@ -96,7 +82,6 @@ func (b *buyer) exchange(key string) {
 	}
 }
 
-// exchanged records that the first seats of the buyer's first part have become these seats of another night.
 func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, times callTimes) {
 	from := b.parts[0]
 	there := engine.HoldItem{EventID: to.id, SeatIDs: append(seatsIn(to, b.parts), seats...)}
@@ -123,15 +108,13 @@ func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, times
 	eventByID(moved.EventID).acknowledge(moved.Version)
 }
 
-// checkHasTwoTickets checks a booking during an exchange. However far a node lags, it must not show a ticket on both nights, or on
-// neither.
+// checkHasTwoTickets checks that no node, however far it lags, shows a ticket on both nights of an exchange, or on neither.
 func (b *buyer) checkHasTwoTickets(got engine.Booking) {
 	if len(got.Tickets) != 2 {
 		fail("exchange", "%s has bought 2 tickets, and has %d during an exchange: %v", b.holder, len(got.Tickets), got.Items)
 	}
 }
 
-// watchBooking reads the booking at random nodes, and checks it, until stop is called.
 func (b *buyer) watchBooking(check func(engine.Booking)) (stop func()) {
 	stopped := false
 	go func() {

@@ -10,11 +10,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file checks in the simulator that a short hold expires neither too early nor too late. The allowed window depends on the faults in
-// the run's plan (script), since they make clocks drift and entries arrive late.
-
-// timeMayJump reports whether the clock by which a Raft group expires holds may jump. A node that boots has only its wall clock to tell
-// how long it was off. So the time can jump if the plan both sets a wall clock wrong and makes a node boot.
+// timeMayJump reports whether the clock by which a group expires holds may jump. That takes a wrong wall clock and a boot, since
+// a node that boots has only its wall clock to tell how long it was off.
 func timeMayJump() bool {
 	if !hasFault(plan.ClockJump) {
 		return false
@@ -41,23 +38,21 @@ func expiryWindow() (shortest, longest time.Duration) {
 		}
 	}
 
-	// Two clocks may drift in opposite directions, each by DriftPPM millionths. The drift adds up over the life of the hold, a margin of
-	// 3 s, and the time in which a replica gets no entries.
+	// Two clocks may drift in opposite directions, over the life of the hold, a margin of 3 s, and the time in which a replica
+	// gets no entries.
 	drift := (shortTTL + 3*time.Second + cutOff) * 2 * time.Duration(script.DriftPPM) / 1e6
 	const followerLag = 200 * time.Millisecond // a follower's clock is corrected only beyond 100 ms, and entries take a while
 	// The delays count both ways: a replica whose clock lags by them may stamp the hold while another reads it, or the reverse.
 	return max(0, shortTTL-drift-delays-followerLag), shortTTL + drift + delays + 5*followerLag
 }
 
-// abandon leaves a hold of shortTTL to expire. It records in the seats' histories that they become free at some time after the
-// earliest possible expiry.
+// abandon records that a short hold's seats become free at some time after its earliest possible expiry.
 func (b *buyer) abandon(claimed time.Duration) {
 	count("hold expired")
 	shortest, _ := expiryWindow()
 	b.recordOp(free, claimed+shortest, never)
 }
 
-// checkExpiry reads a hold of shortTTL shortly before it may expire, and again when it must have expired.
 func (b *buyer) checkExpiry(claimed callTimes) {
 	isOverAt := func(at time.Duration) bool {
 		time.Sleep(at - kernel.Now())

@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file injects the faults of the simulator's plan (script), each at its time and in its own goroutine. Package plan describes the
-// kinds. A server is a node of the cluster, or the gateway.
-
 var (
 	// outages counts the faults that keep each outside service down.
 	outages = map[plan.Kind]int{}
@@ -59,18 +56,15 @@ func hasFault(kinds ...plan.Kind) bool {
 	return slices.ContainsFunc(script.Faults, func(f plan.Fault) bool { return slices.Contains(kinds, f.Kind) })
 }
 
-// announce counts a fault that begins, and adds it to the history.
 func announce(f plan.Fault, target string) {
 	count(plan.Faults)
 
-	// The check of the mail excuses a duplicate message that was sent close to one of these times.
+	// The check of the mail excuses a duplicate close to one of these times.
 	upsets = append(upsets, kernel.Now())
 	count(string(f.Kind))
 	note("FAULT %s for %v", strings.TrimSpace(string(f.Kind)+" "+target), f.For)
 }
 
-// targets returns the servers that a fault's target names now. A target is "gateway", "all" for all nodes, a node such as "n2", or the
-// leader or one follower of a Raft group, such as "leader:1" or "follower:1".
 func targets(target string) (all []*server) {
 	if target == "gateway" && gateway != nil {
 		return []*server{gateway}
@@ -94,7 +88,6 @@ func targets(target string) (all []*server) {
 	return all
 }
 
-// otherServers returns all nodes but s, and the gateway.
 func otherServers(s *server) []*server {
 	return slices.DeleteFunc(append(targets("all"), targets("gateway")...), func(o *server) bool { return o == s })
 }
@@ -103,7 +96,6 @@ func nodeOf(s *server) *node {
 	return nodes[slices.IndexFunc(nodes, func(n *node) bool { return &n.server == s })]
 }
 
-// harm applies a fault to a server, and returns when it has ended.
 func harm(s *server, f plan.Fault) {
 	// A fault that destroys data is skipped unless the cluster can afford it now.
 	switch f.Kind {
@@ -149,7 +141,6 @@ func (s *server) harmNetwork(f plan.Fault) {
 		note("the link between %s and %s is cut", s.Name, others[0].Name)
 	}
 
-	// Block the links, in one direction or both. Block returns the function that heals a link, which runs when the fault ends.
 	reject := f.Kind == plan.Firewall
 	for _, o := range others {
 		if reject {
@@ -181,13 +172,12 @@ func (s *server) harmProcess(f plan.Fault) {
 	time.Sleep(f.For)
 }
 
-// These are the ways in which a server crashes.
 const (
 	byKill      = false
 	byPowerLoss = true
 )
 
-// crash kills the server's process without blocking. The function that it returns waits for d, and then lets the server start.
+// crash kills the server's process without blocking. await waits for d, and then lets the server start.
 func (s *server) crash(power bool, d time.Duration) (await func()) {
 	s.keptDown++
 	if power {
@@ -208,17 +198,14 @@ func (s *server) crash(power bool, d time.Duration) (await func()) {
 	}
 }
 
-// killFor kills the server's process, and returns after d, when the server may start again.
 func (s *server) killFor(d time.Duration) {
 	awaitRestart := s.crash(byKill, d)
 	awaitRestart()
 }
 
-// stall records that the node's writes may hang for the time d. The checks then excuse the node if it stops itself because of a
-// stalled disk.
+// stall excuses the node for stopping itself because of a stalled disk during d.
 func (n *node) stall(d time.Duration) { n.stalledUntil = max(n.stalledUntil, kernel.Now()+d) }
 
-// harm applies a fault that only a node can have, and returns when it has ended.
 func (n *node) harm(f plan.Fault) {
 	d := n.Disk
 	switch f.Kind {
@@ -286,7 +273,6 @@ func (n *node) harm(f plan.Fault) {
 		n.Skew += jump
 		time.Sleep(f.For)
 		n.Skew -= jump
-	// Make the node lead every Raft group. The target "follower:G" limits the transfer to group G.
 	case plan.Transfer:
 		for group := range script.Groups + 1 {
 			if only, ok := strings.CutPrefix(f.Target, "follower:"); !ok || only == strconv.Itoa(group) {
@@ -296,8 +282,7 @@ func (n *node) harm(f plan.Fault) {
 	}
 }
 
-// crashInSync makes each fsync crash the node with a chance of 1 in oneIn, during the time within. After a crash, the node stays down for
-// the time down.
+// crashInSync makes one in oneIn fsyncs during within crash the node, which then stays down for down.
 func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
 	await := func() {}
 	n.Disk.OnSync = func() {
@@ -320,7 +305,6 @@ func (n *node) transferTo(group int) {
 	note("transfer of group %d to %s: %v", group, n.Name, err)
 }
 
-// restart stops the node with SIGTERM, and keeps it down for d.
 func (n *node) restart(d time.Duration) {
 	n.keptDown++
 	if n.stop != nil {

@@ -18,18 +18,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file injects full disks and flipped bits. It targets particular writes and bytes, which a purely random fault would rarely hit.
-//
-// The simulated disk asks its hook FillsAt before each call that needs space, and fails the call if the hook returns true. An
-// archive is a file without a name, in which a node keeps evicted events. count records that a rare path was reached.
-
-// writeKinds are patterns for a system call and its file, such as "write n1/data/LOCK".
+// writeKinds are patterns for a system call and its file. They target writes that a purely random fault would rarely hit.
 var writeKinds = []string{
 	`.`, `^write .*(\.wal|log\.db)`, `^(open|allocate|truncate) .*(\.wal|\.db)`, `wal-meta\.db`, `stable\.db`,
 	`/snapshots/`, `meta\.json`, `/archive`,
 }
 
-// fillInWrite fills the disk at one of the next writes of a few random kinds, if there is one within d.
 func (n *node) fillInWrite(d time.Duration) {
 	kind := func() string { return writeKinds[rand.N(len(writeKinds))] }
 	n.fillAt(kind()+"|"+kind(), "full disk in a chosen write")
@@ -54,7 +48,6 @@ func (n *node) fillAt(pattern, counter string) {
 	}
 }
 
-// fill makes the node's disk full for d.
 func (n *node) fill(d time.Duration) { n.Disk.FullUntil = max(n.Disk.FullUntil, kernel.Now()+d) }
 
 // fillInTruncation isolates a leader for d, so that it has entries that its successor lacks. Its disk fills up while it removes them.
@@ -77,7 +70,8 @@ func (n *node) fillInTruncation(d time.Duration) {
 	}
 }
 
-// flipAnyBit flips a bit in one of the node's files, including its unlinked archives. A small file is as likely as a large one.
+// flipAnyBit flips a bit in one of the node's files, including its unlinked archives of evicted events. A small file is as likely
+// as a large one.
 func (n *node) flipAnyBit() {
 	files := filesBelow(n.Disk.Dir)
 	var archives []string
@@ -104,8 +98,7 @@ func (n *node) flipAnyBit() {
 	}
 }
 
-// usedOffsets returns the offsets of the bytes that are probably in use, since most of a preallocated file is zeros. A byte counts if it,
-// or the byte before it, is not zero.
+// usedOffsets guesses which bytes are in use, since most of a preallocated file is zeros.
 func usedOffsets(data []byte) (used []int) {
 	var previous byte
 	for at, b := range data {
@@ -117,11 +110,10 @@ func usedOffsets(data []byte) (used []int) {
 	return used
 }
 
-// snapshotNumbers find a number in a snapshot's meta.json. The first pattern finds the snapshot's index, and the second any number. Each
-// match ends with the number's last digit.
+// snapshotNumbers match numbers in a snapshot's meta.json. Each match ends with the number's last digit.
 var snapshotNumbers = []*regexp.Regexp{regexp.MustCompile(`"Index":\d+`), regexp.MustCompile(`":\d+`)}
 
-// flipSnapshotNumber flips a low bit of a number in the meta.json of a group's newest snapshot. The file mostly remains valid JSON.
+// flipSnapshotNumber flips a low bit, so that meta.json mostly remains valid JSON.
 func (n *node) flipSnapshotNumber() {
 	for _, group := range rand.Perm(script.Groups + 1) {
 		dirs, err := store.SnapshotDirs(store.GroupDir(n.dataDir(), group))
@@ -142,7 +134,6 @@ func (n *node) flipSnapshotNumber() {
 	}
 }
 
-// flip flips a bit of a file, which the trace calls name.
 func (n *node) flip(path, name string, at, bit int) {
 	note("a bit flips in byte %d of %s", at, name)
 	n.flippedUnder = n.process

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A crowd passes through a standalone room without an end. Its admissions are never used, so they expire, and the room forgets the
-// oldest. The checks are that this happens, and that a forgotten turn stays over.
+// A crowd passes through a standalone room without an end. Its unused admissions expire, the room must forget the oldest, and a
+// forgotten turn must stay over.
 const (
 	gateID    = "site:2099-01-01"
 	gateCrowd = 3 * 1024 // with the first visitor, more than the two pages of ended tickets that such a room keeps
@@ -19,7 +19,7 @@ const (
 
 var firstVisitor engine.Place // with its admission token, if it has seen one
 
-// hasGate reports whether the run has this workload. After a jump of the clock, the admissions may never expire.
+// hasGate is false if the clock may jump, because the admissions may then never expire.
 func hasGate() bool { return script.Room && !timeMayJump() }
 
 func runGate() {
@@ -40,7 +40,6 @@ func runGate() {
 	time.Sleep(5 * time.Second)
 }
 
-// checkGate returns an error until the first visitor's turn is forgotten.
 func checkGate() error {
 	place := mustRead("the first visitor polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.QueuePlace(ctx, firstVisitor.Ticket)

@@ -22,9 +22,6 @@ import (
 	gateways "github.com/usherhq/usher/transport/gateway"
 )
 
-// This file runs a gateway in the simulator, with its two kinds of clients: claims over HTTP, and watchers that follow seat maps over
-// websockets. fail ends the run, and count records that a rare path was reached.
-
 const gatewayIP = "127.0.0.2"
 
 var (
@@ -46,7 +43,6 @@ func startGateway() {
 	})
 }
 
-// rejections maps the error codes that a claim may get to the engine's errors.
 var rejections = map[string]error{
 	"ticket_type_sold_out": engine.ErrTicketTypeSoldOut,
 	"voucher_used_up":      engine.ErrVoucherUsedUp,
@@ -59,7 +55,6 @@ var rejections = map[string]error{
 
 // holdAtGateway makes one attempt of a claim over HTTP, and converts the response to what Engine.Hold would return.
 func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err error) {
-	// Build the request. A claim at the gateway is for standing places, or for a pair of seats.
 	fields := map[string]any{"event_id": r.EventID, "holder_id": r.HolderID, "ttl_seconds": r.TTL.Seconds()}
 	if len(r.Areas) > 0 {
 		fields["areas"] = r.Areas
@@ -81,7 +76,6 @@ func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err erro
 		header.Set("Admission-Token", r.AdmissionToken)
 	}
 
-	// Send it, and return a granted hold.
 	status, body, err := post("/v1/reservations", header, fields)
 	if err != nil {
 		return h, fmt.Errorf("%w: %w", errNoResponse, err)
@@ -92,7 +86,6 @@ func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err erro
 		return h, err
 	}
 
-	// Convert a problem document into the engine's error.
 	var problem struct {
 		Code, Outcome string
 		Retryable     bool
@@ -162,8 +155,6 @@ func startWatchers() {
 	}
 }
 
-// follow subscribes to the seat map, from the last version seen if there is one, and checks each frame. It returns when the
-// connection or the subscription has ended.
 func (w *watcher) follow() error {
 	ws, _, err := (&websocket.Dialer{HandshakeTimeout: 10 * time.Second}).Dial("ws://"+apiAddr(gatewayIP)+"/v1/live", nil)
 	if err != nil {
@@ -197,7 +188,6 @@ func (w *watcher) follow() error {
 			w.live.Version = 0
 		}
 
-		// Apply the frame, and check that the map is the same that everybody else has seen at this version.
 		before := w.live
 		if err := w.live.Apply(frame); err != nil {
 			fail("watchers", "the watcher of %s: %v: %s", w.event.id, err, frame)
@@ -212,7 +202,6 @@ func (w *watcher) follow() error {
 	}
 }
 
-// checkWatchers checks that each watcher has ended with its event's map, and knows that it is current.
 func checkWatchers() error {
 	for _, w := range watchers {
 		m := mustRead("the map of "+w.event.id, w.event.seatMap)

@@ -17,24 +17,21 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
-// In this simulated workload, many guests (buyers without accounts) from one IP address claim places of one event, and join the lobby
-// of another, each at a random node. Usher limits the share that one network may have. The guests never pay or leave, so the sum of
-// what they were granted must stay within that share, whatever happens to the nodes.
+// Many guests from one IP address claim places and join a lobby, each at a random node. They never pay or leave, so the sum of
+// what they were granted must stay within their network's share.
 
 const (
 	greedyGuests = 16
 	greedyParty  = 10
 
-	// These are the most that the guests of one network may have: 50 places, which is half of 1 % of the hall, and 7 entries in the
-	// lobby, which is half of the smallest share of a waiting room's line.
+	// One network may have half of 1 % of the hall, and half of the smallest share of a line.
 	greedyPlaces, greedyEntries = 50, 7
 )
 
 var greedyAddress = netip.MustParseAddr("203.0.113.7")
 
 func runGreedyNetwork() {
-	// Create one event that is on sale, and one whose sale opens long after the run. Whoever joins the waiting room of the second
-	// event stays in its lobby, where buyers wait for the opening draw. The final audit ignores both events.
+	// The second event's sale opens long after the run, so whoever joins its waiting room stays in the lobby.
 	spec := engine.EventSpec{
 		VenueID: "greedy", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "greedy-hall",
 		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
@@ -46,7 +43,6 @@ func runGreedyNetwork() {
 	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}
 	lobby := createUnaudited(spec)
 
-	// Let each guest claim and join at a random time, and add up what the network was granted.
 	var held, inLobby int
 	var guests sync.WaitGroup
 	for i := range greedyGuests {
@@ -71,8 +67,8 @@ func runGreedyNetwork() {
 	count("network share kept")
 }
 
-// runPromisedNetwork lets the guests of one network queue for guaranteed turns. Each who is admitted claims the whole promise, which
-// must be granted, and leaves with the hold. Together they must stay within the share.
+// runPromisedNetwork lets one network's guests claim guaranteed turns. Each promise must be granted, and their sum must stay
+// within the share.
 func runPromisedNetwork() {
 	room := wideRoom(1)
 	room.Guarantee = true
@@ -95,7 +91,7 @@ func runPromisedNetwork() {
 	}
 }
 
-// takePromise joins as a new guest, and returns how many places the guest holds. A guest who is not admitted at once stays in line.
+// takePromise returns how many places a new guest holds. A guest who is not admitted at once stays in line.
 func takePromise(name, eventID string) int {
 	token, _ := mustCall(name+" gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
 		return boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: eventID})
@@ -122,7 +118,7 @@ func takePromise(name, eventID string) int {
 	return *position.Guaranteed
 }
 
-// runHoarder lets one guest claim all of a small club, bit by bit and at random nodes. The guest must get exactly a tenth.
+// runHoarder lets one guest claim all of a small club, bit by bit. The guest must get exactly a tenth.
 func runHoarder() {
 	const capacity, claims = 300, 6
 	club := enginetest.Chart(enginetest.Layout{Areas: []chart.Area{{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: capacity}}})
@@ -171,8 +167,7 @@ func claimGreedily(name string, token guest.Token, eventID string) int {
 	return greedyParty
 }
 
-// joinGreedily joins the waiting room. It returns 1 if the guest is in the lobby, and 0 if the guest was kept out because the network
-// has used up its share.
+// joinGreedily returns 1 if the guest is in the lobby, and 0 if the network has used up its share.
 func joinGreedily(name string, token guest.Token, eventID string) int {
 	position, _ := mustCall(name+" joins", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: token.HolderID})
@@ -183,7 +178,6 @@ func joinGreedily(name string, token guest.Token, eventID string) int {
 	return 1
 }
 
-// fromGreedyAddress wraps a call of the engine, so that it comes from this guest at greedyAddress.
 func fromGreedyAddress[T any](token guest.Token, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	return authenticated(token.Token, func(ctx context.Context, e *engine.Engine) (T, error) {
 		caller := engine.CallerFrom(ctx)

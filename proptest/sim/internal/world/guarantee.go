@@ -15,9 +15,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload sells a small event, the cellar, behind a waiting room with a guarantee, which promises seats to each buyer
-// whom it admits. Meanwhile the box office counter takes whatever it can get. Each admitted buyer claims all that was promised, seat by
-// seat, and must never be refused. Some buyers keep a seat, so that the stock runs low.
+// A small event, the cellar, is sold behind a waiting room with a guarantee, while the counter takes whatever it can get. Each
+// admitted buyer claims all that was promised, and must never be refused. Some buyers keep a seat, so that the stock runs low.
 
 const (
 	cellarSeats  = 8
@@ -25,14 +24,12 @@ const (
 	cellarBuyers = 14
 )
 
-// cellar is that event, with what its buyers have been told.
 type cellar struct {
 	id       string
 	promised int // seats that are certainly promised to a buyer inside, or held for one
 	kept     int // seats that buyers keep to the end
 }
 
-// runGuarantee returns when all buyers have left, and the counter's holds have expired.
 func runGuarantee() {
 	c := createCellar()
 	var wg sync.WaitGroup
@@ -63,7 +60,6 @@ func createCellar() *cellar {
 	})}
 }
 
-// claimSeat makes r a claim of the best available seat in the cellar, and sends it.
 func (c *cellar) claimSeat(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	r.EventID = c.id
 	r.Best = &engine.BestRequest{Quantity: 1}
@@ -82,8 +78,7 @@ func (c *cellar) sellAtCounter() {
 	}
 }
 
-// visit is a buyer's whole life: it joins the queue, uses its promise if it is admitted, and leaves. It waits until the end of the
-// sale at most, since the cellar may sell out.
+// visit waits until the end of the sale at most, since the cellar may sell out.
 func (c *cellar) visit(holder string) {
 	time.Sleep(rand.N(script.Length / 2))
 	position := awaitTurn(holder, c.id, saleEnd)
@@ -95,7 +90,6 @@ func (c *cellar) visit(holder string) {
 	})
 }
 
-// usePromise checks that an admitted buyer's promise is covered, claims every promised seat, and releases all or all but one.
 func (c *cellar) usePromise(holder string, position engine.Place) {
 	promise := *position.Guaranteed
 	unpromised := cellarSeats - c.kept - c.promised
@@ -120,7 +114,6 @@ func (c *cellar) usePromise(holder string, position engine.Place) {
 		holds = append(holds, h.HoldID)
 	}
 
-	// Half of the buyers keep their first seat. All other seats are released.
 	c.promised -= promise
 	if kernel.OneIn(2) {
 		holds = holds[1:]

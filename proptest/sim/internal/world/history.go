@@ -18,9 +18,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file checks that the simulated cluster is linearizable. Clients record for each seat what every call did or saw, with the call's
-// start and end. Some order of these operations, consistent with their times, must be possible for a single seat. Each response must also
-// be at least as new as every write that was acknowledged before its request.
+// Clients record for each seat what every call did or saw, with the call's start and end. Each seat's history must be
+// linearizable, and each response at least as new as every write that was acknowledged before its request.
 
 // never is the end of an operation that takes effect at an unknown time after its start.
 const never = time.Duration(math.MaxInt64)
@@ -34,7 +33,6 @@ const (
 	see  verb = "sees"
 )
 
-// operation is what a call has done with one seat.
 type operation struct {
 	holder     string
 	verb       verb
@@ -65,7 +63,6 @@ type seatState struct {
 	token  uint64 // the highest so far
 }
 
-// step returns the seat's state after an operation, and whether the operation is possible.
 func (s seatState) step(o operation) (seatState, bool) {
 	own := s.holder == o.holder
 	switch o.verb {
@@ -88,7 +85,6 @@ var seatModel = porcupine.Model{
 	},
 }
 
-// isLinearizable reports whether some sequential order of the operations, consistent with their times, explains all results.
 func (h seatHistory) isLinearizable() bool {
 	ops := make([]porcupine.Operation, len(h))
 	for i, o := range h {
@@ -97,7 +93,6 @@ func (h seatHistory) isLinearizable() bool {
 	return porcupine.CheckOperations(seatModel, ops)
 }
 
-// String lists the last operations.
 func (h seatHistory) String() string {
 	var b strings.Builder
 	for _, o := range h.sorted()[max(0, len(h)-16):] {
@@ -134,7 +129,6 @@ func checkLinearizability() {
 	}
 }
 
-// record adds an operation to the history of each seat.
 func (ev *event) record(seatIDs []string, o operation) {
 	for _, id := range seatIDs {
 		no := seatNumber(id)
@@ -142,11 +136,9 @@ func (ev *event) record(seatIDs []string, o operation) {
 	}
 }
 
-// saw records that a response has shown a seat with a status.
-//
-// A seat that is seen as held is not recorded if its hold may be missing from the history, because the check would then fail wrongly.
-// That can happen in two cases. In the shared row, a multi-event claim that loses holds some seats for a while without saying which.
-// In requestEvent, the waiting room holds seats for a buyer, and the hold may expire before that buyer learns of it.
+// saw records that a response has shown a seat with a status. It skips a held seat whose hold may be missing from the history: in
+// the shared row, a losing multi-event claim holds seats without saying which, and in requestEvent an offer may expire before its
+// buyer learns of it.
 func (ev *event) saw(holder string, no int, status engine.SeatStatus, start, end time.Duration) {
 	mayHaveUnknownHolds := categoryOf(no) == "shared" || ev == requestEvent
 	if status == engine.SeatHeld && mayHaveUnknownHolds {
@@ -160,8 +152,8 @@ type versionAt struct {
 	at      time.Duration
 }
 
-// acknowledge records the version in a write's response. It then reads the seat map at every node that is under a fault, and at a
-// few others, because this is the best moment to catch a stale read.
+// acknowledge records the version in a write's response. It then reads the seat map at every faulted node and a few others,
+// because this is the best moment to catch a stale read.
 func (ev *event) acknowledge(version uint64) {
 	if n := len(ev.acknowledged); n == 0 || ev.acknowledged[n-1].version < version {
 		ev.acknowledged = append(ev.acknowledged, versionAt{version, kernel.Now()})
@@ -173,7 +165,6 @@ func (ev *event) acknowledge(version uint64) {
 	}
 }
 
-// checkFresh checks that a response reflects all writes that were acknowledged before its request.
 func (ev *event) checkFresh(what string, version uint64, requested time.Duration) {
 	firstLater := sort.Search(len(ev.acknowledged), func(i int) bool { return ev.acknowledged[i].at >= requested })
 	before := ev.acknowledged[:firstLater]
@@ -191,7 +182,6 @@ func (ev *event) sawMap(who string, version uint64, packed []byte) {
 	ev.maps[version] = string(packed)
 }
 
-// readAt tries a linearizable read of the seat map at a node.
 func (ev *event) readAt(n *node) {
 	start := kernel.Now()
 	what := "a linearizable read at " + n.Name

@@ -13,13 +13,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// The simulator reads the servers' logs. They go into the trace, and some messages tell it who leads a group, which rare paths were
-// reached, and when to inject a fault.
-
-// leaders maps each group to the node that has won its latest election.
 var leaders = map[string]string{}
 
-// rareMessages pairs a phrase of a log message with the counter of its rare path.
 var rareMessages = []struct{ phrase, counter string }{
 	{"Installed remote snapshot", "snapshot installed"},
 	{"restored from snapshot", "snapshot restored"},
@@ -49,7 +44,6 @@ func checkReplicaChange(leader, group, line string) {
 	removed[replica] = removed[replica] || command == "RemoveServer"
 }
 
-// logHandler writes a server's log to the trace, and its warnings to the history.
 type logHandler struct {
 	source string
 	node   *node // nil unless it is one of the cluster
@@ -77,7 +71,6 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 		line = addresses.ReplaceAllString(line, "0x…")
 	}
 
-	// Count rare paths, and check for false alarms.
 	for _, m := range rareMessages {
 		if strings.Contains(r.Message, m.phrase) {
 			count(m.counter)
@@ -85,7 +78,6 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 	}
 	checkBackupAlarm(line)
 
-	// React to the messages of raft that the simulator waits for, and write every line to the trace.
 	if r.Message == "snapshot network transfer progress" && h.node.onInstall != nil {
 		h.node.onInstall()
 	}

@@ -16,23 +16,19 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file is the simulator's mail server, and checks what buyers are mailed. Each must get a message with their final tickets. A buyer
-// may get the same message twice only if a lost reply or a failover explains it.
-
 // wrongMoment is how close to a fault or an election a message must have been sent for a second copy to be excused.
 const wrongMoment = 2 * time.Second
 
-// postponedTo is the hour to which the last night moves during the sale.
 const postponedTo = 21
 
 // letter is a message that the mail server has accepted.
 type letter struct {
 	id        string
 	tickets   []string // their ids and prices, sorted
-	forResale int      // how many tickets it lists as offered for resale
-	cancelled bool     // it says that an event is cancelled
-	postponed bool     // it has the new time of the last night
-	money     string   // its amounts, if they are its only news
+	forResale int
+	cancelled bool
+	postponed bool   // it has the new time of the last night
+	money     string // its amounts, if they are its only news
 
 	at         time.Duration
 	from       *kernel.Process
@@ -47,7 +43,7 @@ var (
 	upsets       []time.Duration              // when faults began and elections were won
 )
 
-// mailServer is the mail server as one process sees it. It is slow, defers some messages, and loses some replies.
+// mailServer is slow, defers some messages, and loses some replies.
 type mailServer struct{ client *kernel.Process }
 
 func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
@@ -61,7 +57,6 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 		return &mail.RejectedError{Code: 451}
 	}
 
-	// A message without an order announces an offer of seats. Any other message is about a booking, and is kept as a letter.
 	if len(m.Orders) == 0 {
 		kernel.Trace("mail %s to %s: %s", m.ID, m.To, m.Kind)
 		offersMailed[m.To] = m
@@ -84,8 +79,7 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 	return nil
 }
 
-// read copies what a message says about its order. If the buyer has booked several events in one claim, read also checks that the
-// message lists the tickets of all these events, or none.
+// read also checks that a message lists the tickets of all events of a claim, or of none.
 func (l *letter) read(m *mail.Message) {
 	l.forResale = m.Orders[0].ForResale
 	for _, ev := range m.Orders[0].Events {
@@ -113,11 +107,10 @@ func addressee(to string) *buyer {
 	return buyers[slices.IndexFunc(buyers, func(b *buyer) bool { return b.email() == to })]
 }
 
-// checkRepeat checks a message that repeats an earlier one. A repeat is allowed only if the node that sent the first copy could not
-// record that it had been sent.
+// checkRepeat allows a duplicate only if the node that sent the first copy could not record that it had.
 func checkRepeat(to string, l *letter) {
 	for _, earlier := range slices.Backward(mailboxes[to]) {
-		// If the buyer has withdrawn a ticket from resale since then, the order may be as it was before, and that is news again.
+		// After a withdrawal from resale, the order may be as it was before, and that is news again.
 		if earlier.forResale > l.forResale && addressee(to).takesBack {
 			return
 		}
@@ -134,9 +127,8 @@ func (l *letter) saysSameAs(other *letter) bool {
 	return sameEvents && sameTickets && l.money == other.money
 }
 
-// checkExcuse fails the run unless there is a reason why second repeats first.
 func checkExcuse(to string, first, second *letter) {
-	// A stay is a booking of consecutive nights, which its buyer may extend, shorten or shift. Each such change adds two entries to stays.
+	// Each change adds two entries to stays.
 	stayChanges := len(addressee(to).stays) / 2
 	senderChanged := first.from != second.from || first.elections != second.elections
 	switch {
@@ -152,20 +144,18 @@ func checkExcuse(to string, first, second *letter) {
 	}
 }
 
-// mayBeOverwritten reports whether the cluster may have forgotten that it sent l. A deposed leader, which was paused or cut off
-// while l was sent, may record an older message afterwards, and the cluster then takes that older message for the latest.
+// mayBeOverwritten reports whether the cluster may have forgotten that it sent l, because a deposed leader has recorded an older
+// message afterwards.
 func (l *letter) mayBeOverwritten(mailbox []*letter) bool {
 	return l.underFault && slices.ContainsFunc(mailbox, func(older *letter) bool {
 		return older.at < l.at && older.from != l.from && older.atWrongMoment()
 	})
 }
 
-// atWrongMoment reports whether the message was sent during a fault, or close to the start of one or to an election.
 func (l *letter) atWrongMoment() bool {
 	return l.underFault || slices.ContainsFunc(upsets, func(at time.Duration) bool { return (at - l.at).Abs() < wrongMoment })
 }
 
-// postpone moves the last night in the second half of the sale.
 func postpone() {
 	time.Sleep(kernel.Between(script.Length/2, script.Length))
 	mustCall("postpone", func(ctx context.Context, e *engine.Engine) (engine.Event, error) {

@@ -76,7 +76,6 @@ func run() {
 	}
 	createEvents()
 
-	// Sell, while the faults strike.
 	saleEnd = kernel.Now() + script.Length
 	kernel.Counters[plan.Elections] = 0
 	note("the sale begins")
@@ -142,15 +141,12 @@ func startClients(clients *sync.WaitGroup) {
 	start(slices.ContainsFunc(script.Wants, func(w plan.Want) bool { return w.Counter == plan.LongestPause }), measurePauses)
 }
 
-// count records that the run has reached a rare path.
 func count(counter string) { kernel.Counters[counter]++ }
 
-// note adds a line to the trace, and to the history that a failure shows.
 func note(format string, args ...any) {
 	history = append(history, strings.TrimSuffix(kernel.Trace(format, args...), "\n"))
 }
 
-// fail ends the run.
 func fail(check, format string, args ...any) {
 	finish(&plan.Failure{Check: check, Message: fmt.Sprintf(format, args...), History: history[max(0, len(history)-historyLines):]})
 }

@@ -14,28 +14,21 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file is the simulated operator, who adds and removes nodes and replaces disks when a fault calls for it. attempt tries a
-// call once at one node. wait registers a description that is shown if the run gets stuck. A node starts whenever its keptDown
-// count is 0.
-
-// operatorBusy is set while the simulated operator adds, removes or replaces a node: one at a time, as in docs/operations/cluster.md.
-// Raft promises nothing if a majority loses its data. So a fault that destroys data is skipped while another node is being changed, or
-// may have corrupt files.
+// operatorBusy is set while the operator adds, removes or replaces a node, one at a time. Raft promises nothing if a majority
+// loses its data, so a fault that destroys data is skipped while another node is being changed or may be corrupt.
 var operatorBusy bool
 
-// mayChange reports whether the cluster can afford to lose or change a node: the sale has begun, the operator is idle, and no node
-// other than except may have corrupt files. except may be nil.
+// mayChange reports whether the cluster can afford to lose or change a node. Only except, which may be nil, may be corrupt.
 func mayChange(except *node) bool {
 	return saleEnd > 0 && !operatorBusy && !slices.ContainsFunc(nodes, func(n *node) bool { return n.corrupt && n != except })
 }
 
-// beginRisk reports whether a fault may now corrupt, wipe or remove the node, and records that it does. Wiping and removing need the
-// operator at once. Corruption needs the operator only when the node detects it.
+// beginRisk reports whether a fault may now corrupt, wipe or remove the node, and records that it does. Corruption needs the
+// operator only when the node detects it.
 func beginRisk(n *node, kind plan.Kind) bool {
 	if !mayChange(n) {
 		return false
 	}
-	// Only a node with intact files may leave, and only if enough voters remain.
 	mayLeave := !n.corrupt && len(members()) > script.Voters
 	if kind == plan.Leave && !mayLeave {
 		return false
@@ -65,7 +58,6 @@ func replaceDisk(n *node) {
 	go finishChange(n, "disk replaced")
 }
 
-// id returns the node's id in the cluster: n1, and with new disks n1.2, n1.3 and so on.
 func (n *node) id() string {
 	if n.replaced == 0 {
 		return n.Name
@@ -73,7 +65,6 @@ func (n *node) id() string {
 	return fmt.Sprint(n.Name, ".", n.replaced+1)
 }
 
-// join starts a new node, and has the operator add it to the cluster.
 func join(f plan.Fault) {
 	if !mayChange(nil) || len(nodes) == maxNodes {
 		return
@@ -87,14 +78,13 @@ func join(f plan.Fault) {
 		add := func(ctx context.Context, e *engine.Engine) error {
 			return e.Admin().AddNode(ctx, engine.NodeChange{NodeID: n.Name, DuringSales: true})
 		}
-		if inspect(n, add) != nil { // try on the new node first; if that fails, retry until the node is added
+		if inspect(n, add) != nil {
 			operate("add "+n.Name, add)
 		}
 		finishChange(n, "node joined")
 	}()
 }
 
-// remove has the operator remove a node, and waits until the cluster has settled.
 func remove(n *node) {
 	n.leaving = true
 	operate("remove "+n.Name, func(ctx context.Context, e *engine.Engine) error {
@@ -139,7 +129,6 @@ func finishChange(n *node, counter string) {
 	operatorBusy = false
 }
 
-// operate repeats an operator's command until it succeeds, whatever its error.
 func operate(what string, f func(context.Context, *engine.Engine) error) {
 	waitingFor := wait(what)
 	for {

@@ -82,7 +82,6 @@ func (b *buyer) newReceipt(amount engine.Money) *receipt {
 	return r
 }
 
-// confirm sends the payment until it has a final response, and may then send it once more.
 func (r *receipt) confirm() {
 	paid := r.request.Receipt
 	isWrong := paid.Amount != r.buyer.hold.Amount
@@ -104,7 +103,6 @@ func (r *receipt) confirm() {
 	}
 }
 
-// checkRetry sends the payment again, and expects the same booking, or none.
 func (r *receipt) checkRetry() {
 	again, err := r.send()
 	if again.BookingID != r.booking.BookingID {
@@ -113,7 +111,6 @@ func (r *receipt) checkRetry() {
 	count("prepaid retried")
 }
 
-// send makes each attempt either alone at a random node, or in a batch.
 func (r *receipt) send() (engine.Booking, error) {
 	booking, _, err := retry(r.request.Receipt.Reference, func() (engine.Booking, string, error) {
 		n := anyNode()
@@ -139,7 +136,6 @@ func (r *receipt) confirmation() engine.ConfirmRequest {
 	return engine.ConfirmRequest{HoldID: r.request.HoldID, Reference: r.request.Receipt.Reference, OrderDetails: r.request.OrderDetails}
 }
 
-// isOfShop reports whether a booking's payment method is that of a receipt.
 func isOfShop(method string) bool { return method == shopMethod || method == shard.SettledMethod }
 
 // batch is the bookings that reach one node within a moment.
@@ -151,11 +147,10 @@ type batch struct {
 	bookings serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking]
 }
 
-var lastBatch *batch // nil before the first
+var lastBatch *batch
 
 func (b *batch) isOpen() bool { return b != nil && kernel.Now() < b.closes }
 
-// batchAt returns the open batch of a node's engine, or opens one.
 func batchAt(n *node, e *engine.Engine) *batch {
 	if !lastBatch.isOpen() || lastBatch.engine != e {
 		lastBatch = &batch{node: n, engine: e, closes: kernel.Now() + rand.N(300*time.Millisecond), bookings: serving.NewBookings(e)}

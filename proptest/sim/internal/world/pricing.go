@@ -12,10 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file is the simulator's own price list, with taxes, a capped "early-bird" ticket type and a voucher. It computes what each buyer
-// must have paid, independently of the engine, and checks the engine's counts against what buyers have.
-//
-// A buyer's parts list the places that the buyer has in each event. script is the run's plan, which turns taxes and vouchers on.
+// This price list computes what each buyer must have paid, independently of the engine.
 
 const (
 	earlyBird    = "early"
@@ -26,7 +23,6 @@ const (
 	voucherUses = 3      // in each event
 )
 
-// cost returns what some of the buyer's tickets cost by the price list, not by what the booking says.
 func (b *buyer) cost(tickets ...engine.Ticket) (cents int64) {
 	for _, t := range tickets {
 		cents += b.price(t) + ticketFee
@@ -37,7 +33,6 @@ func (b *buyer) cost(tickets ...engine.Ticket) (cents int64) {
 	return cents
 }
 
-// price returns the price of a ticket without its fee.
 func (b *buyer) price(t engine.Ticket) int64 {
 	switch {
 	case b.hold.Package != "":
@@ -63,7 +58,6 @@ func listPrice(t engine.Ticket) int64 {
 // includedTax returns the 7 % that a price includes, rounded to cents.
 func includedTax(price int64) int64 { return (price*7 + 107/2) / 107 }
 
-// withPricing adds the early-bird ticket type and the taxes to an event: 7 % included in each price, and 19 % on top of the fee.
 func withPricing(spec *engine.EventSpec) {
 	spec.TicketTypes[earlyBird] = spec.TicketTypes["child"]
 	spec.TicketTypeInfo = map[string]eventspec.TicketTypeInfo{earlyBird: {Tickets: earlyBirdCap}}
@@ -73,7 +67,6 @@ func withPricing(spec *engine.EventSpec) {
 	spec.Fees["service"] = fee
 }
 
-// earlyBirdsIn returns how many early-bird tickets the buyer has in an event: 0 or 1.
 func (b *buyer) earlyBirdsIn(ev *event) int {
 	if b.earlyIn == ev.id && slices.Contains(seatsIn(ev, b.parts), b.earlySeat) {
 		return 1
@@ -81,7 +74,6 @@ func (b *buyer) earlyBirdsIn(ev *event) int {
 	return 0
 }
 
-// checkEarlyBirds checks that exactly those early-bird tickets are left that no buyer has.
 func (ev *event) checkEarlyBirds(ctx context.Context, e *engine.Engine) error {
 	if !script.Pricing {
 		return nil
@@ -100,7 +92,6 @@ func (ev *event) checkEarlyBirds(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
-// vouchersIn returns how many uses of an event's voucher the buyer has: 0 or 1.
 func (b *buyer) vouchersIn(ev *event) int {
 	if b.request.Voucher != "" && b.request.EventID == ev.id && b.parts != nil {
 		return 1
@@ -108,7 +99,6 @@ func (b *buyer) vouchersIn(ev *event) int {
 	return 0
 }
 
-// checkVoucher checks that the voucher counts exactly the holds and bookings that buyers have with it.
 func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 	if !script.Vouchers {
 		return nil
@@ -126,15 +116,14 @@ func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 	if page.Items[0].Used != uses {
 		return fmt.Errorf("%d buyers use the voucher, but it counts %d", uses, page.Items[0].Used)
 	}
-	// The voucher counts a ticket at the night for which it was first sold, even after an exchange to another night. It also counts
-	// tickets that are listed for resale. Those are missing from the buyers' parts, so skip the comparison if the plan has resale.
+	// The voucher counts a ticket at the night for which it was first sold, even after an exchange. It also counts tickets listed
+	// for resale, which the buyers' parts lack.
 	if slices.Contains(series, ev) && !script.Resale && page.Items[0].TicketsUsed != tickets {
 		return fmt.Errorf("%d tickets have the voucher, but it counts %d", tickets, page.Items[0].TicketsUsed)
 	}
 	return nil
 }
 
-// checkTax checks that a ledger, and the sum of its entries, have exactly the tax of the tickets that are left.
 func (b *buyer) checkTax(booking engine.Booking) error {
 	if !script.Pricing {
 		return nil

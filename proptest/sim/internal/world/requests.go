@@ -17,12 +17,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This simulated workload sells an event by requests: a buyer says what they want while they wait, and on admission gets an "offer", a
-// hold of matching seats. The sale begins with a presale for a club, which has the last row and a line of its own, and then opens to
-// everybody. If the plan makes it a ballot, offers last long, and are announced by mail.
-//
-// A line is one queue of the waiting room. A call is unsure if one of its attempts got no clear response, and so may still take
-// effect after a retry was rejected. script is the run's plan, fail ends the run, and count records that a rare path was reached.
+// An event is sold by requests: an admitted buyer gets an offer, a hold of matching seats. The sale begins with a presale for a
+// club, which has the last row and a line of its own.
 
 const (
 	askerCount    = 28
@@ -30,11 +26,10 @@ const (
 	firstClubSeat = seatCount - seatsPerRow
 )
 
-// asker is a buyer who waits with a request.
 type asker struct {
 	*buyer
 	member   bool
-	position engine.Place // the latest state of its queue ticket
+	position engine.Place
 	// wanted is the request that was acknowledged last. It is nil if a delayed attempt may have replaced it.
 	wanted *engine.SeatRequest
 }
@@ -62,7 +57,6 @@ func withPresale(spec *engine.EventSpec) {
 	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: maxActive, NewPerMinute: 6000, FirstUseSeconds: int(offerTime.Seconds()), SessionSeconds: 3600}
 }
 
-// runAskers returns when all have left.
 func runAskers() {
 	var wg sync.WaitGroup
 	for i := range askerCount {
@@ -83,17 +77,14 @@ func randomRequest() *engine.SeatRequest {
 	return r
 }
 
-// visit is an asker's whole life: it joins, waits, uses its offer if it gets one, and leaves.
 func (a *asker) visit() {
 	time.Sleep(rand.N(lobbyTime))
 	joined := a.join()
 	a.checkLine()
 	if script.Ballot && joined.unsure {
-		// The final audit calls resolve, a field of the embedded buyer.
 		a.resolve = a.leaveAllLines
 	}
 
-	// Wait for the turn, and sometimes change the request.
 	elections := kernel.Counters[plan.Elections]
 	for a.isWaiting() && !a.position.NothingLeft {
 		a.poll()
@@ -164,11 +155,9 @@ func (a *asker) leave() {
 	})
 }
 
-// inClubLine reports whether the asker waits in the line of the presale. A member who comes after the presale joins the general
-// line if the club has no free seats.
+// inClubLine may be false for a member who comes after the presale, if the club has no free seats.
 func (a *asker) inClubLine() bool { return a.position.Channel != "" }
 
-// checkLine checks the line that a join has chosen.
 func (a *asker) checkLine() {
 	afterPresale := !a.position.ServerTime.Before(onsaleAt)
 	mayBeInEitherLine := a.member && afterPresale
@@ -177,8 +166,7 @@ func (a *asker) checkLine() {
 	}
 }
 
-// leaveAllLines takes the asker out of every line, in case a delayed attempt to join has put it there. In a ballot, the asker would
-// otherwise get an offer that holds its seats beyond the end of the run.
+// leaveAllLines undoes a delayed attempt to join, whose offer in a ballot would hold seats beyond the end of the run.
 func (a *asker) leaveAllLines() {
 	a.join()
 	a.leave()
@@ -188,7 +176,6 @@ func (a *asker) leaveAllLines() {
 	}
 }
 
-// awaitMail waits for the message with which a ballot announces the asker's offer.
 func (a *asker) awaitMail() {
 	eventually("ballot", func() error {
 		var seats []string
@@ -205,13 +192,13 @@ func (a *asker) awaitMail() {
 	count("ballot result mailed")
 }
 
-// accepts reports whether a category fits the request. A request's maximum price is always just too low for premium seats.
+// accepts relies on a request's maximum price being just too low for premium seats.
 func (a *asker) accepts(category string) bool {
 	affordable := category == "seated" || a.position.Request.MaxPrice == nil
 	return affordable && slices.Contains(a.position.Request.Categories, category)
 }
 
-// checkMiss checks why nothing was held. The category "seated" never sells out.
+// checkMiss relies on the category "seated" never selling out.
 func (a *asker) checkMiss() {
 	count("nothing fitted")
 	want := engine.NoHoldSeats
@@ -224,7 +211,6 @@ func (a *asker) checkMiss() {
 	}
 }
 
-// checkOffer checks the hold against the request, the presale, and the order of the line.
 func (a *asker) checkOffer() {
 	admitted := a.position.ExpiresAt.Add(-offerTime) // by the log's clock
 	if admitted.Before(onsaleAt) {
@@ -235,8 +221,7 @@ func (a *asker) checkOffer() {
 		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.position.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
 	}
 
-	// Within one line, offers must have been made in the order of the draw. Fencing tokens rise with each hold, and so show the order
-	// of the offers.
+	// Within one line, offers must follow the order of the draw. Fencing tokens show their order.
 	for _, b := range askers {
 		servedInSameLine := b.inClubLine() == a.inClubLine() && b.hold.HoldID != ""
 		drawnEarlier := b.position.Drawn < a.position.Drawn
@@ -247,7 +232,6 @@ func (a *asker) checkOffer() {
 	}
 }
 
-// offerFitsRequest reports whether the offer has the requested number of seats, next to each other and in accepted categories.
 func (a *asker) offerFitsRequest() bool {
 	seats := a.hold.SeatIDs
 	for i, id := range seats {
@@ -259,11 +243,10 @@ func (a *asker) offerFitsRequest() bool {
 	return len(seats) == a.position.Request.Quantity
 }
 
-// offerWasOnSale reports whether the offered seats were on sale to this asker at the time of its admission.
 func (a *asker) offerWasOnSale(admitted time.Time) bool {
 	inPresale := admitted.Before(onsaleAt)
 	switch {
-	case admitted.Before(presaleAt): // nobody is served before the presale
+	case admitted.Before(presaleAt):
 		return false
 	case inPresale && !a.member:
 		return false
@@ -280,7 +263,6 @@ func (a *asker) offerWasOnSale(admitted time.Time) bool {
 	return true
 }
 
-// useOffer accepts the hold, or leaves, or waits until the admission has expired.
 func (a *asker) useOffer(joined callTimes) {
 	a.hold = a.readHold(a.position.HoldID)
 	a.recordHold(a.hold, joined.start, kernel.Now())
@@ -293,7 +275,7 @@ func (a *asker) useOffer(joined callTimes) {
 	switch {
 	case kernel.OneIn(5):
 		a.leave()
-	case ignoresOffer() || !a.accept(): // accept returns false if it comes too late
+	case ignoresOffer() || !a.accept():
 		for a.position.State == engine.QueueAdmitted {
 			a.poll()
 		}
@@ -311,14 +293,13 @@ func (a *asker) useOffer(joined callTimes) {
 		return
 	}
 
-	// The offer was not accepted, so its seats must be free again.
 	a.recordOp(free, joined.start, kernel.Now())
 	if h := a.readHold(a.hold.HoldID); h.Status == engine.HoldHeld {
 		fail("requests", "%s's admission has ended, but its offer is still held by %s", a.holder, h.HolderID)
 	}
 }
 
-// ignoresOffer decides at random whether an asker lets its offer expire. In a ballot, that would take longer than the run.
+// ignoresOffer is never true in a ballot, whose offers outlast the run.
 func ignoresOffer() bool { return !script.Ballot && kernel.OneIn(5) }
 
 // accept returns false if the offer has expired.

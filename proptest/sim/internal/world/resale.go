@@ -14,13 +14,6 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload lists tickets for resale. The seat goes on sale again, and its seller is refunded once another buyer has paid
-// for it. Each step records what it was told in the seat's history, which the audit checks.
-//
-// b.parts is what a buyer has in each event. If a change is rejected although an earlier attempt may still win, b.unsureMove
-// records when it began, and the audit calls b.tryMove again.
-
-// resell lists the ticket of the buyer's first seat for resale, and may try to take it back. Other buyers find the seat by chance.
 func (b *buyer) resell() {
 	ev := eventByID(b.parts[0].EventID)
 	seat := b.parts[0].SeatIDs[0]
@@ -42,7 +35,6 @@ func (b *buyer) resell() {
 	}
 }
 
-// takeBack tries to withdraw a ticket from resale. If the outcome is uncertain, the audit calls tryMove again.
 func (b *buyer) takeBack(ticket engine.Ticket) {
 	r := engine.ResaleRequest{BookingID: b.booking.BookingID, TicketIDs: []string{ticket.TicketID}, IdempotencyKey: b.holder + "-take-back"}
 	b.takesBack = true

@@ -19,9 +19,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This simulated workload sends buyers ("fans") through a waiting room. Fans who join before the opening are ordered by a draw. The
-// checks are that positions are unique and never change, that nobody is admitted out of turn or beyond the room's size, and that the draw
-// can be repeated from its public data.
+// Fans go through a waiting room with a draw. Positions must be unique and never change, nobody may be admitted out of turn or
+// beyond the room's size, and the draw must be repeatable from its public data.
 
 const (
 	fanCount  = 24
@@ -29,10 +28,9 @@ const (
 	lobbyTime = 8 * time.Second // from the event's creation to the draw
 )
 
-// fan is a buyer who goes through the waiting room.
 type fan struct {
 	*buyer
-	position engine.Place // the latest state of its queue ticket
+	position engine.Place
 }
 
 var (
@@ -55,7 +53,6 @@ func readDraw() engine.Draw {
 	})
 }
 
-// runFans lets fans join around the opening, and returns when all have left.
 func runFans() {
 	commitment = readDraw().Commitment
 	var wg sync.WaitGroup
@@ -67,7 +64,6 @@ func runFans() {
 	wg.Wait()
 }
 
-// visit is a fan's whole life: it joins, waits for its admission, shops and leaves.
 func (f *fan) visit() {
 	time.Sleep(rand.N(lobbyTime * 3 / 2))
 	f.join()
@@ -83,7 +79,7 @@ func (f *fan) visit() {
 		}
 	}
 
-	// The fan is admitted. Check the room's size, unless a jump of the clock may have ended other admissions early, and then shop.
+	// A jump of the clock may have ended other admissions early.
 	count("admission")
 	lastAdmitted = max(lastAdmitted, f.position.Drawn)
 	inside++
@@ -103,7 +99,7 @@ func (f *fan) visit() {
 	})
 }
 
-// usesBatches is true for the fans whose holder id ends in an odd digit. They use the engine's batch methods, as a gateway does.
+// usesBatches selects the fans who use the engine's batch methods, as a gateway does.
 func (f *fan) usesBatches() bool { return f.holder[len(f.holder)-1]%2 == 1 }
 
 func (f *fan) join() {
@@ -139,8 +135,6 @@ func (f *fan) poll() {
 	f.update(p)
 }
 
-// update stores the fan's position. It checks that the ticket and the drawn position have not changed, and that no other fan has that
-// position.
 func (f *fan) update(position engine.Place) {
 	old := f.position
 	ticketChanged := old.Ticket != "" && old.Ticket != position.Ticket
@@ -157,14 +151,12 @@ func (f *fan) update(position engine.Place) {
 	lobbyUsed = lobbyUsed || position.State == engine.QueueLobby
 }
 
-// checkDraw repeats the draw from its public data, and compares it with the positions that the fans were told.
 func checkDraw() {
 	draw := readDraw()
 	if !draw.Done && !lobbyUsed { // faults have delayed all joins beyond the opening
 		return
 	}
 
-	// Read the list of entrants without its header, and repeat the draw.
 	list := mustRead("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
 		var text bytes.Buffer
 		if err := e.Rooms().WriteEntrants(ctx, roomEvent.id, &text); err != nil {
@@ -207,9 +199,8 @@ func checkDraw() {
 	}
 }
 
-// checkDrawChunk looks up the fans' positions as browsers do. A browser reads the draw's id from the room's progress document, a
-// public summary of the queue. It then fetches a chunk of the draw's result, and finds its position there by the number of its queue
-// ticket. The two reads may go to different nodes. drawn maps each entrant to its expected position.
+// checkDrawChunk looks up the fans' positions as browsers do, with two reads that may go to different nodes. drawn maps each
+// entrant to its expected position.
 func checkDrawChunk(drawn map[string]int) {
 	doc := mustRead("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
 		return e.Rooms().Progress(ctx, roomEvent.id)

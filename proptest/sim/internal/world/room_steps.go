@@ -13,15 +13,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file has the steps that three workloads of the simulator share: rooms that are added during a sale, tours with a limit over
-// several nights, and rooms with a guarantee. mustCall and mustRead retry a call at random nodes, and fail the run if it is rejected.
-
-// firstOwnSeat is the number of the first seat that these workloads use. Each buyer gets its own seats from there on, so buyers do not
-// compete.
+// firstOwnSeat is the first of the seats that buyers get to themselves, so that they do not compete.
 const firstOwnSeat = 20
 
-// nearFault returns a time, counted from the start of the sale, that is just before a random fault or in its first half. A write
-// that begins then is interrupted by the fault, or runs during it.
+// nearFault returns a time since the start of the sale that is just before a random fault, or in its first half.
 func nearFault() time.Duration {
 	if len(script.Faults) == 0 {
 		return script.Length / 2
@@ -33,7 +28,6 @@ func nearFault() time.Duration {
 	return f.At + rand.N(f.For/2+1)
 }
 
-// createNights creates a series of two nights, at a venue of the same name.
 func createNights(name string, change func(*engine.EventSpec)) (created []*event) {
 	for _, date := range []string{"2099-11-01", "2099-11-02"} {
 		created = append(created, createEvent(func(spec *engine.EventSpec) {
@@ -46,8 +40,7 @@ func createNights(name string, change func(*engine.EventSpec)) (created []*event
 	return created
 }
 
-// wideRoom returns a room for the given number of nights, whose limits keep nobody waiting. Its admissions outlast the run, and any jump
-// of a clock.
+// wideRoom returns a room that keeps nobody waiting. Its admissions outlast the run, and any jump of a clock.
 func wideRoom(nights int) engine.WaitingRoom {
 	room := engine.WaitingRoom{MaxActive: 1000, NewPerMinute: 6000, FirstUseSeconds: 3600, SessionSeconds: 3600}
 	if nights > 1 {
@@ -60,7 +53,6 @@ func readEvent(id string) engine.Event {
 	return mustRead("read "+id, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.Event(ctx, id) })
 }
 
-// awaitTurn joins a queue, and returns the holder's position when it no longer waits, or at the deadline.
 func awaitTurn(holder, eventID string, deadline time.Duration) engine.Place {
 	position, _ := mustCall(holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: holder})
@@ -76,7 +68,7 @@ func awaitTurn(holder, eventID string, deadline time.Duration) engine.Place {
 	return position
 }
 
-// admit waits in an event's queue, and returns the admission token. The room must be a wideRoom.
+// admit returns an admission token. The room must be a wideRoom.
 func admit(holder string, ev *event) string {
 	position := awaitTurn(holder, ev.id, never)
 	if position.State != engine.QueueAdmitted {
@@ -96,7 +88,6 @@ func claimOfNights(nights []*event, seat int) (r engine.HoldRequest) {
 	return r
 }
 
-// claimOwnSeats claims seats that nobody else wants, and records the hold. It leaves a rejection to the caller.
 func (b *buyer) claimOwnSeats(r engine.HoldRequest) (callTimes, error) {
 	r.HolderID = cmp.Or(r.HolderID, b.holder)
 	r.IdempotencyKey = b.holder

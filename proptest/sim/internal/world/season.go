@@ -16,17 +16,12 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload sells a package, which is the same seat on every night of a series. It also renews last season's packages:
-// each subscriber gets a long hold of their old seat, unless another buyer has taken it. fail ends the run, and count records that a
-// rare path was reached.
-
 const (
 	packageName = "season"
 	// packageShare is what each night of a package costs, in cents, in any category.
 	packageShare = 5000
 )
 
-// createSeries creates an event of a series for each date.
 func createSeries(name string, dates ...string) (created []*event) {
 	for _, date := range dates {
 		created = append(created, createEvent(func(s *engine.EventSpec) {
@@ -38,7 +33,6 @@ func createSeries(name string, dates ...string) (created []*event) {
 	return created
 }
 
-// putPackage puts a package of these nights on sale.
 func putPackage(of []*event) {
 	r := engine.PackageChange{EventID: of[0].id, Name: packageName}
 	r.Prices = seatPrices(packageShare * int64(len(of)))
@@ -48,7 +42,6 @@ func putPackage(of []*event) {
 	mustCall("put the package", func(ctx context.Context, e *engine.Engine) (engine.Package, error) { return e.PutPackage(ctx, r) })
 }
 
-// claimPackage claims one seat on all nights of the package, and reports whether the buyer holds it.
 func (b *buyer) claimPackage(of []*event, seat int) bool {
 	if !b.claim(engine.HoldRequest{EventID: of[0].id, Package: packageName, SeatIDs: []string{seatID(seat)}, TTL: time.Hour}) {
 		return false
@@ -58,7 +51,6 @@ func (b *buyer) claimPackage(of []*event, seat int) bool {
 	return true
 }
 
-// checkPackage checks that the buyer holds one seat on every night.
 func (b *buyer) checkPackage(of []*event, seat string) {
 	for _, ev := range of {
 		if !slices.Equal(seatsIn(ev, b.parts), []string{seat}) {
@@ -67,7 +59,7 @@ func (b *buyer) checkPackage(of []*event, seat string) {
 	}
 }
 
-// renew starts the renewals during the sale, so that other buyers compete for the seats. It returns when the subscribers have left.
+// renew starts the renewals during the sale, so that other buyers compete for the seats.
 func renew() {
 	time.Sleep(rand.N(script.Length * 3 / 4))
 	r := renewal.Request{EventID: series[0].id, Package: packageName, FromEventID: lastSeason[0].id, Deadline: "2027-01-15", IdempotencyKey: "renew"}
@@ -84,7 +76,6 @@ func renew() {
 		return nil
 	})
 
-	// Each subscriber must have exactly one renewal, which is held or was missed for a good reason.
 	var wg sync.WaitGroup
 	for _, subscriber := range subscribers {
 		own := slices.DeleteFunc(slices.Clone(status.Items), func(it renewal.Item) bool { return it.FromBookingID != subscriber.booking.BookingID })
@@ -103,14 +94,10 @@ func renew() {
 	wg.Wait()
 }
 
-// mayMiss reports whether there is a good reason why a subscriber's renewal was not held. Either the subscriber has changed last season's
-// booking during the sale, or another buyer has taken the seat.
 func (b *buyer) mayMiss(it renewal.Item) bool {
 	return b.changedLate || it.Missed[0].Reason == "taken"
 }
 
-// useRenewal takes over a renewal's hold, which was granted at some time since the renewals were started, checks it, and goes on
-// as an ordinary buyer.
 func (b *buyer) useRenewal(holdID, seat string, started callTimes) {
 	b.hold = b.readHold(holdID)
 	b.recordHold(b.hold, started.start, kernel.Now())

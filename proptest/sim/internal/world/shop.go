@@ -19,12 +19,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This file simulates shops that mirror the cluster's bookings, from the feed or from webhooks. Whatever happens to the nodes, a shop
-// must end up with the latest state of every booking that it may see, and with no other.
-
 const receiverAddr = "127.0.0.1:9000"
 
-// shop is the database of a shop that follows docs/reference/feed.md: for each booking it keeps the change with the highest id.
+// shop mirrors the bookings from the feed or from webhooks. As docs/reference/feed.md says, it keeps each booking's change with
+// the highest id.
 type shop struct {
 	name     string
 	scope    *access.Identity // nil: all venues
@@ -42,7 +40,6 @@ func newShop(name string, scope *access.Identity) *shop {
 	return &shop{name: name, scope: scope, bookings: map[string]engine.FeedItem{}}
 }
 
-// maySee reports whether a booking is within the shop's scope. A shop with a scope sees no multi-event bookings.
 func (s *shop) maySee(b engine.Booking) bool {
 	if s.scope == nil {
 		return true
@@ -50,7 +47,6 @@ func (s *shop) maySee(b engine.Booking) bool {
 	return len(b.Items) == 0 && slices.Contains(s.scope.Venues, access.VenueOf(b.EventID))
 }
 
-// store checks a change, and keeps it unless it has arrived late.
 func (s *shop) store(change engine.FeedItem) {
 	b := change.Booking
 	if b.EventID == stockID && s.maySee(b) { // its workload checks the stock
@@ -94,7 +90,6 @@ func (s *shop) check() error {
 	return nil
 }
 
-// readFeed reads the feed to its end, each page at a random node.
 func (s *shop) readFeed(wait time.Duration) error {
 	for {
 		q := engine.FeedQuery{After: s.cursor, Wait: wait, Scope: s.scope}
@@ -113,7 +108,6 @@ func (s *shop) readFeed(wait time.Duration) error {
 	}
 }
 
-// followFeed polls until the end of the sale.
 func (s *shop) followFeed() {
 	for kernel.Now() < saleEnd {
 		if s.readFeed(script.Timeout/2) != nil {
@@ -123,7 +117,6 @@ func (s *shop) followFeed() {
 	}
 }
 
-// checkFeed reads the rest of the feed, and then checks the shop's bookings.
 func (s *shop) checkFeed() error {
 	if err := s.readFeed(0); err != nil {
 		return err
@@ -139,8 +132,6 @@ func receiverHook() engine.Hook {
 
 func startReceiver() { go http.Serve(listen(receiverAddr), http.HandlerFunc(receive)) }
 
-// receive is the shop's endpoint for webhooks. It fails during an injected outage, and otherwise stores the booking in the
-// message.
 func receive(w http.ResponseWriter, r *http.Request) {
 	var message struct{ Data engine.Booking }
 	if outages[plan.ReceiverDown] > 0 || json.NewDecoder(r.Body).Decode(&message) != nil {

@@ -15,15 +15,7 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload sells stays at an inn. A stay is a span: the same place on consecutive nights of a series. Buyers extend,
-// shorten and shift their stays, while ordinary buyers take single nights and a package of the same series. A buyer's parts are what it
-// has on each night. Each step records what it was told in the seats' histories, which the audit checks.
-//
-// If a change is rejected although an earlier attempt may still win, b.unsureMove records when it began, and the audit calls
-// b.tryMove again.
-//
-// Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
-// before a call that may free them, and adds what is left afterwards.
+// Buyers at an inn extend, shorten and shift their stays, while others take single nights and a package of the same series.
 
 const (
 	innNights = 5
@@ -60,7 +52,6 @@ func createInn() {
 
 func (b *buyer) isStay() bool { return b.hold.Through != "" }
 
-// visitInn claims a package, or one place for up to three nights.
 func (b *buyer) visitInn() bool {
 	if script.Packages && kernel.OneIn(6) {
 		return b.claimPackage(inn[:2], firstRoom+rand.N(rooms))
@@ -96,7 +87,6 @@ func (b *buyer) readSpan(nights []*event, seat int) {
 	}
 }
 
-// claimSpan claims the place that r asks for on all of the given nights, and reports whether the buyer holds it.
 func (b *buyer) claimSpan(nights []*event, r engine.HoldRequest) bool {
 	r.EventID = nights[0].id
 	r.Through = nights[len(nights)-1].id
@@ -109,7 +99,6 @@ func (b *buyer) claimSpan(nights []*event, r engine.HoldRequest) bool {
 	return true
 }
 
-// samePlaceOn returns parts with the buyer's place on some nights.
 func (b *buyer) samePlaceOn(nights []*event) (parts []engine.HoldItem) {
 	for _, ev := range nights {
 		parts = append(parts, engine.HoldItem{EventID: ev.id, SeatIDs: b.parts[0].SeatIDs, Areas: b.parts[0].Areas})
@@ -117,14 +106,12 @@ func (b *buyer) samePlaceOn(nights []*event) (parts []engine.HoldItem) {
 	return parts
 }
 
-// buyPastStay books a stay whose first night is over before the main sale begins. Nodes evict that night from memory during the sale.
-// The purchase is made before the "holiday", the days that the nodes' clocks skip in between.
+// buyPastStay books a stay whose first night is over before the sale, and is evicted during it.
 func (b *buyer) buyPastStay(seat int) {
 	b.claimSpan([]*event{innPast[0], inn[0]}, engine.HoldRequest{SeatIDs: []string{seatID(seat)}})
 	b.payBeforeHoliday()
 }
 
-// changeStays changes the ends of the buyer's stay a few times.
 func (b *buyer) changeStays() {
 	for i := range 1 + rand.N(3) {
 		b.changeStay(fmt.Sprint(b.holder, "-stay-", i))
@@ -135,7 +122,6 @@ func (b *buyer) changeStays() {
 	}
 }
 
-// stayChange is the difference between a stay's nights and those that it is to have.
 type stayChange struct {
 	wanted, added, dropped []*event
 }
@@ -167,7 +153,6 @@ func (c *stayChange) counter() string {
 	return "stay shifted"
 }
 
-// changeStay asks for other nights, with a payment that may be declined.
 func (b *buyer) changeStay(key string) {
 	change := b.pickStayChange()
 	r := engine.MoveRequest{
@@ -175,7 +160,7 @@ func (b *buyer) changeStay(key string) {
 		PaymentMethod: "bank", PaymentOptions: paymentOptions(oneOf(paymentOutcomes)),
 	}
 
-	// EventID names the new first night. If the first night stays the same, the field is optional. All forms are tested.
+	// EventID is optional if the first night stays the same. All forms are tested.
 	if change.wanted[0].id != b.parts[0].EventID || kernel.OneIn(2) {
 		r.EventID = change.wanted[0].id
 	}
@@ -188,7 +173,6 @@ func (b *buyer) changeStay(key string) {
 	}
 	b.stays = append(b.stays, placeNames(b.parts), placeNames(b.samePlaceOn(change.wanted)))
 
-	// The call is kept as a function, because the audit repeats it if its outcome is uncertain.
 	b.tryMove = func() (callTimes, error) {
 		stopWatching := b.watchBooking(b.checkStayIsWhole)
 		defer stopWatching()
@@ -216,14 +200,12 @@ func (b *buyer) changeStay(key string) {
 	}
 }
 
-// recordOn records an operation on the buyer's seat, on some nights.
 func (b *buyer) recordOn(nights []*event, v verb, times callTimes) {
 	for _, ev := range nights {
 		ev.record(b.parts[0].SeatIDs, operation{holder: b.holder, verb: v, start: times.start, end: times.end})
 	}
 }
 
-// stayChanged records a change that has succeeded. The nights that stay must have kept their tickets.
 func (b *buyer) stayChanged(c stayChange, moved engine.Booking, times callTimes) {
 	before := b.tickets()
 	b.recordOn(c.added, book, times)
@@ -245,8 +227,7 @@ func (b *buyer) stayChanged(c stayChange, moved engine.Booking, times callTimes)
 	}
 }
 
-// checkStayIsWhole checks that a booking is never seen half changed. Its tickets must match one of b.stays, which lists the places
-// that the buyer had before each change, and the places that the change asked for.
+// checkStayIsWhole checks that a booking is never seen half changed.
 func (b *buyer) checkStayIsWhole(got engine.Booking) {
 	has := describe(got.Tickets, placeOf)
 	if !slices.ContainsFunc(b.stays, func(stay []string) bool { return slices.Equal(stay, has) }) {

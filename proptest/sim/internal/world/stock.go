@@ -16,11 +16,11 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// The workload Stock runs a shop with counted items. Suppliers deliver and add items, a clerk takes stock, and shoppers buy and return,
-// mostly around faults. In the end each item must have exactly what these callers were told.
+// In the workload Stock, callers deliver, count, buy and return items, mostly around faults. In the end each item must have
+// exactly what they were told.
 //
-// Usher does not remember a rejection, so a delayed attempt may succeed after its retry has failed. Therefore no adjustment or return
-// here can fail at one time and succeed at another, and a hold that nobody knows of expires.
+// Usher does not remember a rejection, so a delayed attempt may succeed after its retry has failed. Therefore no adjustment or
+// return here can fail at one time and succeed at another, and a hold that nobody knows of expires.
 
 const (
 	stockID     = "depot"
@@ -39,13 +39,11 @@ var depot = struct {
 	pastPlaces     int // added to the terrace of last season's nights
 }{supplied: engine.Counts{}, sold: engine.Counts{}}
 
-// order is a confirmed basket, less its returns.
 type order struct {
 	bookingID string
 	left      engine.Counts
 }
 
-// openStock creates the stock, in which a holder may have one pair of shoes.
 func openStock() {
 	limits := &engine.Limits{PerProduct: map[string]int{"shoes": 1}}
 	createUnaudited(engine.EventSpec{StockID: stockID, IdempotencyKey: stockID, Limits: limits})
@@ -64,7 +62,6 @@ func openStock() {
 	wg.Wait()
 }
 
-// runStock returns when all callers have finished.
 func runStock() {
 	var wg sync.WaitGroup
 	wg.Go(takeStock)
@@ -88,7 +85,6 @@ func runStock() {
 	}
 }
 
-// awaitFault sleeps until about the time of a fault, unless that has passed.
 func awaitFault() { time.Sleep(saleEnd - script.Length + nearFault() - kernel.Now()) }
 
 func mustApply(id string, a engine.Adjustment) callTimes {
@@ -116,14 +112,13 @@ func addCounts(to engine.Counts, sign int, counts engine.Counts) {
 	}
 }
 
-// deliver delivers socks and a size of shoes, which other suppliers may be adding at the same time.
 func deliver(supplier int) {
 	awaitFault()
 	counts := engine.Counts{fmt.Sprint("shoes.", supplier/2): 1 + rand.N(2), "socks": 1 + rand.N(3)}
 	adjust(engine.Adjustment{IdempotencyKey: fmt.Sprint("delivery-", supplier), Counts: counts})
 }
 
-// takeStock counts an item that nobody else changes. A retry of a stocktake must succeed, although the count that it expects is gone.
+// takeStock's retries must succeed, although the count that they expect is gone.
 func takeStock() {
 	for i := range 3 {
 		awaitFault()
@@ -133,7 +128,6 @@ func takeStock() {
 	}
 }
 
-// adjustPastNights enlarges an area of two nights that some nodes have evicted.
 func adjustPastNights() {
 	time.Sleep(kernel.Between(script.Length/6, script.Length))
 	if isEvicted(lastSeason[0].id) {
@@ -144,7 +138,6 @@ func adjustPastNights() {
 	depot.pastPlaces = places
 }
 
-// shopAtDepot tries to buy two pairs of shoes at once, and returns some of what it gets.
 func shopAtDepot(holder string) {
 	awaitFault()
 	var orders []*order
@@ -166,7 +159,7 @@ func shopAtDepot(holder string) {
 	}
 }
 
-// buyBasket holds a basket and confirms it. It returns nil if either is refused.
+// buyBasket returns nil if the hold or its confirmation is refused.
 func buyBasket(holder, keySuffix string, basket engine.Counts) *order {
 	r := engine.HoldRequest{EventID: stockID, HolderID: holder, IdempotencyKey: holder + keySuffix, Counts: basket, TTL: stockTTL}
 	hold, _, err := call(r.IdempotencyKey+" holds", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
@@ -192,7 +185,6 @@ func buyBasket(holder, keySuffix string, basket engine.Counts) *order {
 	return &order{booking.BookingID, maps.Clone(basket)}
 }
 
-// giveBack returns one unit, and sometimes the rest later. Half of the returns are write-offs.
 func (o *order) giveBack() {
 	awaitFault()
 	o.cancel(engine.Counts{oneOf(slices.Sorted(maps.Keys(o.left))): 1})
@@ -202,7 +194,6 @@ func (o *order) giveBack() {
 	}
 }
 
-// giveBackLate returns units of one of the stock's first bookings, which some nodes may have evicted.
 func (o *order) giveBackLate() {
 	time.Sleep(kernel.Between(script.Length/6, script.Length/2))
 	if isEvicted(stockID) {
@@ -232,7 +223,6 @@ func (o *order) cancel(part engine.Counts) {
 	}
 }
 
-// checkStock checks that each item's free and sold units, and its history, add up to its deliveries less its write-offs.
 func checkStock(ctx context.Context, e *engine.Engine) error {
 	if !script.Stock {
 		return nil

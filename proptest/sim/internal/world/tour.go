@@ -12,13 +12,13 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload sells a tour: two nights whose waiting room has one limit per holder for both. Each holder gets two seats, and
-// later makes three claims of two more at once. Nobody gives seats back, so exactly one of the three must win, even if attempts are delayed.
+// A tour has two nights with one limit per holder for both. Each holder gets two seats, and later makes three claims of two more
+// at once. Nobody gives seats back, so exactly one must win, even if attempts are delayed.
 
 const (
 	tourLimit   = 4
 	tourHolders = 6
-	// tourSeats is how many seats each holder has to itself on each night. No other holder claims them.
+	// tourSeats is how many seats each holder has to itself on each night.
 	tourSeats = 6
 )
 
@@ -44,7 +44,6 @@ func createTour() {
 	})
 }
 
-// runTour returns when all holders have reached the limit.
 func runTour() {
 	eachTourHolder(claimFirstPair)
 	if tourRoomIsLate {
@@ -74,18 +73,16 @@ func claimFirstPair(holder string, firstSeat int) {
 	_, err := b.claimOwnSeats(r)
 	expect(holder+"'s first claim", err)
 	if kernel.OneIn(2) {
-		const success = "" // the outcome that the sandbox provider is asked for
+		const success = ""
 		b.payWith(success)
 	}
 }
 
-// raceForLastPair makes the holder's three simultaneous claims, around the time of a fault.
 func raceForLastPair(holder string, firstSeat int) {
 	token := admit(holder, oneOf(tour))
 	saleStart := saleEnd - script.Length
 	time.Sleep(saleStart + nearFault() - kernel.Now())
 
-	// The claims are for a pair on the first night, a pair on the second night, and one seat on both nights.
 	seatsHeld := 2
 	var wg sync.WaitGroup
 	for _, r := range []engine.HoldRequest{claimOfPair(tour[0], firstSeat+2), claimOfPair(tour[1], firstSeat+2), claimOfNights(tour, firstSeat+4)} {

@@ -15,9 +15,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// In this workload, a lodge has as many rooms as lodgers, so the last one to arrive must get the last free room. Each lodger books a
-// stay, is assigned any room, extends the stay, and cancels it, over and over. The nights are free of charge, and all stays end
-// cancelled, so the final audit can ignore them.
+// A lodge has as many rooms as lodgers, so the last to arrive must get the last free room. The nights are free of charge, and all
+// stays end cancelled, so the audit can ignore them.
 
 var (
 	lodgeRooms  = []string{"101", "102", "103"}
@@ -86,7 +85,6 @@ func (l *lodger) key() string {
 	return fmt.Sprint(l.name, "-", l.calls)
 }
 
-// arrive books a stay from the current night through the first of lodgeNights, and asks for any room.
 func (l *lodger) arrive(tonight string) {
 	claim := engine.HoldRequest{
 		EventID: tonight, Through: lodgeNights[0], HolderID: l.name, IdempotencyKey: l.key(), Areas: []engine.AreaRequest{{AreaID: "double", Quantity: 1}},
@@ -126,7 +124,6 @@ func roomOn(b engine.Booking, night string) string {
 	return ""
 }
 
-// stayOn extends the stay, which must keep its room.
 func (l *lodger) stayOn() {
 	last := lodgeNights[1]
 	r := engine.MoveRequest{BookingID: l.booking, Through: last, IdempotencyKey: l.key()}

@@ -14,11 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// A booking can be read in several ways, such as by its id, in an event's list, or in a sales report. This file checks that each of
-// these views shows the tickets and the money that the simulated buyer has. b.parts lists the buyer's places in each event. The feed and
-// the webhooks are in shop.go, mail is in mail.go, and the door is in door.go.
-
-// checkViews checks what a shop can read about each event and booking.
+// checkViews checks that each way to read a booking shows the tickets and the money that its buyer has.
 func checkViews(ctx context.Context, e *engine.Engine) error {
 	ctx = engine.WithConsistency(ctx, engine.Stale) // the audit repeats the check if this node lags
 	for _, ev := range events {
@@ -59,14 +55,12 @@ func (b *buyer) update(response engine.Booking) {
 	b.booking = response
 }
 
-// tickets returns the buyer's valid tickets: the tickets in the last response, without those whose places the buyer has lost
-// since, to a resale or a cancelled event.
+// tickets returns those of the last response, without any lost since to a resale or a cancelled event.
 func (b *buyer) tickets() []engine.Ticket {
 	places := placeNames(b.parts)
 	return slices.DeleteFunc(slices.Clone(b.booking.Tickets), func(t engine.Ticket) bool { return !slices.Contains(places, placeOf(t)) })
 }
 
-// compare checks that a booking has the status, the tickets and the money with which the buyer has left it.
 func (b *buyer) compare(got engine.Booking) error {
 	checkWhole("the audit", got)
 	status := engine.BookingBooked
@@ -98,7 +92,6 @@ func (b *buyer) compareTickets(tickets []engine.Ticket) error {
 	return nil
 }
 
-// checkShares checks that each event of a booking has the money of its own tickets.
 func (b *buyer) checkShares(got engine.Booking) error {
 	for _, item := range got.Items {
 		want := b.cost(eventByID(item.EventID).filter(b.paidFor())...)
@@ -124,7 +117,6 @@ func (b *buyer) checkSignedTickets(ctx context.Context, e *engine.Engine) error 
 	return b.compareTickets(tickets)
 }
 
-// checkLookUp checks that the list of the buyer's bookings, which an index finds, has the buyer's booking.
 func (b *buyer) checkLookUp(ctx context.Context, e *engine.Engine) error {
 	current, err := e.BookingByID(ctx, b.booking.BookingID) // an erasure has given it another holder, perhaps
 	if err != nil {
@@ -140,7 +132,6 @@ func (b *buyer) checkLookUp(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
-// checkList checks that the event's list of bookings has every buyer with a ticket for the event.
 func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
 	page, err := e.Bookings(ctx, engine.BookingQuery{EventID: ev.id, Status: engine.BookingBooked, Limit: 1000})
 	if err != nil {
@@ -153,7 +144,7 @@ func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
 	for _, b := range customers() {
 		got, found := listed[b.booking.BookingID]
 		if !found && len(ev.filter(b.tickets())) == 0 {
-			continue // the buyer has no ticket for this event, and need not be listed
+			continue
 		}
 
 		// If the booking is missing from the list, got is empty and the comparison fails.
@@ -168,7 +159,6 @@ func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
-// checkReport checks that the event's sales report has the buyers' tickets and money.
 func (ev *event) checkReport(ctx context.Context, e *engine.Engine) error {
 	got, err := boxoffice.Of(e).Reports().Event(ctx, report.EventQuery{EventID: ev.id})
 	if err != nil {
@@ -186,12 +176,10 @@ func (ev *event) checkReport(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
-// filter returns the tickets that are for the event.
 func (ev *event) filter(tickets []engine.Ticket) []engine.Ticket {
 	return slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != ev.id })
 }
 
-// describe returns a text for each ticket, sorted.
 func describe(tickets []engine.Ticket, text func(engine.Ticket) string) (texts []string) {
 	for _, t := range tickets {
 		texts = append(texts, text(t))
@@ -200,10 +188,8 @@ func describe(tickets []engine.Ticket, text func(engine.Ticket) string) (texts [
 	return texts
 }
 
-// placeOf names a ticket's event, and its seat or area.
 func placeOf(t engine.Ticket) string { return t.EventID + "/" + t.SeatID + t.AreaID }
 
-// placeNames returns "event/seat" or "event/area" for each place in the parts, sorted.
 func placeNames(parts []engine.HoldItem) (names []string) {
 	for _, p := range parts {
 		if p.Status != "" { // the night has ended

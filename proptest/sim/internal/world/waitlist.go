@@ -13,21 +13,16 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This simulated workload joins an event's waiting list, and may get an "offer": a hold of seats that have become free. Offers must fit
-// what was asked for, and come in the order of joining.
-//
-// A call is unsure if one of its attempts got no clear response, and so may still take effect after a retry was rejected. The
-// final audit calls the buyer's resolve function to undo such an attempt.
+// Parties join an event's waiting list. Their offers must fit what they asked for, and come in the order of joining.
 
 // maxParties bounds the parties that wait at once. An offer's time is known only roughly, which slows the linearizability check.
 const maxParties = 3
 
-// party is a buyer on the waiting list for the front seats.
 type party struct {
 	*buyer
 	wanted engine.WaitRequest
-	entry  engine.WaitlistEntry // the latest state of its entry
-	joined callTimes            // when the calls to join began and ended, and whether the last call was unsure
+	entry  engine.WaitlistEntry
+	joined callTimes // when the calls to join began and ended, and whether the last call was unsure
 }
 
 var (
@@ -35,7 +30,6 @@ var (
 	waitingParties int
 )
 
-// waitForSeats joins an event's waiting list for a few seconds, and uses the offer if there is one.
 func waitForSeats(ev *event) {
 	if waitingParties == maxParties {
 		return
@@ -49,7 +43,6 @@ func waitForSeats(ev *event) {
 	if offered {
 		count("waiting party served")
 
-		// Go on as an ordinary buyer, who books or releases the hold.
 		p.proceed()
 	}
 }
@@ -57,8 +50,7 @@ func waitForSeats(ev *event) {
 // wait reports whether the party has an offer. Otherwise it has left the list.
 func (p *party) wait() bool {
 	if !p.join() {
-		// The list has refused, but a delayed attempt may still put the party on it. The audit then joins again with the same
-		// idempotency key, which finds such an entry, and leaves.
+		// A delayed attempt may still put the party on the list. Joining again with the same key finds that entry.
 		if p.joined.unsure {
 			p.resolve = func() {
 				if p.join() {
@@ -80,7 +72,7 @@ func (p *party) wait() bool {
 	return false
 }
 
-// join puts the party on the waiting list. It returns false if the list refuses, because enough seats are free.
+// join returns false if the list refuses, because enough seats are free.
 func (p *party) join() bool {
 	entry, times, err := call(p.holder+" joins the waiting list", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
 		return e.JoinWaitlist(ctx, p.wanted)
@@ -98,8 +90,7 @@ func (p *party) poll() {
 	})
 }
 
-// leave takes the party off the list. That also ends an offer that was made after the last poll, so leave records such an offer as
-// held and freed.
+// leave also ends an offer that was made after the last poll, and records it as held and freed.
 func (p *party) leave() {
 	_, times := mustCall(p.holder+" leaves the waiting list", func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.LeaveWaitlist(ctx, p.entry.EntryID)
@@ -112,11 +103,10 @@ func (p *party) leave() {
 	count("waiting party left")
 }
 
-// recordOffer checks that the offer fits the party, and that no party of the same size has overtaken another.
 func (p *party) recordOffer() {
 	p.hold = p.readHold(p.entry.HoldID)
 	p.recordHold(p.hold, p.joined.start, kernel.Now())
-	isBehindFront := func(seatID string) bool { return seatNumber(seatID) >= hotSeats } // the first hotSeats seats are the front
+	isBehindFront := func(seatID string) bool { return seatNumber(seatID) >= hotSeats }
 	if len(p.hold.SeatIDs) != p.wanted.Quantity || slices.ContainsFunc(p.hold.SeatIDs, isBehindFront) {
 		fail("waiting list", "%s waits for %d front seats, and is offered %v", p.holder, p.wanted.Quantity, p.hold.SeatIDs)
 	}
@@ -129,8 +119,7 @@ func (p *party) recordOffer() {
 	}
 }
 
-// overtook reports whether p joined after other, but got its offer first. Fencing tokens rise with each hold, and so show the order of
-// the offers.
+// overtook reports whether p joined after other, but got its offer first, as the fencing tokens show.
 func (p *party) overtook(other *party) bool {
 	return other.joined.end < p.joined.start && p.hold.FencingToken < other.hold.FencingToken
 }
