@@ -10,26 +10,20 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has what changes in the directory when a cluster is restored from a backup. Each restore begins a new era.
-//
-// Three values of an event depend on the era. Its epoch is the scope of its version numbers: versions from different epochs cannot
-// be compared. Its secret is a random value that the event gets when it is created. Its fencing tokens are numbers that increase
-// with each granted hold, and so expose a stale holder.
-
-// Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created an event and sold its seats
-// after the backup was made. If that event is created again in the restored cluster, by the same request, the two must not be
-// confused. So Era gives the new one another epoch, another secret and higher fencing tokens.
+// Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created an event and sold its
+// seats after the backup. If the same request creates that event again, Era gives it another epoch, another secret and higher
+// fencing tokens.
 type Era struct {
 	Salt [16]byte // mixed into the epochs and secrets of later events
 	Base uint64   // fencing tokens of later events begin above it; 0: never restored
-	// BackupID is the name under which the cluster owns the location of its continuous backup; zero until it first has one. A
-	// restore clears it, because the restored cluster has another history from then on. Snapshots store it as a SetBackupID command.
+	// BackupID is the name under which the cluster owns its continuous backup's location, or zero. A restore clears it, because
+	// the history then diverges. Snapshots store it as a SetBackupID.
 	BackupID ID128
-	// Ancestry says which clusters this one replaces, or is a copy of. Snapshots store it as a SetAncestry command.
+	// Ancestry is stored in snapshots as a SetAncestry.
 	Ancestry Ancestry
-	// Isolated marks a copy that contacts nobody. Snapshots store it, with Provisional, as an Isolate command.
+	// Isolated marks a copy that contacts nobody. Snapshots store it as an Isolate.
 	Isolated bool
-	// Provisional says that a later restore may end the isolation. Otherwise all later restores keep it.
+	// Provisional says that a later restore may end the isolation.
 	Provisional bool
 }
 
@@ -40,7 +34,7 @@ var opSetBackupID = opcode.Define[SetBackupID](opcode.Op{Number: 116, Since: sha
 
 func (*SetBackupID) Op() *opcode.Op { return opSetBackupID }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *SetBackupID) Fields(f *fields.Fields) { f.Array(c.ID[:]) }
 
 func (c *SetBackupID) apply(d *Directory, _ int64, _ *shard.Result) {
@@ -55,7 +49,6 @@ func (d *Directory) BackupID() ID128 { return d.era.BackupID }
 // SetAncestry sets Era.Ancestry.
 type SetAncestry Ancestry
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opSetAncestry = opcode.Define[SetAncestry](opcode.Op{Number: 205, Since: shard.LineageVersion, SnapshotOnly: true})
 
 func (*SetAncestry) Op() *opcode.Op { return opSetAncestry }
@@ -73,7 +66,6 @@ func (d *Directory) Ancestry() Ancestry { return d.era.Ancestry }
 // RestoreAncestry sets Era.Ancestry, for a snapshot or a restore.
 func (d *Directory) RestoreAncestry(a Ancestry) { d.era.Ancestry = a }
 
-// provisionalIsolationVersion is the first cluster version whose snapshots can have Era.Provisional.
 const provisionalIsolationVersion = 19
 
 // Isolate sets Era.Isolated and Era.Provisional.
@@ -115,8 +107,7 @@ func (d *Directory) EndIsolation() {
 	d.era.Provisional = false
 }
 
-// Names returns the values that identify this cluster: its public cluster ID, and secrets that only its own data contains.
-// Restored changes all of them.
+// Names returns the values that identify this cluster. Restored changes all of them.
 func (d *Directory) Names() (n ClusterNames) {
 	if !d.nodes.Cluster.IsZero() {
 		n.Clusters = append(n.Clusters, d.nodes.Cluster)
@@ -124,7 +115,7 @@ func (d *Directory) Names() (n ClusterNames) {
 	if !d.era.BackupID.IsZero() {
 		n.Secrets = append(n.Secrets, d.era.BackupID)
 	}
-	if d.era.Base != 0 { // the cluster was restored
+	if d.era.Base != 0 {
 		n.Secrets = append(n.Secrets, d.era.Salt)
 	} else if len(d.events) > 0 { // the first event identifies data that has no backup ID
 		n.Secrets = append(n.Secrets, d.events[0].Nonce)
@@ -132,8 +123,8 @@ func (d *Directory) Names() (n ClusterNames) {
 	return n
 }
 
-// Restored begins a new era, and forgets the old cluster's nodes. It also forgets all sessions, since some may have been ended
-// after the backup. seed determines the new salt, and at is the time of the restore.
+// Restored begins a new era at the time at, with a salt from seed. It forgets the old nodes, and all sessions, since some may
+// have been ended after the backup.
 func (d *Directory) Restored(seed [32]byte, at int64) error {
 	base, err := inventory.NextTokenBase(d.era.Base, at)
 	if err != nil {
@@ -145,12 +136,12 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	copy(d.era.Salt[:], h[:])
 	d.forgetCluster()
 	d.sessions = sessions{}
-	d.erasures.purged = nil // the old nodes' reports on what they have erased from their files
+	d.erasures.purged = nil
 	return nil
 }
 
-// CreationOf returns the command that creates an event in its Raft group. p is the event's placement, the directory's record of its
-// creation. After a restore, the era's salt is mixed into its epoch and secret. p itself keeps the epoch of the original request.
+// CreationOf returns the command that creates an event in its group. After a restore, the era's salt is mixed into the epoch and
+// the secret. p keeps the epoch of the original request.
 func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
 	create := p.Create
 	if d.era.Base == 0 {
@@ -163,18 +154,15 @@ func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
 	return create
 }
 
-// UniqueEpoch returns the epoch that c's event gets from cluster version 16 on. c.Epoch is derived from the idempotency key, so an
-// earlier event with the same id may have had it. Mixing in the random secret makes it unique.
+// UniqueEpoch returns the epoch that c's event gets from cluster version 16 on. c.Epoch follows from the idempotency key, so an
+// earlier event with the same id may have had it.
 func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("unique epoch\x00"), c.Secret[:], c.Epoch[:]))
 	return [16]byte(h[:])
 }
 
-// CreatedFrom reports whether the event e, read from its Raft group, was created from the placement p. It compares e's epoch with
-// the four that p can lead to: with or without the salt of a restore, and with or without UniqueEpoch.
-//
-// A restore gives every existing event a new epoch, which cannot be computed from p. So CreatedFrom returns true, without a check,
-// for an event that has been through a restore.
+// CreatedFrom reports whether the event e was created from p, judging by its epoch. It is true for any event that has been
+// through a restore, whose new epoch cannot be computed from p.
 func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	c := d.CreationOf(p)
 	if wasRestored := len(e.Eras()) > 1; wasRestored {
@@ -184,9 +172,8 @@ func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	return slices.Contains(possibleEpochs, e.Epoch())
 }
 
-// HasSecretOf reports whether the event e was created from the placement p, judging by its secret. Two events never have the same
-// secret, even if they have the same id. The result is wrongly false for an event that was created between two restores, because its
-// secret was made with an earlier salt.
+// HasSecretOf reports whether the event e was created from p, judging by its unique secret. It is wrongly false for an event that
+// was created between two restores, with an earlier salt.
 func (d *Directory) HasSecretOf(p *Placement, e inventory.Head) bool {
 	return e.Secret() == p.Create.Secret || e.Secret() == d.CreationOf(p).Secret
 }

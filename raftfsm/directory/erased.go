@@ -8,19 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file records what an erasure has found. An erasure removes personal data from all groups, and the directory keeps a list of
-// erasures.
-//
-// The directory is the replicated state of group 0.
-
 // MaxErasedRecords bounds NoteErased.Records.
 const MaxErasedRecords = 1000
 
-// NoteErased lists the records that an erasure by e-mail address has found. It is idempotent. A note without records says that the
-// erasure found nothing.
-//
-// After a restore to an earlier time, the erasure is repeated. A booking may have had a different address at that time, so a search
-// by address would miss it. This list finds it anyway.
+// NoteErased lists the records, if any, that an erasure by e-mail address has found. It is idempotent. A restore to an earlier
+// time repeats the erasure, and needs the list because a booking may have had another address then.
 type NoteErased struct {
 	ID      [16]byte // of the erasure
 	Records []ErasedRecord
@@ -28,8 +20,8 @@ type NoteErased struct {
 
 // ErasedRecord is a hold, a booking or a party on a waiting list.
 type ErasedRecord struct {
-	Group, Kind   uint8  // the record's Raft group, and its type as in group.EraseItem
-	Event, Number uint32 // the numbers of its event and of the record itself
+	Group, Kind   uint8 // Kind is as in group.EraseItem
+	Event, Number uint32
 	Tag           uint64 // identifies the record, since its number may be reused after a restore
 }
 
@@ -37,7 +29,7 @@ var opNoteErased = opcode.Define[NoteErased](opcode.Op{Number: 206, Since: shard
 
 func (*NoteErased) Op() *opcode.Op { return opNoteErased }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *NoteErased) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	fields.FixedList(f, fields.Len16, &c.Records, MaxErasedRecords, func(f *fields.Fields, r *ErasedRecord) {
@@ -49,7 +41,6 @@ func (c *NoteErased) Fields(f *fields.Fields) {
 	})
 }
 
-// apply adds the note to its erasure, unless the erasure is unknown or the note says nothing new.
 func (c *NoteErased) apply(d *Directory, _ int64, _ *shard.Result) {
 	all := &d.erasures
 	at := all.find(c.ID)
@@ -60,11 +51,11 @@ func (c *NoteErased) apply(d *Directory, _ int64, _ *shard.Result) {
 	if len(c.Records) == 0 && len(earlier) > 0 { // an empty note matters only as the first one
 		return
 	}
-	if slices.ContainsFunc(earlier, func(n *NoteErased) bool { return slices.Equal(n.Records, c.Records) }) { // a retry
+	if slices.ContainsFunc(earlier, func(n *NoteErased) bool { return slices.Equal(n.Records, c.Records) }) {
 		return
 	}
 	all.list = slices.Clone(all.list) // a snapshot in progress may still read the old slice
-	d.RestoreErased(c)                // appends the note, as for a snapshot
+	d.RestoreErased(c)
 }
 
 // RestoreErased adds a note from a snapshot. It returns false if its erasure is unknown.

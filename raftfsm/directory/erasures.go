@@ -11,15 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file tracks erasures of personal data in the directory, the replicated state of group 0. An erasure has two phases. First
-// the directory's leader removes the data from the state of all groups; the erasure is open until then. It then gets a sequence
-// number, and each node purges: it removes the data from its own files, and reports how far it has got.
-
 // Limits of erasures.
 const (
 	MaxErasures        = 50_000 // the oldest finished one makes room for a new one
-	MaxOpenErasures    = 1_000  // erasures that have no sequence number yet
-	MaxErasurePayments = 1_000  // the length of Erasure.Payments
+	MaxOpenErasures    = 1_000
+	MaxErasurePayments = 1_000
 )
 
 // ErasureKind says whose data is erased.
@@ -32,22 +28,20 @@ const (
 	OfEvent  ErasureKind = 3
 )
 
-// ErasureSpec says what to erase. It never changes. It identifies a person only by a keyed hash of their e-mail address or of their
-// holder id, the shop's name for a buyer. A guest is a buyer without an account, whose holder ids are derived from their e-mail
-// address.
+// ErasureSpec says what to erase, and never changes. It identifies a person only by a keyed hash.
 type ErasureSpec struct {
 	ID      [16]byte
 	KeyID   [8]byte // identifies the erasure key
 	Kind    ErasureKind
 	Subject [16]byte // keyed hash of the holder id or e-mail address
-	// Guest is set for OfEmail. It is the keyed hash of the address from which a guest's holder ids are derived, once the guest has
-	// confirmed the address. It is zero if the cluster has no guests.
+	// Guest, for OfEmail, is the keyed hash from which the holder ids of a guest with this confirmed address are derived. It is
+	// zero if the cluster has no guests.
 	Guest   [32]byte
 	EventID string // for OfEvent
-	Venues  Scope  // the only venues in which data is erased; empty means all
+	Venues  Scope  // where data is erased; empty means all
 
 	At, Deadline int64 // unix ms of the directory's time
-	// Until holds a time for each group, in unix ms of that group's clock. What the group creates later is not erased.
+	// Until has a time for each group, in unix ms of its clock. What the group creates later is not erased.
 	Until []int64
 }
 
@@ -59,7 +53,7 @@ var opPutErasure = opcode.Define[PutErasure](opcode.Op{Number: 107, Since: shard
 
 func (*PutErasure) Op() *opcode.Op { return opPutErasure }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	f.Array(c.KeyID[:])
@@ -89,7 +83,7 @@ func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Require(OfHolder <= c.Kind && c.Kind <= OfEvent, "the kind of erasure is unknown")
 }
 
-// PurgeAt returns when nodes begin to purge their files, in unix ms. That is halfway to the deadline, which leaves time for retries.
+// PurgeAt returns when nodes begin to purge, in unix ms: halfway to the deadline, to leave time for retries.
 func (c *ErasureSpec) PurgeAt() int64 { return c.At + (c.Deadline-c.At)/2 }
 
 func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
@@ -102,7 +96,6 @@ func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 		return
 	}
 
-	// Check the limits. A full list drops its oldest finished erasure.
 	switch {
 	case len(c.Until) != d.groups+1:
 		out.Err = inventory.ErrBadRequest
@@ -114,15 +107,15 @@ func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 		oldest := slices.IndexFunc(state.list, func(e *Erasure) bool { return e.Sequence != 0 })
 		state.list = slices.Concat(state.list[:oldest], state.list[oldest+1:])
 	}
-	d.RestoreErasure(Erasure{ErasureSpec: ErasureSpec(*c), Number: d.ErasureCount() + 1}) // appends it, as for a snapshot
+	d.RestoreErasure(Erasure{ErasureSpec: ErasureSpec(*c), Number: d.ErasureCount() + 1})
 }
 
-// erasesSameAs reports whether the command asks for the same data to be erased as e.
 func (c *PutErasure) erasesSameAs(e *Erasure) bool {
 	return e.Kind == c.Kind && e.Subject == c.Subject && e.EventID == c.EventID && slices.Equal(e.Venues, c.Venues)
 }
 
-// Erasure is an erasure with its progress. It is replaced, never changed.
+// Erasure is an erasure with its progress. It is open until the directory's leader has removed the data from the state of all
+// groups. Each node then purges the data from its own files. An Erasure is replaced, never changed.
 type Erasure struct {
 	ErasureSpec
 	Number uint32 // counts from 1
@@ -130,17 +123,17 @@ type Erasure struct {
 	Erased bool // the state has nothing more to erase, except for the options of Payments
 	// Payments are the checkouts that were in progress. Their payment options stay until they end, as the provider may need them.
 	Payments []CheckoutAt
-	// Sequence is 0 until nothing is left in the state. It then numbers the erasures from 1, in the order in which they finished.
+	// Sequence is 0 while the erasure is open. It then counts from 1, in the order of finishing.
 	Sequence   uint32
 	FinishedAt int64 // when Sequence was set, unix ms
-	// Notes lists the records that the erasure has found. In a snapshot they follow the erasure.
+	// Notes follow the erasure in a snapshot.
 	Notes []*NoteErased
 }
 
 // Found counts the records that an erasure has changed.
 type Found struct{ Bookings, Holds, Parties, Invitations, AuditEntries uint32 }
 
-// each returns pointers to all counts, in their stored order.
+// each returns the counts in their stored order.
 func (n *Found) each() [5]*uint32 {
 	return [...]*uint32{&n.Bookings, &n.Holds, &n.Parties, &n.Invitations, &n.AuditEntries}
 }
@@ -151,7 +144,6 @@ type CheckoutAt struct {
 	Number uint32
 }
 
-// listProgress encodes or decodes the fields that Erasure and AdvanceErasure have in common.
 func listProgress(f *fields.Fields, found *Found, payments *[]CheckoutAt) {
 	for _, n := range found.each() {
 		fields.Fixed32(f, n)
@@ -162,7 +154,6 @@ func listProgress(f *fields.Fields, found *Found, payments *[]CheckoutAt) {
 	})
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opErasure = opcode.Define[Erasure](opcode.Op{Number: 108, Since: shard.RecoveryVersion, SnapshotOnly: true})
 
 func (*Erasure) Op() *opcode.Op { return opErasure }
@@ -181,7 +172,7 @@ type AdvanceErasure struct {
 	ID       [16]byte
 	Erased   bool
 	Found    Found        // the totals so far; a count never decreases
-	Payments []CheckoutAt // replace the earlier ones. If there are none and Erased is set, the erasure gets its sequence number
+	Payments []CheckoutAt // replace the earlier ones; with none, Erased finishes the erasure
 }
 
 var opAdvanceErasure = opcode.Define[AdvanceErasure](opcode.Op{Number: 109, Since: shard.RecoveryVersion})
@@ -201,7 +192,7 @@ func (c *AdvanceErasure) apply(d *Directory, now int64, _ *shard.Result) {
 		return
 	}
 
-	// Update a copy, because a snapshot in progress may still read the erasure.
+	// A snapshot in progress may still read the erasure.
 	erasure := *state.list[at]
 	erasure.Erased = erasure.Erased || c.Erased
 	erasure.Payments = slices.Clone(c.Payments)
@@ -209,7 +200,6 @@ func (c *AdvanceErasure) apply(d *Directory, now int64, _ *shard.Result) {
 		*total = max(*total, *c.Found.each()[i])
 	}
 
-	// With nothing left in the state, the erasure is finished.
 	if c.Erased && len(c.Payments) == 0 {
 		state.open--
 		state.finished++
@@ -234,7 +224,7 @@ func (c *SetErasureKey) apply(d *Directory, _ int64, _ *shard.Result) {
 	}
 }
 
-// NotePurged records which erased data a node has purged from its files. It replaces the node's earlier record.
+// NotePurged replaces a node's record of what it has purged.
 type NotePurged struct {
 	NodeID string
 	Groups []Purged // by number
@@ -243,7 +233,7 @@ type NotePurged struct {
 // Purged says which erased data is gone from the files of one replica.
 type Purged struct {
 	Erasures uint32 // the erasures up to this sequence number are purged
-	// Removals is a value of the group's counter shard.State.Removals. The data that the group had removed by then is purged too.
+	// Removals is a value of shard.State.Removals. What the group had removed by then is purged too.
 	Removals uint64
 }
 
@@ -273,7 +263,7 @@ func (c *NotePurged) apply(d *Directory, _ int64, out *shard.Result) {
 	state.purged[at] = &NotePurged{c.NodeID, slices.Clone(c.Groups)}
 }
 
-// erasures is the directory's state about erasures. A copy is not affected by later changes.
+// erasures can be copied: later changes do not affect the copy.
 type erasures struct {
 	key      [32]byte
 	list     []*Erasure    // by Number; only appended to, or replaced
@@ -282,7 +272,6 @@ type erasures struct {
 	finished uint32        // the highest Sequence; derived
 }
 
-// find returns the index in list of the erasure with this id, or -1.
 func (x *erasures) find(id [16]byte) int {
 	for at, e := range slices.Backward(x.list) {
 		if e.ID == id {
@@ -309,7 +298,7 @@ func (d *Directory) RestoreErasure(e Erasure) {
 	}
 }
 
-// ErasureCommands returns the commands that restore the state about erasures from a snapshot.
+// ErasureCommands returns the erasures' commands for a snapshot.
 func (z *Frozen) ErasureCommands() (all []opcode.Command) {
 	if z.erasures.key != [32]byte{} {
 		all = append(all, &SetErasureKey{z.erasures.key})
@@ -326,7 +315,7 @@ func (z *Frozen) ErasureCommands() (all []opcode.Command) {
 	return all
 }
 
-// ErasureKey returns the key for the hashes of erasures. It is zero until one has been set.
+// ErasureKey returns the key for the hashes of erasures, or zero.
 func (d *Directory) ErasureKey() [32]byte { return d.erasures.key }
 
 // Erasure returns the erasure with this id, or nil. The caller must not change it.
@@ -348,7 +337,7 @@ func (d *Directory) ErasureCount() uint32 {
 	return 0
 }
 
-// OpenErasures returns how many erasures have no sequence number yet.
+// OpenErasures returns how many erasures are open.
 func (d *Directory) OpenErasures() int { return d.erasures.open }
 
 // FinishedErasures returns the highest sequence number of an erasure.
@@ -362,11 +351,9 @@ func (d *Directory) PurgedBy(nodeID string) []Purged {
 	return make([]Purged, d.groups+1)
 }
 
-// Unpurged returns the nodes whose files may still have data of an erasure. A node that has joined since is not among them,
-// because it purges before it is ready. If the directory belongs to no cluster, it lists no members, and voters names the
-// nodes instead.
+// Unpurged returns the nodes whose files may still have data of an erasure. A node that has joined since is left out, because it
+// purges before it is ready. voters names the nodes if the directory belongs to no cluster.
 func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
-	// Begin with every node that may have had the data.
 	if d.nodes.Cluster.IsZero() {
 		nodes = slices.Clone(voters)
 	}
@@ -377,7 +364,6 @@ func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
 		}
 	}
 
-	// Leave out the nodes that have purged it in all groups. No node can have done so while the erasure has no sequence number.
 	return slices.DeleteFunc(nodes, func(id string) bool {
 		at, known := d.erasures.findNode(id)
 		lagsBehind := func(p Purged) bool { return p.Erasures < e.Sequence }

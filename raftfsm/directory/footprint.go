@@ -10,17 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file tracks how much of its venue's quota each event uses. Events change in their groups, but the directory has the quotas.
-// So a change that makes an event grow first reserves the memory, with Reserve. The group's leader later reports the real size,
-// with Measure, which also releases what a failed change has reserved.
-//
-// The directory is the state of group 0, and keeps a summary of each event, a *Listed, which includes the footprint. Summaries are
-// replaced, never changed. An event's nonce tells it from earlier events with the same id.
-
-// Footprint is what an event takes of its venue's quota.
+// Footprint is what an event takes of its venue's quota. Events change in their groups, so a change that makes one grow is
+// preceded by a Reserve. The group's leader later reports the real size with Measure, which releases what a failed change has
+// reserved.
 type Footprint struct {
-	// Version is a version of the event's settings. For a measured footprint, it is the version that was measured. For a
-	// reservation, it is the version before the change.
+	// Version is the version of the event's settings that was measured or, for a reservation, the one before the change.
 	Version  uint32
 	Seats    uint32
 	Settings uint32     // the size of the settings in bytes, including earlier prices
@@ -35,15 +29,13 @@ type ChartUse struct {
 	Changed   bool     // the event has moved to the chart, so its seats have their own numbers and their own index
 }
 
-// chartLists caches the last distinct values of Footprint.Charts, so that events with equal lists can share one slice. Events that
-// are created one after the other mostly use the same charts. Without sharing, these lists would be a tenth of the memory that ended
-// events still take.
+// chartLists lets events share equal values of Footprint.Charts, which consecutive events mostly have. Otherwise these lists
+// would be a tenth of the memory that ended events take.
 type chartLists struct {
 	recent [32][]ChartUse
-	next   int // the slot of recent that is overwritten next
+	next   int
 }
 
-// share returns a list that equals charts, and that other events may have too.
 func (c *chartLists) share(charts []ChartUse) []ChartUse {
 	for _, known := range c.recent {
 		if slices.Equal(known, charts) {
@@ -59,7 +51,6 @@ func (c *chartLists) share(charts []ChartUse) []ChartUse {
 // maxChartUses is above boxoffice.MaxPastSettings, and keeps a Footprint within a command.
 const maxChartUses = 1_200
 
-// list encodes or decodes the footprint's fields.
 func (p *Footprint) list(f *fields.Fields) {
 	f.U32(&p.Version)
 	f.U32(&p.Seats)
@@ -81,7 +72,6 @@ func (p *Footprint) Covers(other *Footprint) bool {
 	return p.Seats >= other.Seats && p.Settings >= other.Settings && len(p.lacks(other)) == 0
 }
 
-// lacks returns the charts of other that p does not have.
 func (p *Footprint) lacks(other *Footprint) []ChartUse {
 	return slices.DeleteFunc(slices.Clone(other.Charts), func(u ChartUse) bool { return slices.Contains(p.Charts, u) })
 }
@@ -102,14 +92,14 @@ func (e *EventFootprint) list(f *fields.Fields) {
 // Reserve raises an event's footprint to at least the given one, before a change of its settings or its chart.
 type Reserve struct {
 	EventFootprint
-	By Scope // the caller's venues
+	By Scope
 }
 
 var opReserve = opcode.Define[Reserve](opcode.Op{Number: 86, Since: shard.IsolationVersion})
 
 func (*Reserve) Op() *opcode.Op { return opReserve }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *Reserve) Fields(f *fields.Fields) {
 	c.EventFootprint.list(f)
 	c.By.list(f)
@@ -118,8 +108,8 @@ func (c *Reserve) Fields(f *fields.Fields) {
 // maxReservations bounds the charts of changes that are in flight or have failed, for each event.
 const maxReservations = 64
 
-// apply raises the footprint. It is idempotent. Errors: shard.ErrUnknownEvent, ErrUnknownChart, ErrConflict if too many changes
-// are in flight, ErrQuotaExceeded.
+// apply is idempotent. Errors: shard.ErrUnknownEvent, ErrUnknownChart, ErrQuotaExceeded, and ErrConflict if too many changes are
+// in flight.
 func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	present := d.Listed(c.ID)
 	if present == nil || present.Nonce != c.Placement {
@@ -127,7 +117,6 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// The new footprint covers both the present one and the requested one.
 	next := *present
 	next.Footprint = Footprint{
 		Version: max(present.Version, c.Version), Seats: max(present.Seats, c.Seats), Settings: max(present.Settings, c.Settings),
@@ -136,8 +125,7 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	next.ReservedAt = now
 	next.measured = true
 
-	// Accept the new footprint if its charts exist, are not too many, and fit the quota. Each unfinished change may have added a
-	// chart with an id, so only those charts count towards maxReservations.
+	// Each unfinished change may have added a chart with an id, so only those count towards maxReservations.
 	named := 0
 	for _, u := range next.Charts {
 		if u.ChartID != "" {
@@ -150,7 +138,7 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	case named > maxReservations || len(next.Charts) > maxChartUses:
 		out.Err = ErrConflict
 	default:
-		refuse(out, d.refuseGrowth(present.Venue(), c.By, growth{event: &next})) // stores a quota error, or nil, in out
+		refuse(out, d.refuseGrowth(present.Venue(), c.By, growth{event: &next}))
 	}
 	if out.Err == nil {
 		d.replace(&next)
@@ -161,12 +149,11 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 const ReservedFor = 60_000
 
 // Accepts reports whether a footprint that was measured at a version of the event's settings should replace the present one.
-// l.Version is the version of the present footprint. If that is a reservation, the change that it is for will lead to a later version.
 func (l *Listed) Accepts(now int64, version uint32) bool {
 	if version != l.Version {
-		return version > l.Version // a later version includes the change, and an earlier one is outdated
+		return version > l.Version
 	}
-	// The measurement may be from before the change, and would undo the reservation. So it counts only if none is in force.
+	// The measurement may be from before the change, and must not undo its reservation.
 	return l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now
 }
 
@@ -184,7 +171,6 @@ func (c *Measure) Fields(f *fields.Fields) {
 	fields.List(f, &c.Events, MaxMeasured, func(f *fields.Fields, e *EventFootprint) { e.list(f) })
 }
 
-// apply stores the footprints, except for outdated ones and those of events that are gone.
 func (c *Measure) apply(d *Directory, now int64, _ *shard.Result) {
 	var changed []*Listed
 	for _, e := range c.Events {
@@ -206,7 +192,6 @@ type StoredFootprint struct {
 	ReservedAt int64
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opStoredFootprint = opcode.Define[StoredFootprint](opcode.Op{Number: 88, Since: shard.IsolationVersion, SnapshotOnly: true})
 
 func (*StoredFootprint) Op() *opcode.Op { return opStoredFootprint }
@@ -231,7 +216,6 @@ func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
 		return false
 	}
 
-	// Take the event out of its venue's totals and out of the digest, and add it again with the new footprint.
 	count(d.totals, event, -1)
 	d.eventsSum -= event.sum()
 	// Nobody else refers to the summary yet, so it can be changed.

@@ -10,23 +10,19 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file connects the directory, the state of group 0, with snapshots. Freeze takes a cheap copy that can be written out while
-// commands go on. The setters rebuild a directory from a snapshot, and Check verifies the result.
-
 // Frozen is the directory at one moment, for a snapshot. It must not be written to.
 type Frozen struct {
 	Groups int
 	Time   int64 // unix milliseconds of the log
 	Charts []*shard.Chart
-	Names  []ChartVersion // the versions of the charts, in order of naming
+	Names  []ChartVersion // in order of naming
 	Drafts []*Draft       // by chart id
-	Listed []*Listed      // all events, in order of creation
+	Listed []*Listed
 	Nodes  Membership
-	Era    Era    // whether and how the cluster was restored
-	Keys   []*Key // the API keys, in order of creation
+	Era    Era
+	Keys   []*Key
 	Audit  AuditLog
-	// Keyless is the last time at which the cluster had API keys, but still accepted calls without one. It is in unix ms, and 0 if
-	// that never happened.
+	// Keyless is as Directory.Keyless returns it.
 	Keyless int64
 	// Sessions are in order of creation.
 	Sessions []*Session
@@ -38,7 +34,7 @@ type Frozen struct {
 	FormerStaff  []string
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
-	Tombstones   []Tombstones // how many events each group has deleted
+	Tombstones   []Tombstones
 	erasures     erasures
 }
 
@@ -69,14 +65,13 @@ func (d *Directory) Freeze() *Frozen {
 	}
 }
 
-// SetEra restores the era from a snapshot. The era says whether and how the cluster was restored from a backup.
+// SetEra restores the era from a snapshot.
 func (d *Directory) SetEra(e Era) { d.era = e }
 
 // SetMembership restores the nodes from a snapshot.
 func (d *Directory) SetMembership(m Membership) { d.nodes = m }
 
-// PutPlacement adds an event from a snapshot, in the group that was chosen when it was created. It returns
-// false if there is no such group, or the event is there already.
+// PutPlacement adds an event from a snapshot. It returns false for an unknown group or a duplicate.
 func (d *Directory) PutPlacement(p *Placement) bool {
 	if p.Group == 0 || int(p.Group) > d.groups || d.Listed(p.Create.ID) != nil {
 		return false
@@ -91,7 +86,6 @@ func (d *Directory) Check() error {
 		return fmt.Errorf("%d event ids for %d placements", len(d.byID), len(d.events))
 	}
 
-	// Go through the events. Each must be indexed, and be in the same group as its series.
 	type series struct {
 		name string
 		no   uint32
@@ -100,7 +94,7 @@ func (d *Directory) Check() error {
 	firstOfSeries := make(map[series]*Listed)
 	totals := make(map[string]Amounts)
 	for i, event := range d.events {
-		count(totals, event, 1) // add the event to its venue's use of quotas
+		count(totals, event, 1)
 		if d.byID[event.ID] != i {
 			return fmt.Errorf("event %s is placement %d, its id leads to %d", event.ID, i, d.byID[event.ID])
 		}
@@ -113,7 +107,6 @@ func (d *Directory) Check() error {
 		load[event.Group]++
 	}
 
-	// The stored counts must match the recounted ones.
 	if !maps.Equal(totals, d.totals) {
 		return fmt.Errorf("the venues' totals are %v, recounted %v", d.totals, totals)
 	}

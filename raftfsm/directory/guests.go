@@ -7,16 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores the secrets for guests in the directory, the replicated state of group 0. The secret is changed by
-// compare-and-swap on its revision.
-
-// GuestSecret holds the cluster's own secrets for guests, the buyers who have no account at a shop. It is replaced, never changed.
+// GuestSecret holds the cluster's secrets for guests. It is replaced, never changed.
 type GuestSecret struct {
 	Identity [32]byte // turns e-mail addresses into holder ids, so it never changes
 	Signing  [32]byte // signs tokens, codes and links
 	Old      [32]byte // the previous Signing, which is accepted until OldUntil
 	OldUntil int64    // unix ms
-	Rotation [16]byte // identifies the request that has set Signing, so that a retry does not replace it again
+	Rotation [16]byte // identifies the request that set Signing, to detect a retry
 	Created  int64    // of Signing, unix ms
 	Revision uint32   // from 1
 }
@@ -34,7 +31,7 @@ var opPutGuestSecret = opcode.Define[PutGuestSecret](opcode.Op{Number: 213, Sinc
 
 func (*PutGuestSecret) Op() *opcode.Op { return opPutGuestSecret }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PutGuestSecret) Fields(f *fields.Fields) {
 	for _, b := range [][]byte{c.Identity[:], c.Signing[:], c.Old[:], c.Rotation[:]} {
 		f.Array(b)
@@ -45,8 +42,7 @@ func (c *PutGuestSecret) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply stores the secret. It returns ErrConflict unless the present secret has the revision c.Replaces. A retry of an applied
-// command therefore gets ErrConflict too.
+// apply returns ErrConflict unless the secret has the revision c.Replaces, even for a retry.
 func (c *PutGuestSecret) apply(d *Directory, _ int64, out *shard.Result) {
 	switch {
 	case c.Identity == [32]byte{} || c.Signing == [32]byte{} || c.Revision <= c.Replaces:
@@ -58,7 +54,6 @@ func (c *PutGuestSecret) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 }
 
-// isBasedOn reports whether the command was made to replace the present secret, which is nil if there is none.
 func (c *PutGuestSecret) isBasedOn(present *GuestSecret) bool {
 	if present == nil {
 		return c.Replaces == 0

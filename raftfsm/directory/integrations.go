@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores how each venue connects to its shop: the webhooks that receive its changes, and the web origins whose pages may
-// act for it.
-
 // The limits of integrations.
 const (
 	MaxVenueWebhooks = 5
@@ -33,12 +30,11 @@ var (
 	ErrTooManyWebhooks = fmt.Errorf("usher: a venue may have %d webhooks, and all venues together %d: delete one first", MaxVenueWebhooks, MaxWebhooks)
 )
 
-// Integrations connect venues with their shops. The slices and their records are replaced, never changed, so a copy may be
-// read without a lock.
+// Integrations connect venues with their shops. Slices and records are replaced, never changed, so a copy needs no lock.
 type Integrations struct {
 	Webhooks []*Webhook    // in order of creation
 	Origins  []*SetOrigins // sorted by venue; none is empty
-	Changes  uint64        // counts the changes on this replica; it is local, so snapshots and digests leave it out
+	Changes  uint64        // counts changes on this replica; not in snapshots or digests
 }
 
 // Integrations returns the integrations of all venues.
@@ -68,7 +64,7 @@ type Webhook struct {
 	Secret      string
 	OldSecret   string   // also signs, until OldUntil
 	OldUntil    int64    // unix ms
-	Rotation    [16]byte // identifies the request that last replaced the secret, so that a retry does not replace it again
+	Rotation    [16]byte // identifies the request that set Secret, to detect a retry
 	Created     int64    // unix ms
 	Revision    uint32   // from 1
 }
@@ -95,7 +91,7 @@ var opPutWebhook = opcode.Define[PutWebhook](opcode.Op{Number: 91, Since: shard.
 
 func (*PutWebhook) Op() *opcode.Op { return opPutWebhook }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PutWebhook) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	for _, text := range []*string{&c.Venue, &c.Secret, &c.OldSecret} {
@@ -111,8 +107,7 @@ func (c *PutWebhook) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply stores the webhook. It returns ErrConflict unless the present webhook has the revision c.Replaces. A retry of an applied
-// command therefore gets ErrConflict too.
+// apply returns ErrConflict unless the webhook has the revision c.Replaces, even for a retry.
 func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 	stored := &d.integrations
 	at := stored.indexOf(c.ID)
@@ -129,7 +124,7 @@ func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 	stored.Webhooks[at] = new(c.Webhook)
 }
 
-// check returns why the command cannot be applied. at is the webhook's index in all, or -1.
+// check takes the webhook's index in all, or -1.
 func (c *PutWebhook) check(all []*Webhook, at int) error {
 	isNew := at < 0
 	isIncomplete := c.Venue == "" || c.URL == "" || c.Secret == ""
@@ -137,7 +132,6 @@ func (c *PutWebhook) check(all []*Webhook, at int) error {
 		return inventory.ErrBadRequest
 	}
 
-	// The command must be based on the present state of the webhook.
 	if isNew {
 		if c.Replaces != 0 {
 			return ErrConflict
@@ -146,7 +140,6 @@ func (c *PutWebhook) check(all []*Webhook, at int) error {
 		return ErrConflict
 	}
 
-	// The venue's other webhooks must have other URLs, and leave room for this one.
 	others := 0
 	for i, w := range all {
 		if i == at || w.Venue != c.Venue {
@@ -202,7 +195,6 @@ func (c *SetOrigins) Fields(f *fields.Fields) {
 	nameFields(f, &c.Origins)
 }
 
-// apply replaces the venue's origins. It returns ErrBadRequest beyond MaxVenueOrigins or MaxOriginVenues.
 func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 	stored := &d.integrations
 	at, known := stored.findOrigins(c.Venue)
@@ -213,7 +205,6 @@ func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 		return
 	}
 
-	// Build a new list from the venues before this one, its own record unless that is empty, and the venues after it.
 	rest := stored.Origins[at:]
 	if known {
 		rest = rest[1:]

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores the cluster's API keys in the directory, the replicated state of group 0. A frozen directory is the copy that a
-// snapshot in progress reads.
-
 // ErrUnknownKey means that no key has this id.
 var ErrUnknownKey = errors.New("usher: no such key")
 
@@ -28,12 +25,11 @@ const (
 	MaxKeyVenues = 100
 )
 
-// Key is an API key. The directory does not know its secret, only the hash. It has signing keys in full, because every node must
-// verify what was signed with them.
+// Key is an API key. Signing keys are stored in full, because every node must verify what they have signed.
 type Key struct {
 	ID      string // public
 	Name    string // several keys may have one, so that a key can be replaced
-	Role    string // what the key may do; only package access knows what that means
+	Role    string // interpreted by package access
 	Venues  []string
 	Secret  [32]byte // SHA-256 of the secret
 	Signing string   // signs the tokens of buyers; "" if the key cannot
@@ -42,14 +38,12 @@ type Key struct {
 	Revoked int64    // unix ms of log time; 0: not revoked
 }
 
-// keyring holds all keys. Its slice is only appended to or replaced, because a frozen directory may still read it.
+// keyring holds all keys. Its slice is only appended to or replaced, because a snapshot in progress may still read it.
 type keyring struct {
-	keys []*Key // in order of creation
-	byID map[string]*Key
-	// revoked is the set of revoked keys, by the numeric ID that commands carry.
+	keys    []*Key // in order of creation
+	byID    map[string]*Key
 	revoked map[apikey.ID]bool
-	// keyless is the last time at which the cluster had API keys, but still accepted calls without one. It is in unix ms, and 0 if
-	// that never happened.
+	// keyless is described at Directory.Keyless.
 	keyless int64
 }
 
@@ -60,7 +54,7 @@ var opPutKey = opcode.Define[PutKey](opcode.Op{Number: 46, Since: 7})
 
 func (*PutKey) Op() *opcode.Op { return opPutKey }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PutKey) Fields(f *fields.Fields) {
 	for _, text := range []*string{&c.ID, &c.Name, &c.Role, &c.Signing} {
 		fields.Blob(f, fields.Len8, text, MaxKeyText)
@@ -106,7 +100,7 @@ func (d *Directory) IsRevoked(key apikey.ID) bool {
 // Keyless returns when calls without a key were last accepted although there were keys, in unix ms; 0 for never.
 func (d *Directory) Keyless() int64 { return d.ring.keyless }
 
-// apply adds a key. It is idempotent.
+// apply is idempotent.
 func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 	k := Key(*c)
 	if old := d.ring.byID[k.ID]; old != nil {
@@ -125,10 +119,10 @@ func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 	}
 	k.Created = now
 	k.Revoked = 0
-	d.RestoreKey(k) // appends and indexes the key, as for a snapshot
+	d.RestoreKey(k)
 }
 
-// RestoreKey adds a key from a snapshot. It returns false if the key is invalid or is there already.
+// RestoreKey adds a key from a snapshot. It returns false for an invalid or duplicate key.
 func (d *Directory) RestoreKey(k Key) bool {
 	if !k.valid() || d.ring.byID[k.ID] != nil {
 		return false
@@ -142,7 +136,6 @@ func (d *Directory) RestoreKey(k Key) bool {
 	return true
 }
 
-// put indexes a new key, or a new state of one.
 func (r *keyring) put(k *Key) {
 	r.byID[k.ID] = k
 	if k.Revoked > 0 {
@@ -150,14 +143,12 @@ func (r *keyring) put(k *Key) {
 	}
 }
 
-// valid reports whether the key has its required fields, and can be encoded within the limits.
 func (k *Key) valid() bool {
 	_, err := new(fields.Fields).Encode(nil, (*PutKey)(k), 0)
 	isComplete := k.ID != "" && k.Name != "" && k.Role != ""
 	return isComplete && err == nil
 }
 
-// dropRevokedKey forgets the oldest revoked key. It returns false if there is none.
 func (d *Directory) dropRevokedKey() bool {
 	at := slices.IndexFunc(d.ring.keys, func(k *Key) bool { return k.Revoked > 0 })
 	if at < 0 {
@@ -169,7 +160,7 @@ func (d *Directory) dropRevokedKey() bool {
 	return true
 }
 
-// apply revokes the key and its sessions. It is idempotent. out.Count is 1 if the key was valid before.
+// apply is idempotent. out.Count is 1 if the key was valid before.
 func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 	old := d.ring.byID[c.ID]
 	if old == nil {
@@ -180,7 +171,6 @@ func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Replace the key by a revoked copy, in a new slice.
 	k := *old
 	k.Revoked = max(now, 1) // 0 would mean not revoked
 	d.ring.put(&k)

@@ -8,12 +8,10 @@ import (
 	"strconv"
 )
 
-// This file decides whether a restored cluster replaces another cluster. If both run after a restore, they could sell the same
-// seats, so the replaced cluster must stop selling.
-//
-// No single ID names a cluster in all of its backups: a single node has no cluster ID, and older backups have no backup ID. So a
-// cluster has several [ClusterNames], and any one of them identifies it. A restore records these names in the new cluster's [Ancestry].
-// Nodes and gateways exchange the public side of both, the [Lineage].
+// A restored cluster and the one that it replaces could sell the same seats, so the replaced one must stop. No single ID names a
+// cluster in all of its backups: a single node has no cluster ID, and older backups have no backup ID. So any of several
+// [ClusterNames] identifies it. A restore records them in the new cluster's [Ancestry]. Nodes and gateways exchange the public
+// side of both, the [Lineage].
 
 // MaxAncestors bounds each list of an Ancestry. A restore adds a few names to a list.
 const MaxAncestors = 64
@@ -31,10 +29,9 @@ func (n ClusterNames) Overlap(other ClusterNames) bool {
 
 // Ancestry says where a cluster comes from. It is zero for one that was never restored. Its slices are never changed.
 type Ancestry struct {
-	// Replaced names the clusters that this cluster replaces: the one whose backup was restored, and those that it had replaced.
+	// Replaced names the cluster whose backup was restored, and those that it had replaced.
 	Replaced ClusterNames
-	// At is when this cluster replaced them, in unix ms, or 0 if it replaces none. If two clusters replace the same one, the later
-	// replaces the earlier.
+	// At is the time of the replacement in unix ms, or 0. Of two clusters that replace the same one, the later replaces the earlier.
 	At int64
 	// CopyOf lists the public names of the clusters whose data this cluster has without replacing them.
 	CopyOf [][16]byte
@@ -52,14 +49,13 @@ func (a Ancestry) Replacement(own ClusterNames, at int64) Ancestry {
 	return Ancestry{Replaced: replaced, At: max(at, a.At+1), CopyOf: a.CopyOf}
 }
 
-// Copy returns the ancestry for a copy of a cluster, such as one for staging. a and own are the original's ancestry and names. The
-// result holds only public names, and no secrets. Replacing a cluster takes one of its secrets, so neither the copy nor a cluster
-// that is restored from the copy can replace the original.
+// Copy returns the ancestry for a copy, such as one for staging, of the cluster with ancestry a and the names own. It has no
+// secrets, so neither the copy nor a restore of it can replace the original.
 func (a Ancestry) Copy(own ClusterNames) Ancestry {
 	return Ancestry{CopyOf: joinAncestors(a.CopyOf, a.Replaced.public(), own.public())}
 }
 
-// joinAncestors concatenates lists. Beyond MaxAncestors it keeps the oldest, which all descendants share, and the newest.
+// joinAncestors keeps, beyond MaxAncestors, the oldest names, which all descendants share, and the newest.
 func joinAncestors(lists ...[][16]byte) [][16]byte {
 	all := slices.Concat(lists...)
 	if len(all) > MaxAncestors {
@@ -89,15 +85,13 @@ func (a Ancestry) Lineage(own ClusterNames) Lineage {
 	}
 }
 
-// Verifies reports whether another cluster's lineage l is genuine. a and own are this cluster's ancestry and names. l must have a
-// proof that was made with a secret of this cluster, or of a cluster that this one replaces. A restore can make such a proof only
-// from a backup of that cluster, so public names are not enough to stop a sale.
+// Verifies reports whether l has a proof made with a secret of the cluster with ancestry a and the names own, or of one that it
+// replaces. Such a proof takes a backup, so public names are not enough to stop a sale.
 func (a Ancestry) Verifies(own ClusterNames, l Lineage) bool {
 	return overlap(l.Proofs, own.proofs(l.At), a.Replaced.proofs(l.At))
 }
 
-// Replaces reports whether the cluster with lineage l replaces the one with lineage o, which must then stop selling. That is so if
-// l was restored later than o, and replaces either o itself or a cluster that o replaces too.
+// Replaces reports whether l was restored later than o, and replaces o or a cluster that o replaces too. o must then stop selling.
 func (l Lineage) Replaces(o Lineage) bool {
 	return l.At > o.At && overlap(l.Replaced, o.Names, o.Replaced)
 }
@@ -110,7 +104,7 @@ func (l Lineage) Differs(o Lineage) bool {
 	return len(l.Names) > 0 && len(o.Names) > 0 && !overlap(l.Names, o.Names)
 }
 
-// overlap reports whether any of names occurs in one of the other lists. It compares names in constant time.
+// overlap compares names in constant time.
 func overlap(names []string, others ...[]string) bool {
 	for _, other := range slices.Concat(others...) {
 		if slices.ContainsFunc(names, func(name string) bool { return hmac.Equal([]byte(name), []byte(other)) }) {
@@ -120,15 +114,12 @@ func overlap(names []string, others ...[]string) bool {
 	return false
 }
 
-// public returns the names that may be shown: a hash of each secret, and the cluster IDs.
 func (n ClusterNames) public() [][16]byte { return append(n.macs("name"), n.Clusters...) }
 
-// proofs returns, for each secret, the proof of a replacement at the time at.
 func (n ClusterNames) proofs(at int64) []string {
 	return inHex(n.macs("replaced at " + strconv.FormatInt(at, 10)))
 }
 
-// macs returns the MAC of text under each secret.
 func (n ClusterNames) macs(text string) (all [][16]byte) {
 	for _, secret := range n.Secrets {
 		h := hmac.New(sha256.New, secret[:])

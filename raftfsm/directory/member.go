@@ -8,8 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file defines a member: a node's entry in the directory, the replicated state that describes the cluster.
-
 // The errors of commands about nodes.
 var (
 	// ErrNodeWiped means that the id belongs to another data directory. A node that lost its data may have acknowledged entries
@@ -32,10 +30,8 @@ func (id ID128) String() string { return hex.EncodeToString(id[:]) }
 // IsZero reports whether the id was never set.
 func (id ID128) IsZero() bool { return id == ID128{} }
 
-// MarshalText returns the id in hexadecimal.
 func (id ID128) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
 func (id *ID128) UnmarshalText(text []byte) error {
 	b, err := hex.DecodeString(string(text))
 	hasValidLength := len(b) == len(id) || len(b) == 0 // an empty text leaves the id as it is
@@ -69,7 +65,7 @@ func (s MemberState) String() string {
 	return "unknown"
 }
 
-// Member is a node's entry in the directory. It is replaced, never changed.
+// Member is a node's entry. It is replaced, never changed.
 type Member struct {
 	NodeID      string
 	Incarnation ID128  // the id of its data directory
@@ -79,13 +75,11 @@ type Member struct {
 	ReadReplica bool   // never votes
 	Version     uint32 // the highest cluster version that its release supports
 	State       MemberState
-	// Urgent says that an operator does not want to wait for sales to end. The node is then made a voter of a group, or removed as
-	// one, even while that group has an event on sale.
+	// Urgent lets votes move to or from the node even in groups that have an event on sale.
 	Urgent bool
 	Since  int64 // unix ms of log time: when it joined
 }
 
-// memberFields encodes or decodes a Member.
 func memberFields(f *fields.Fields, m *Member) {
 	fields.Blob(f, fields.Len8, &m.NodeID, math.MaxUint8)
 	f.Array(m.Incarnation[:])
@@ -99,7 +93,6 @@ func memberFields(f *fields.Fields, m *Member) {
 	fields.Fixed64(f, &m.Since)
 }
 
-// nameFields encodes or decodes a list of up to 255 names, such as node ids.
 func nameFields(f *fields.Fields, names *[]string) {
 	fields.FixedList(f, fields.Len8, names, math.MaxUint8, func(f *fields.Fields, name *string) {
 		fields.Blob(f, fields.Len8, name, math.MaxUint8)
@@ -114,7 +107,6 @@ const (
 	MaxNodeName = 64
 )
 
-// valid reports whether the member has an id, and its texts are within their limits.
 func (m *Member) valid() bool {
 	namesFit := len(m.NodeID) <= MaxNodeName && len(m.Zone) <= MaxNodeName
 	addressesFit := len(m.Addr) <= maxAddrLen && len(m.API) <= maxAddrLen

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the commands about nodes. The directory, the state of group 0, lists the cluster's members and the planned voters
-// of each Raft group. It also holds the cluster version, which says which formats every node can read.
-
 // Membership is what the directory knows about nodes. Its slices are replaced, never changed.
 type Membership struct {
 	Cluster ID128
@@ -25,12 +22,11 @@ type Membership struct {
 	Version uint32     // the cluster version
 }
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opMembership = opcode.Define[Membership](opcode.Op{Number: 41, Since: 2, SnapshotOnly: true})
 
 func (*Membership) Op() *opcode.Op { return opMembership }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (n *Membership) Fields(f *fields.Fields) {
 	f.Array(n.Cluster[:])
 	fields.Fixed16(f, &n.PerVote)
@@ -78,13 +74,11 @@ func (d *Directory) VotersWanted() int { return d.nodes.PerVote }
 // ClusterVersion returns the version that every node can read.
 func (d *Directory) ClusterVersion() uint32 { return d.nodes.Version }
 
-// at returns the index of a node in Members, or -1.
 func (n *Membership) at(id string) int {
 	return slices.IndexFunc(n.Members, func(m *Member) bool { return m.NodeID == id })
 }
 
-// CreateCluster creates the cluster: its id, its first members, and how many nodes vote in a group. It is the cluster's
-// first entry. It is idempotent.
+// CreateCluster is the cluster's first entry. It is idempotent, because a new leader may retry it.
 type CreateCluster struct {
 	Cluster ID128
 	Voters  uint16 // per group
@@ -102,7 +96,6 @@ func (c *CreateCluster) Fields(f *fields.Fields) {
 	f.Limit(len(c.Members) <= MaxMembers)
 }
 
-// apply creates the cluster. A new leader retries the command if it does not know that the cluster exists.
 func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 	if !d.nodes.Cluster.IsZero() {
 		if d.nodes.Cluster != c.Cluster {
@@ -123,7 +116,6 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 		}
 	}
 
-	// Record the members, and give each group its first voters.
 	d.nodes.Cluster = c.Cluster
 	d.nodes.PerVote = int(c.Voters)
 	for i := range c.Members {
@@ -154,7 +146,6 @@ var opPutMember = opcode.Define[PutMember](opcode.Op{Number: 37, Since: 2})
 func (*PutMember) Op() *opcode.Op            { return opPutMember }
 func (c *PutMember) Fields(f *fields.Fields) { memberFields(f, &c.Member) }
 
-// apply enters a node, or changes what a known one says of itself. Its state stays what it was.
 func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 	m := c.Member
 	if !m.valid() || d.nodes.Cluster.IsZero() {
@@ -162,7 +153,6 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// An unknown node joins as an active member.
 	at := d.nodes.at(m.NodeID)
 	if at < 0 {
 		if len(d.nodes.Members) >= MaxMembers {
@@ -177,7 +167,6 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// A known node must still be a member, and have the same data directory.
 	old := d.nodes.Members[at]
 	switch {
 	case old.State == MemberRemoved:
@@ -197,7 +186,7 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 type SetMember struct {
 	NodeID string
 	State  MemberState
-	Urgent bool // move votes to or from the node even in groups that are selling
+	Urgent bool // see Member.Urgent
 }
 
 var opSetMember = opcode.Define[SetMember](opcode.Op{Number: 38, Since: 2})
@@ -210,7 +199,6 @@ func (c *SetMember) Fields(f *fields.Fields) {
 	f.Flags(&c.Urgent)
 }
 
-// apply changes the state of a node. A removed node stays removed.
 func (c *SetMember) apply(d *Directory, _ int64, out *shard.Result) {
 	at := d.nodes.at(c.NodeID)
 	switch {
@@ -235,13 +223,12 @@ func (c *SetMember) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 }
 
-// replaceMember copies the slice of members, because a snapshot in progress may still read the old one.
+// replaceMember copies the slice, because a snapshot in progress may still read it.
 func (d *Directory) replaceMember(at int, m Member) {
 	d.nodes.Members = slices.Clone(d.nodes.Members)
 	d.nodes.Members[at] = &m
 }
 
-// forgetVoter removes a node from the voters of every group. The planner finds other nodes.
 func (d *Directory) forgetVoter(id string) {
 	voters := slices.Clone(d.nodes.Voters)
 	for g, v := range voters {
@@ -252,7 +239,7 @@ func (d *Directory) forgetVoter(id string) {
 	d.nodes.Voters = voters
 }
 
-// PlaceVoters sets the nodes that are to vote in a group. It fails if the present ones are not Was.
+// PlaceVoters sets the nodes that are to vote in a group. It fails with ErrConflict if the present ones are not Was.
 type PlaceVoters struct {
 	Group  uint16
 	Voters []string
@@ -269,8 +256,6 @@ func (c *PlaceVoters) Fields(f *fields.Fields) {
 	nameFields(f, &c.Was)
 }
 
-// apply sets the nodes that should vote in a group. The error is ErrConflict if they have changed since the
-// command was made.
 func (c *PlaceVoters) apply(d *Directory, _ int64, out *shard.Result) {
 	g := int(c.Group)
 	if g >= len(d.nodes.Voters) || len(c.Voters) == 0 || len(c.Voters) > MaxVoters {
@@ -292,13 +277,12 @@ func (c *PlaceVoters) apply(d *Directory, _ int64, out *shard.Result) {
 	d.nodes.Voters[g] = slices.Clone(c.Voters)
 }
 
-// mayVote reports whether a node is a present member, and not a read replica.
 func (d *Directory) mayVote(id string) bool {
 	m := d.Member(id)
 	return m != nil && m.State != MemberRemoved && !m.ReadReplica
 }
 
-// RaiseVersion sets the cluster's version. From then on, entries may hold what only releases of that version can read.
+// RaiseVersion sets the cluster version, unless a member cannot read it. Entries may then use that version's formats.
 type RaiseVersion struct{ Version uint32 }
 
 var opRaiseVersion = opcode.Define[RaiseVersion](opcode.Op{Number: 40, Since: 2})
@@ -306,7 +290,6 @@ var opRaiseVersion = opcode.Define[RaiseVersion](opcode.Op{Number: 40, Since: 2}
 func (*RaiseVersion) Op() *opcode.Op            { return opRaiseVersion }
 func (c *RaiseVersion) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Version) }
 
-// apply refuses a version that a member cannot read.
 func (c *RaiseVersion) apply(d *Directory, _ int64, out *shard.Result) {
 	if c.Version <= d.nodes.Version {
 		return
@@ -320,10 +303,8 @@ func (c *RaiseVersion) apply(d *Directory, _ int64, out *shard.Result) {
 	d.nodes.Version = c.Version
 }
 
-// forgetCluster removes all nodes: a restored directory belongs to a new cluster.
 func (d *Directory) forgetCluster() { d.nodes = Membership{Version: d.nodes.Version} }
 
-// checkMembers verifies the invariants that the commands about nodes keep.
 func (d *Directory) checkMembers() error {
 	hasNodes := len(d.nodes.Members) > 0 || len(d.nodes.Voters) > 0
 	if hasNodes && d.nodes.Cluster.IsZero() {
@@ -346,8 +327,7 @@ func (d *Directory) checkMembers() error {
 	return nil
 }
 
-// JoinedAs returns the ids under which a node is a member. A node that has lost its data joins again under a replacement id, which
-// consists of its own id and a number. Removed members are left out.
+// JoinedAs returns the ids under which a node is a present member: its own, or replacement ids that it got after losing its data.
 func (d *Directory) JoinedAs(nodeID string) (ids []string) {
 	for _, m := range d.nodes.Members {
 		if m.State == MemberRemoved {
@@ -360,8 +340,7 @@ func (d *Directory) JoinedAs(nodeID string) (ids []string) {
 	return ids
 }
 
-// Replacement returns the id under which a node that lost its data can join. A node that asks again gets the same id as before.
-// Otherwise it gets the next id that was never used.
+// Replacement returns a new id for a node that lost its data. A node that asks again gets the same id.
 func (d *Directory) Replacement(node *Member) string {
 	next := peertls.FirstReplacement
 	for _, m := range d.nodes.Members {
@@ -374,9 +353,8 @@ func (d *Directory) Replacement(node *Member) string {
 	return peertls.Replacement(node.NodeID, next)
 }
 
-// VoteMissing returns what a node still waits for before it votes in all its groups, or "" if it waits for nothing. The node waits
-// for each group that lists it in Voters, but where it cannot vote yet. It also waits for each group that has too few voters, since
-// it may be chosen to fill the gap. votes reports whether the node can already vote in a group.
+// VoteMissing returns what a node waits for before it votes in all its groups, or "". That includes groups with too few voters,
+// since the node may be chosen for them. votes reports whether it can already vote in a group.
 func (n *Membership) VoteMissing(node string, votes func(group int) bool) string {
 	m := n.Member(node)
 	if m == nil {

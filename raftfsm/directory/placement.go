@@ -5,26 +5,20 @@ import (
 	"slices"
 )
 
-// This file decides which nodes vote in which groups (NextPlacement), and which of them lead (NextLead). It is pure: it
-// takes the current state and returns the next single move. The caller carries the move out, waits until it is
-// complete, and asks again.
-//
-// The rules for voters, in this order:
+// NextPlacement applies these rules, in this order:
 //
 //  1. A voter that should no longer vote (drained, removed, dead for long) is replaced by another node.
 //  2. A group that has fewer voters than it should gets one more.
 //  3. The voters of one group are in different zones, if there are enough zones.
 //  4. No node votes in two or more groups more than another node does.
 //
-// A group that is selling is left alone, with three exceptions: rule 2, which moves nothing; rule 1 for a dead node;
-// and a node that an operator wants moved at once. Rules 3 and 4 also leave a group alone while one of its voters is
-// unreachable: during the move it could not lose another.
+// A group that is selling is left alone, except for rule 2, a dead node and an urgent node. Rules 3 and 4 also leave a group
+// alone while one of its voters is unreachable: during the move it could not lose another.
 
-// NextPlacement returns the next move: a group and its new voters, which differ from the current ones by one node. voters is how
-// many voters a group should have. ok is false if nothing is to be moved.
+// NextPlacement returns the next move, if any: a group and its new voters, which differ by one node. voters is how many a group
+// should have. The caller completes the move, and asks again.
 func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group int, next []string, ok bool) {
 	p := newVoterPlan(nodes, groups)
-	// Each rule returns a group and its new voters, or nil voters if it has nothing to move.
 	for _, rule := range []func(voters int) (int, []string){p.replace, p.fill, p.zones, p.balance} {
 		if g, v := rule(voters); v != nil {
 			return g, v, true
@@ -37,31 +31,29 @@ func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group 
 type PlacedNode struct {
 	ID   string
 	Zone string // each node with "" is in a zone of its own
-	// Eligible is true if the node may vote: it is active and not a read replica.
+	// Eligible means active and not a read replica.
 	Eligible bool
-	// Dead is true if the node has been unreachable for so long that it is replaced.
+	// Dead means unreachable for so long that the node is replaced.
 	Dead bool
-	// Answers is true if the node is reachable. An unreachable node gets no votes.
+	// Answers means reachable. An unreachable node gets no votes.
 	Answers bool
-	// Urgent is true if an operator wants votes moved to or from the node, even in groups that are selling.
+	// Urgent is as in Member.
 	Urgent bool
 }
 
 // GroupVoters describes a group's present voters.
 type GroupVoters struct {
-	// Voters are node ids. Their order does not matter.
+	// Voters are node ids, in any order.
 	Voters []string
 	// Selling is true if an event of the group is on sale.
 	Selling bool
 }
 
-// initialPlacement returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node is listed first
-// in many groups. The result does not depend on the order of nodes, nor on the release.
+// initialPlacement spreads votes and first positions evenly. The result does not depend on the order of nodes, nor on the release.
 func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 	p := newVoterPlan(nodes, make([]GroupVoters, groups))
 	firsts := map[string]int{} // by node: in how many groups it is listed first
 	for g := range p.groups {
-		// Choose the group's voters.
 		for len(p.groups[g].Voters) < voters {
 			id := p.candidate(g, noVoter)
 			if id == "" {
@@ -71,7 +63,6 @@ func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 			p.votes[id]++
 		}
 
-		// Put in front the voter that has been first least often.
 		if v := p.groups[g].Voters; len(v) > 0 {
 			first := slices.MinFunc(v, func(a, b string) int { return cmp.Compare(firsts[a], firsts[b]) })
 			at := slices.Index(v, first)
@@ -86,7 +77,6 @@ func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 	return out
 }
 
-// voterPlan is the state that one call of initialPlacement or NextPlacement works on.
 type voterPlan struct {
 	nodes  []PlacedNode // by id
 	byID   map[string]*PlacedNode
@@ -128,8 +118,7 @@ func (p *voterPlan) replace(int) (int, []string) {
 	return 0, nil
 }
 
-// fill is rule 2. It also acts on groups that are selling, because too few voters are a danger. Adding a voter does not disturb the
-// sale: no voter is removed, and the new one votes only once it has caught up.
+// fill is rule 2. It does not disturb a sale: no voter is removed, and the new one votes only once it has caught up.
 func (p *voterPlan) fill(voters int) (int, []string) {
 	for g := range p.groups {
 		if len(p.groups[g].Voters) >= voters {
@@ -142,7 +131,7 @@ func (p *voterPlan) fill(voters int) (int, []string) {
 	return 0, nil
 }
 
-// zones is rule 3: it replaces a voter that shares a zone with another, if a node in a different zone is free.
+// zones is rule 3.
 func (p *voterPlan) zones(int) (int, []string) {
 	for g := range p.groups {
 		at := p.duplicateZone(g)
@@ -158,7 +147,7 @@ func (p *voterPlan) zones(int) (int, []string) {
 	return 0, nil
 }
 
-// balance is rule 4: it moves a vote to a node that votes in at least two groups fewer.
+// balance is rule 4.
 func (p *voterPlan) balance(int) (int, []string) {
 	for g := range p.groups {
 		if !p.allReachable(g) {
@@ -180,11 +169,10 @@ func (p *voterPlan) balance(int) (int, []string) {
 	return 0, nil
 }
 
-// noVoter is the argument from of candidate if no voter is being replaced.
 const noVoter = ""
 
-// candidate returns the best node to vote in a group instead of the voter from, or in addition if from is noVoter. It prefers a
-// node in a zone of its own, and then the node with the fewest votes. It returns "" if no node is available.
+// candidate returns the best node to replace from, or to add if from is noVoter, or "". It prefers a zone of its own, and then
+// the fewest votes.
 func (p *voterPlan) candidate(g int, from string) string {
 	best := ""
 	bestShares := false
@@ -205,14 +193,12 @@ func (p *voterPlan) candidate(g int, from string) string {
 	return best
 }
 
-// sharesZone reports whether a node is in the same zone as a voter of the group, other than itself and from.
 func (p *voterPlan) sharesZone(g int, id, from string) bool {
 	return slices.ContainsFunc(p.groups[g].Voters, func(voter string) bool {
 		return voter != id && voter != from && p.inSameZone(id, voter)
 	})
 }
 
-// duplicateZone returns the position of a voter that is in the same zone as an earlier one, or −1.
 func (p *voterPlan) duplicateZone(g int) int {
 	for at, id := range p.groups[g].Voters {
 		for _, earlier := range p.groups[g].Voters[:at] {
@@ -224,7 +210,6 @@ func (p *voterPlan) duplicateZone(g int) int {
 	return -1
 }
 
-// inSameZone reports whether two nodes are known to be in one zone. A node without a zone shares it with nobody.
 func (p *voterPlan) inSameZone(id, otherID string) bool {
 	node, other := p.byID[id], p.byID[otherID]
 	if node == nil || other == nil {
@@ -233,7 +218,6 @@ func (p *voterPlan) inSameZone(id, otherID string) bool {
 	return node.Zone != "" && node.Zone == other.Zone
 }
 
-// allReachable reports whether all voters of a group are reachable.
 func (p *voterPlan) allReachable(g int) bool {
 	for _, id := range p.groups[g].Voters {
 		if n := p.byID[id]; n == nil || !n.Answers {
@@ -243,12 +227,10 @@ func (p *voterPlan) allReachable(g int) bool {
 	return true
 }
 
-// movable reports whether rules 3 and 4 may change the group to give a vote to the node to.
 func (p *voterPlan) movable(g int, to string) bool {
 	return !p.groups[g].Selling || p.byID[to].Urgent
 }
 
-// swapped returns the group's voters with the one at position at replaced by to.
 func (p *voterPlan) swapped(g, at int, to string) []string {
 	return slices.Replace(slices.Clone(p.groups[g].Voters), at, at+1, to)
 }

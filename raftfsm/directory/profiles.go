@@ -10,8 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores the venues' profiles in the directory, the replicated state of group 0.
-
 // The limits of profiles.
 const (
 	MaxProfiles       = 5_000
@@ -52,7 +50,7 @@ var opSetProfile = opcode.Define[SetProfile](opcode.Op{Number: 214, Since: shard
 
 func (*SetProfile) Op() *opcode.Op { return opSetProfile }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *SetProfile) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Venue, MaxKeyText)
 	fields.Blob(f, fields.Len16, &c.Details, MaxProfileDetails)
@@ -60,7 +58,6 @@ func (c *SetProfile) Fields(f *fields.Fields) {
 	f.Flags(&c.SetDetails, &c.SetLogo)
 }
 
-// apply changes the profile, and removes it if it has become empty. It returns ErrBadRequest beyond MaxProfiles.
 func (c *SetProfile) apply(d *Directory, _ int64, out *shard.Result) {
 	p := d.Profile(c.Venue)
 	if c.SetDetails {
@@ -70,7 +67,7 @@ func (c *SetProfile) apply(d *Directory, _ int64, out *shard.Result) {
 		p.Logo = c.Logo
 	}
 
-	// Build a new list, because a snapshot in progress may still read the old one.
+	// A snapshot in progress may still read the old list.
 	all := slices.Clone(d.profiles)
 	at, known := d.findProfile(c.Venue)
 	if known {

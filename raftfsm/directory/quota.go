@@ -15,16 +15,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file enforces the quotas of venues. A limit that an admin has set for a venue applies to every caller. The default applies
-// only to callers who are limited to some venues, and all these venues share it: a key of a hundred venues gets no more memory
-// than a key of one. Throughout, by lists the caller's venues, and is empty for a caller who has all of them.
-//
-// A chart is stored under its sum, a hash of its document. A chart id names a sequence of such documents, its versions.
-
 // Resource is what a quota limits. The numbers are in the log.
 type Resource uint8
 
-// The resources. The first three leave out archived events, which have been moved from memory to disk.
+// The resources. The first three leave out archived events.
 const (
 	Events Resource = iota
 	Seats
@@ -32,18 +26,19 @@ const (
 	Charts     // versions and drafts
 	ChartBytes // of canonical JSON, and of drafts' documents
 	Deletions  // in the last 24 hours. Each leaves a small record, so at this limit nothing new is accepted
-	Resources  // the number of resources
+	Resources
 )
 
 var resourceNames = [Resources]string{"events", "seats", "settings_bytes", "charts", "chart_bytes", "deletions"}
 
-// String returns the resource's name in the API.
 func (r Resource) String() string { return resourceNames[r] }
 
 // Amounts holds a number for each resource.
 type Amounts [Resources]int64
 
-// Defaults are the limits of a venue without its own. Replicas must agree on them, so a change needs a new cluster version.
+// Defaults are the limits of a venue without its own, and bind only callers with a Scope. A caller's venues share them, so that a
+// key of a hundred venues gets no more memory than a key of one. Replicas must agree on them, so a change needs a new cluster
+// version.
 var Defaults = Amounts{Events: 5_000, Seats: 10_000_000, SettingsBytes: 32 << 20, Charts: 2_000, ChartBytes: 128 << 20, Deletions: 10_000}
 
 // Special values of a limit: Default selects the one in Defaults, and Unchanged makes SetQuota keep the present one.
@@ -69,8 +64,7 @@ func (e *QuotaError) Error() string {
 
 func (*QuotaError) Unwrap() error { return ErrQuotaExceeded }
 
-// refuse writes an error, which may be nil, to a command's result. The numbers of a QuotaError travel in three fields of the
-// result that reach other nodes. QuotaErrorOf reads them back.
+// refuse writes err, which may be nil, to out. The numbers of a QuotaError travel in fields that reach other nodes: see QuotaErrorOf.
 func refuse(out *shard.Result, err error) {
 	out.Err = err
 	if e, ok := errors.AsType[*QuotaError](err); ok {
@@ -85,7 +79,7 @@ func QuotaErrorOf(res *shard.Result) *QuotaError {
 	return &QuotaError{Resource(res.Number), int64(res.Token), int64(res.Version)}
 }
 
-// SetQuota sets the limits of a venue. What the venue has already stays, even if it is more.
+// SetQuota sets the limits of a venue, which bind every caller. What the venue has already stays, even if it is more.
 type SetQuota struct {
 	Venue  string
 	Limits Amounts
@@ -95,7 +89,7 @@ var opSetQuota = opcode.Define[SetQuota](opcode.Op{Number: 89, Since: shard.Isol
 
 func (*SetQuota) Op() *opcode.Op { return opSetQuota }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *SetQuota) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Venue, math.MaxUint8)
 	for r := range c.Limits {
@@ -104,7 +98,6 @@ func (c *SetQuota) Fields(f *fields.Fields) {
 	}
 }
 
-// apply sets the venue's limits. It is idempotent.
 func (c *SetQuota) apply(d *Directory, _ int64, _ *shard.Result) {
 	limits := d.Limits(c.Venue)
 	for r, limit := range c.Limits {
@@ -138,28 +131,26 @@ func (d *Directory) freezeQuotas() (all []SetQuota) {
 	return all
 }
 
-// Usage returns two amounts: own is what the venue itself uses, and counted is what is compared with its limits. The venues of a
-// caller share the default limits, so counted can include the use of the caller's other venues. Read-only.
+// Usage returns what the venue itself uses, and what counts against its limits, which can include the caller's other venues: see
+// Defaults. Read-only.
 func (d *Directory) Usage(venue string, by Scope) (own, counted Amounts) {
 	const withCharts = true
 	return d.usage(venue, by, growth{}, withCharts)
 }
 
-// growth is what a command would add. A *Listed is the directory's summary of an event.
+// growth is what a command would add. An event or a draft replaces the one with its id.
 type growth struct {
-	event      *Listed       // a new event, or a replacement of the event with its id
-	chart      *ChartVersion // a new chart version
-	chartBytes int64         // the size of that chart
-	draft      *Draft        // a new draft, or a replacement of the draft with its chart id
+	event      *Listed
+	chart      *ChartVersion
+	chartBytes int64
+	draft      *Draft
 }
 
-// refuseGrowth returns a *QuotaError if something would grow beyond its limit.
 func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	if !d.Limited(venue, by) {
 		return nil
 	}
 
-	// Compute the usage without and with the growth.
 	withCharts := d.mayAddCharts(g)
 	_, before := d.usage(venue, by, growth{}, withCharts)
 	_, after := d.usage(venue, by, g, withCharts)
@@ -167,7 +158,7 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 		after[Deletions]++ // reserve room for the record of its later deletion
 	}
 
-	// Only a resource that grows can be refused, so a venue that is over one limit can still use the others.
+	// A venue that is over one limit can still use the others.
 	for r, limit := range d.Limits(venue) {
 		if limit == Default && len(by) > 0 {
 			limit = Defaults[r]
@@ -179,12 +170,8 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	return nil
 }
 
-// mayAddCharts reports whether a growth can raise Charts or ChartBytes. If it cannot, the costly count of charts is skipped.
-//
-// An event's charts count against the quota in two cases. One is a chart that the event has switched to after its creation
-// (Changed). The other is a chart that no longer has an id (it is missing from d.named), and stays in memory only for events. So a
-// new event adds nothing unless one of its charts is of these kinds. An update of an event adds nothing if the event has never
-// switched charts, and does not do so now.
+// mayAddCharts lets the costly count of charts be skipped. An event's chart counts only if the event has switched to it, or if it
+// has no id any more.
 func (d *Directory) mayAddCharts(g growth) bool {
 	if g.event == nil {
 		return true
@@ -195,7 +182,6 @@ func (d *Directory) mayAddCharts(g growth) bool {
 	return slices.ContainsFunc(g.event.Charts, func(u ChartUse) bool { return u.Changed || !d.named[u.Sum] })
 }
 
-// count adds an event to its venue's totals, or with the sign −1 removes it.
 func count(totals map[string]Amounts, l *Listed, sign int64) {
 	sum := totals[l.Venue()]
 	sum.addEvent(l, sign)
@@ -205,7 +191,6 @@ func count(totals map[string]Amounts, l *Listed, sign int64) {
 	}
 }
 
-// addEvent adds an event's amounts, or with the sign −1 subtracts them. An archived or nil event counts for nothing.
 func (a *Amounts) addEvent(l *Listed, sign int64) {
 	if l != nil && !l.Archived {
 		a[Events] += sign
@@ -214,16 +199,14 @@ func (a *Amounts) addEvent(l *Listed, sign int64) {
 	}
 }
 
-// usage returns what a venue would use after the growth g, and what would count against its limits. It counts Charts and
-// ChartBytes only if withCharts is true, since that takes a walk through all charts and the venues' events.
+// usage is like Usage, after the growth g. It leaves out Charts and ChartBytes unless withCharts is true.
 func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (own, counted Amounts) {
-	// Tally the venue, and each of the caller's venues.
 	tallies := map[string]*tally{venue: {Amounts: d.totals[venue]}}
 	for _, v := range by {
 		tallies[v] = &tally{Amounts: d.totals[v]}
 	}
 	if g.event != nil {
-		tallies[venue].addEvent(d.Listed(g.event.ID), -1) // the event that is replaced, if any
+		tallies[venue].addEvent(d.Listed(g.event.ID), -1)
 		tallies[venue].addEvent(g.event, 1)
 	}
 	if withCharts {
@@ -236,7 +219,6 @@ func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (ow
 		}
 	}
 
-	// Another venue counts towards a resource if both venues have the default limit for it.
 	limits := d.Limits(venue)
 	own = tallies[venue].Amounts
 	for v, t := range tallies {
@@ -250,7 +232,6 @@ func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (ow
 	return own, counted
 }
 
-// tally adds up what one venue uses.
 type tally struct {
 	Amounts
 	seen map[tallied]bool
@@ -262,7 +243,6 @@ type tallied struct {
 	sum     [32]byte
 }
 
-// addOnce adds n to a resource, unless what has been counted already.
 func (t *tally) addOnce(what tallied, r Resource, n int64) {
 	if t.seen == nil {
 		t.seen = make(map[tallied]bool)
@@ -273,15 +253,13 @@ func (t *tally) addOnce(what tallied, r Resource, n int64) {
 	}
 }
 
-// tallyCharts counts the charts and drafts that the venues own.
 func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
-	// A chart id belongs to the longest known venue that it begins with, so make the tallied venues known too.
+	// The tallied venues may own chart ids too.
 	owners := d.chartOwners(by)
 	for v := range tallies {
 		owners[v] = owners[v] || strings.Contains(v, ".")
 	}
 
-	// Count the chart versions, including a new one.
 	add := func(v *ChartVersion, bytes func() int64) {
 		if t := tallies[owners.of(v.ChartID)]; t != nil {
 			t.addOnce(tallied{v.ChartID, v.Sum}, Charts, 1)
@@ -295,7 +273,6 @@ func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
 		add(g.chart, func() int64 { return g.chartBytes })
 	}
 
-	// Count the drafts. A new draft takes over from the one that it replaces.
 	addDraft := func(r *Draft) {
 		if t := tallies[owners.of(r.ChartID)]; t != nil {
 			t.Amounts[Charts]++
@@ -312,7 +289,7 @@ func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
 	}
 }
 
-// tallyEventCharts counts the charts that are in memory only for the sake of the venues' events.
+// tallyEventCharts counts the charts that are in memory only for events.
 func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
 	for v, t := range tallies {
 		for _, id := range d.byVenue[v] {
@@ -326,9 +303,8 @@ func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
 	}
 }
 
-// addChartsOf counts the memory that an event's charts take beyond what tallyCharts has counted. A chart without an id counts here,
-// unless the growth g is about to give it one. A chart that the event has moved to needs an index of its own, which counts as much
-// as the chart, once for each seating plan.
+// addChartsOf counts what tallyCharts has not. A chart that the event has moved to needs an index of its own, which counts as
+// much as the chart, once for each seating plan.
 func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
 	for _, use := range l.Charts {
 		isAboutToBeNamed := g.chart != nil && g.chart.Sum == use.Sum
@@ -341,15 +317,14 @@ func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
 	}
 }
 
-// chartBytes returns the size of a chart's canonical JSON, to which its memory is proportional. The size is read from
-// the zstd header of the document.
+// chartBytes returns the size of a chart's canonical JSON, to which its memory is proportional.
 func (d *Directory) chartBytes(sum [32]byte) int64 {
 	c := d.Chart(sum)
 	if c == nil {
 		return 0
 	}
 	var h zstd.Header
-	if h.Decode(c.Data) != nil || !h.HasFCS { // FCS is the frame content size: the size before compression
+	if h.Decode(c.Data) != nil || !h.HasFCS {
 		return int64(c.Size)
 	}
 	return int64(min(h.FrameContentSize, math.MaxInt32))

@@ -6,28 +6,19 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file decides which series a new event joins. A series is a set of events that belong together, such as a run or a season.
-// They share a Raft group, and may share a waiting room. Organizers choose the names of their series without knowing of each
-// other, so several series can have one name. They differ in their numbers.
-//
-// A *Listed is the directory's summary of an event. Its field by lists the venues of the caller who created the event.
-
-// Scope lists the venues of the caller of a command. It is empty for a caller who has all venues, and for every caller while the
-// cluster has nodes of a release that cannot read scopes.
+// Scope lists the venues of a command's caller. It is empty for a caller who has all venues, and while a node's release cannot
+// read scopes.
 type Scope []string
 
-// list encodes or decodes the scope, depending on f.
 func (s *Scope) list(f *fields.Fields) { nameFields(f, (*[]string)(s)) }
 
-// has reports whether the caller may act at a venue.
 func (s Scope) has(venue string) bool { return len(s) == 0 || slices.Contains(s, venue) }
 
-// Series returns the events of the series that a new event at a venue would join, and the series' number. Read-only.
+// Series returns the events and the number of the series that a new event at a venue would join. Read-only.
 //
-// Of the series with this name, the event joins one that already has an event at the venue. If there is none, it joins the oldest
-// series of the same organizer. If no series qualifies, the event begins a new one: events is nil, and no is an unused number.
+// Organizers choose names independently, so several series can have one name. The event joins one that has an event at the venue,
+// or else the oldest of the same organizer. If none qualifies, events is nil and no is an unused number.
 func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no uint32) {
-	// Sort the events with this series name into their series, and find the next unused number.
 	var sameName [][]*Listed // in the order of their oldest events
 	indexByNo := make(map[uint32]int)
 	for _, id := range d.series[name] {
@@ -42,7 +33,6 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 		no = max(no, l.SeriesNo+1)
 	}
 
-	// Look for a series that has an event at the venue, and then for one that belongs to the caller.
 	found := slices.IndexFunc(sameName, func(series []*Listed) bool {
 		return slices.ContainsFunc(series, func(l *Listed) bool { return l.Venue() == venue })
 	})
@@ -55,14 +45,12 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 	return sameName[found], sameName[found][0].SeriesNo
 }
 
-// hasSameOrganizer reports whether a series belongs to the organizer for whom the caller by creates an event at venue.
 func hasSameOrganizer(series []*Listed, venue string, by Scope) bool {
 	// A caller with all venues acts for any organizer, so the series must have an event whose creator had this venue too.
 	if len(by) == 0 {
 		return slices.ContainsFunc(series, func(l *Listed) bool { return l.by.has(venue) })
 	}
 
-	// Any other caller must have the venues of all its events.
 	for _, l := range series {
 		if !by.has(l.Venue()) {
 			return false
@@ -77,11 +65,9 @@ func (d *Directory) NewestNamed(name string, n int) []string {
 	return ids[max(len(ids)-n, 0):]
 }
 
-// FirstOfSeries returns the oldest event of the series that a new event would join, or nil, and the series' number. Usually the
-// venue already has an event in the oldest series of that name. That case is quick to check, and saves the full search that Series
-// makes.
+// FirstOfSeries is like Series, but returns only the oldest event, or nil. It is faster in the usual case, where the venue has an
+// event in the oldest series of that name.
 func (d *Directory) FirstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
-	// Find the venue's first event with this series name. If it is in the oldest series, that series is the result.
 	ids := d.series[name]
 	if at := slices.IndexFunc(ids, func(id string) bool { return venueOf(id) == venue }); at >= 0 {
 		oldest, atVenue := d.Listed(ids[0]), d.Listed(ids[at])

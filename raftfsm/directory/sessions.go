@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores the sign-in sessions of the console in the directory, the replicated state of group 0. A session may begin as a
-// one-time link, which becomes a session when it is used. A frozen directory is the copy that a snapshot in progress reads.
-
 // The errors of commands about sessions.
 var (
 	ErrUnknownSession  = errors.New("usher: no such session")
@@ -23,11 +20,10 @@ var (
 	ErrLinkEnded       = fmt.Errorf("%w: the link was already used, has expired, or was revoked", apikey.ErrUnauthenticated)
 )
 
-// The limits of sign-in sessions. A revoked session still counts towards them until its ForgetAt, because every Raft group has to
-// remember the revocation for that long.
+// The limits of sessions. A revoked session counts until its ForgetAt, because every group must remember the revocation that long.
 const (
 	MaxSessions = 20_000
-	// MaxOwnSessions is how many of them people may start themselves. The rest are for one-time sign-in links, so that an admin can
+	// MaxOwnSessions is how many sessions people may start themselves. The rest are for one-time links, so that an admin can
 	// always get in.
 	MaxOwnSessions = 18_000
 	// MaxSessionsEach is how many may be started with one key, or by one user of an identity provider.
@@ -57,16 +53,15 @@ type Session struct {
 // ForgetAt returns the time from which no node accepts the session, even if it has not learned of a revocation.
 func (s *Session) ForgetAt() int64 { return s.Expires + sessionGrace }
 
-// valid reports whether the session has all its required fields.
 func (s *Session) valid() bool {
 	return s.ID != "" && s.Name != "" && s.Role != "" && s.Expires > 0
 }
 
-// sessions holds all sessions. Its slice is never changed in place, because a frozen directory may still read it.
+// sessions never overwrites its slice, because a snapshot in progress may still read it.
 type sessions struct {
 	all     []*Session // in order of creation
 	byID    map[string]*Session
-	revoked map[apikey.ID]bool // the revoked sessions, by the numeric ID that commands carry
+	revoked map[apikey.ID]bool
 }
 
 // Session returns the session with this id, nil if there is none.
@@ -82,7 +77,7 @@ var opPutSession = opcode.Define[PutSession](opcode.Op{Number: 175, Since: shard
 
 func (*PutSession) Op() *opcode.Op { return opPutSession }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PutSession) Fields(f *fields.Fields) {
 	for _, text := range []*string{&c.ID, &c.Name, &c.Role, &c.KeyID, &c.Subject} {
 		fields.Blob(f, fields.Len8, text, MaxKeyText)
@@ -113,12 +108,12 @@ func (c *PutSession) apply(d *Directory, now int64, out *shard.Result) {
 			out.Err = ErrTooManySessions
 			return
 		}
-		stored.all = append(stored.all, &session) // appending does not touch what a frozen directory reads
+		stored.all = append(stored.all, &session)
 		stored.index(&session)
 	}
 }
 
-// RestoreSession adds a session from a snapshot. It returns false if the session is invalid, is there already, or is one too many.
+// RestoreSession adds a session from a snapshot. It returns false if that is invalid, a duplicate or one too many.
 func (d *Directory) RestoreSession(s Session) bool {
 	if !s.valid() || d.Session(s.ID) != nil || len(d.sessions.all) >= MaxSessions {
 		return false
@@ -128,7 +123,6 @@ func (d *Directory) RestoreSession(s Session) bool {
 	return true
 }
 
-// hasRoomFor reports whether the limits allow one more session like s.
 func (x *sessions) hasRoomFor(s *Session) bool {
 	if s.Link {
 		return len(x.all) < MaxSessions
@@ -142,7 +136,6 @@ func (x *sessions) hasRoomFor(s *Session) bool {
 	return len(x.all) < MaxOwnSessions && same < MaxSessionsEach
 }
 
-// index adds a new or changed session to the maps.
 func (x *sessions) index(s *Session) {
 	if x.byID == nil {
 		x.byID = map[string]*Session{}
@@ -154,7 +147,6 @@ func (x *sessions) index(s *Session) {
 	}
 }
 
-// forget drops the sessions whose ForgetAt has come.
 func (x *sessions) forget(now int64) {
 	x.all = slices.DeleteFunc(slices.Clone(x.all), func(s *Session) bool {
 		if s.ForgetAt() > now {
@@ -166,7 +158,6 @@ func (x *sessions) forget(now int64) {
 	})
 }
 
-// change replaces the sessions that match by changed copies.
 func (x *sessions) change(matches func(*Session) bool, edit func(*Session)) {
 	x.all = slices.Clone(x.all)
 	for i, s := range x.all {
@@ -178,7 +169,7 @@ func (x *sessions) change(matches func(*Session) bool, edit func(*Session)) {
 	}
 }
 
-// revoke revokes the matching sessions that are still valid. It stores a time of at least 1, since 0 means not revoked.
+// revoke stores a time of at least 1, since 0 means not revoked.
 func (x *sessions) revoke(now int64, matches func(*Session) bool) {
 	x.change(func(s *Session) bool { return s.Revoked == 0 && matches(s) }, func(s *Session) { s.Revoked = max(now, 1) })
 }
@@ -204,9 +195,9 @@ func (c *UseLink) Fields(f *fields.Fields) {
 func (c *UseLink) apply(d *Directory, _ int64, out *shard.Result) {
 	switch link := d.Session(c.ID); {
 	case link != nil && link.Started != 0 && link.Secret == c.Secret: // a retry
-	case link == nil || link.Started != 0 || link.Revoked != 0: // there is no unused link
+	case link == nil || link.Started != 0 || link.Revoked != 0:
 		out.Err = ErrLinkEnded
-	case link.Secret != c.Token || c.At <= 0 || c.At >= link.Expires: // the token is wrong or has expired
+	case link.Secret != c.Token || c.At <= 0 || c.At >= link.Expires:
 		out.Err = ErrLinkEnded
 	default:
 		d.sessions.change(func(s *Session) bool { return s == link }, func(s *Session) {
