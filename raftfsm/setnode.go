@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// SetNode changes the state of a node in the cluster. It may be called on any node. Removing a node is final. Without force,
-// SetNode first drains the node, which moves its votes and leaderships to others, waits until it votes in no group, and refuses
-// if too few nodes would be left to vote. With urgent, votes move even in groups that have an event on sale.
+// SetNode changes the state of a node in the cluster. It may be called on any node. Draining moves a node's votes and leaderships
+// to others. Removing a node is final: without force, SetNode first drains the node until it votes in no group, and refuses if
+// too few nodes would be left to vote. With urgent, votes move even in groups that have an event on sale.
 func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberState, urgent, force bool) error {
 	if n.cfg.Cluster == nil {
 		return errors.New("usher: this node is not in a cluster whose nodes can be changed")

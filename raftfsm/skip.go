@@ -32,9 +32,8 @@ type Skipped struct {
 }
 
 // Skip makes all replicas of a group, and all later replays of its log, leave out the command at which it has halted. It may be
-// called on any node. Replicas would differ if one had ever applied the command, so the error wraps outcome.ErrSkipRefused unless
-// every replica has halted at that command and is sure that it never did. Other errors are those of consensus, and have an
-// outcome.
+// called on any node. The error wraps outcome.ErrSkipRefused unless every replica has halted at that command and is sure never to
+// have applied it, since replicas would otherwise differ. Other errors are those of consensus, and have an outcome.
 func (n *Node) Skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	g, err := n.groupByNumber(r.Group)
 	if err != nil {

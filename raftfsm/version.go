@@ -37,9 +37,7 @@ func (barrierError) Error() string { return "usher: the node is starting" }
 func (barrierError) Unwrap() error { return outcome.ErrStarting }
 
 const (
-	// barrierPoll is how often a starting node checks whether it can take the next step towards the barrier.
-	barrierPoll = 20 * time.Millisecond
-	// barrierWarning is how often a node logs which members keep it from passing the barrier.
+	barrierPoll    = 20 * time.Millisecond
 	barrierWarning = 5 * time.Second
 )
 
@@ -75,8 +73,8 @@ func (g *Group) CheckBarrier() error {
 	return fmt.Errorf("%w: group %d has not reached cluster version %d yet", ErrAtBarrier, g.no, opcode.Oldest)
 }
 
-// outdatedMembers names the other members that last ran a release from before opcode.Oldest. It returns "" if there are none, or if
-// this replica of the directory is too far behind to tell.
+// outdatedMembers names the other members that last ran a release from before opcode.Oldest. It returns "" if there are none, or
+// if this replica is too far behind to tell.
 func (n *Node) outdatedMembers() string {
 	if !n.Group(directoryGroup).ready.Load() {
 		return ""
@@ -92,7 +90,6 @@ func (n *Node) outdatedMembers() string {
 	return strings.Join(names, " and ")
 }
 
-// warnAtBarrier logs who is missing for as long as members keep the directory from passing the barrier.
 func (n *Node) warnAtBarrier() {
 	for clock.Sleep(n.life, barrierWarning) {
 		err := n.Group(directoryGroup).CheckBarrier()
@@ -105,7 +102,6 @@ func (n *Node) warnAtBarrier() {
 	}
 }
 
-// recordBarrier calls ClusterConfig.RecordBarrier once the directory has passed the barrier.
 func (n *Node) recordBarrier() {
 	cluster := n.cfg.Cluster
 	if cluster.PassedBarrier || cluster.RecordBarrier == nil {
@@ -147,7 +143,6 @@ func (g *Group) passBarrier() error {
 	return g.WaitApplied(ctx, n.Floor(g.no))
 }
 
-// upgradeShard waits for the cluster's version to reach opcode.Oldest, and makes the group follow it.
 func (g *Group) upgradeShard() error {
 	n := g.node
 	for n.supportedVersion() < opcode.Oldest {
@@ -178,7 +173,6 @@ func (n *Node) supportedVersion() uint32 {
 	return min(n.Group(directoryGroup).Version(), ClusterVersion)
 }
 
-// raiseVersion raises the directory's version to the newest one that all members can read.
 func (n *Node) raiseVersion(ctx context.Context) error {
 	var current uint32
 	lowest := ClusterVersion

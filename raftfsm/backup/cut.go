@@ -15,10 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file captures the states of all Raft groups of a cluster at one moment, which is called a cut. The groups have independent
-// logs, but some operations span groups. So a backup briefly pauses all groups, freezes each state, and lets the groups continue
-// before it reads the frozen states.
-
 // Take makes a cut. find returns the current leaders by group number, so the leader of the directory, group 0, comes first. Take
 // makes several attempts, and calls find again for each. The caller must close the Cut.
 func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
@@ -44,9 +40,9 @@ func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 const (
 	// PauseLimit is the longest time for which a backup may pause the groups. It normally takes a few milliseconds.
 	PauseLimit = 5 * time.Second
-	// cutTries is the number of attempts. One fails, for example, if a group loses its leader meanwhile.
+	// An attempt fails, for example, if a group loses its leader meanwhile.
 	cutTries   = 5
-	cutBackoff = 500 * time.Millisecond // between two attempts
+	cutBackoff = 500 * time.Millisecond
 )
 
 // Group is the current leader of a group that is backed up, on this or another node. Take calls Pause, then Open, then
@@ -65,11 +61,10 @@ type Group interface {
 // Cut holds the frozen states of all groups. They are consistent with each other, because all groups were paused when the first
 // was frozen: no state depends on an entry that another lacks.
 type Cut struct {
-	Groups  []machine.GroupManifest // describes each state, by group number
-	streams []io.ReadCloser         // the snapshots, by group number; nil once closed or handed to Write
+	Groups  []machine.GroupManifest
+	streams []io.ReadCloser // by group; nil once closed or handed to Write
 }
 
-// cutOnce is one attempt to make a cut.
 func cutOnce(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 	groups, err := find()
 	if err != nil {
@@ -78,7 +73,7 @@ func cutOnce(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 	ctx, cancel := context.WithTimeout(ctx, PauseLimit)
 	defer cancel()
 
-	// Freeze the first group only when all groups have paused, so that all states are of the same moment. Resume them in any case.
+	// Freeze only when all groups have paused, so that all states are of the same moment.
 	cut := &Cut{Groups: make([]machine.GroupManifest, len(groups)), streams: make([]io.ReadCloser, len(groups))}
 	err = pauseAll(ctx, groups)
 	if err == nil {
@@ -95,8 +90,8 @@ func cutOnce(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 	return cut, nil
 }
 
-// pauseAll pauses all groups. It waits for all responses even if one group fails: Resume needs a group's response to
-// Pause, and without it the group would stay paused until the lease ends.
+// pauseAll waits for all responses even if one group fails: Resume needs a group's response, and the group would otherwise stay
+// paused until the lease ends.
 func pauseAll(ctx context.Context, groups []Group) error {
 	var all errgroup.Group
 	for _, g := range groups {
@@ -105,7 +100,6 @@ func pauseAll(ctx context.Context, groups []Group) error {
 	return all.Wait()
 }
 
-// freezeAll freezes all groups concurrently, and stores their snapshots in the cut. The first error cancels the other groups' calls.
 func (c *Cut) freezeAll(ctx context.Context, groups []Group) error {
 	all, ctx := errgroup.WithContext(ctx)
 	for number, group := range groups {
@@ -117,7 +111,7 @@ func (c *Cut) freezeAll(ctx context.Context, groups []Group) error {
 	return all.Wait()
 }
 
-// resumeAll resumes all groups concurrently, so that no group waits for the leader of another.
+// resumeAll is concurrent, so that no group waits for the leader of another.
 func resumeAll(groups []Group) {
 	var all sync.WaitGroup
 	for _, g := range groups {
@@ -126,7 +120,6 @@ func resumeAll(groups []Group) {
 	all.Wait()
 }
 
-// checkOrder returns an error if a leader has delivered the state of another group than the one that it was asked for.
 func (c *Cut) checkOrder() error {
 	for number, manifest := range c.Groups {
 		if manifest.Group != number {
@@ -140,14 +133,14 @@ func (c *Cut) checkOrder() error {
 func (c *Cut) Write(w io.Writer, manifest Manifest) (err error) {
 	manifest.Groups = c.Groups
 
-	// Take the streams over from the cut, so that Close leaves them alone.
+	// Take the streams over, so that Close leaves them alone.
 	snapshots := make([]io.WriterTo, len(c.streams))
 	for number, stream := range c.streams {
 		snapshots[number] = streamWriter{stream}
 		c.streams[number] = nil
 	}
 
-	// Close all streams in the end, so that the states are freed even if w fails or panics.
+	// Free the states even if w fails or panics.
 	defer func() {
 		for _, snapshot := range snapshots {
 			err = errors.Join(err, snapshot.(streamWriter).in.Close())
@@ -168,7 +161,6 @@ func (c *Cut) Close() error {
 	return errors.Join(errs...)
 }
 
-// streamWriter is an io.WriterTo that copies a stream, and then closes it.
 type streamWriter struct{ in io.ReadCloser }
 
 func (s streamWriter) WriteTo(w io.Writer) (int64, error) {

@@ -1,10 +1,8 @@
-// Package backup writes the state of all Raft groups of a cluster at one moment to one file. Each group replicates the seats of some
-// events, except group 0, which holds the cluster's metadata. The package also creates data directories from such a file, or from the
-// data directory of one stopped node.
+// Package backup writes the state of all groups of a cluster at one moment, a cut, to one file. It also creates the data
+// directory of a one-node cluster from such a file, or from the data directory of one stopped node.
 //
-// Take pauses all groups together and freezes their states. Cut.Write writes these states while the groups continue.
-// Verify checks a whole backup. NewFolder.Restore and NewFolder.Recover create data directories for a cluster of one
-// node; NewFolder.Create does so for package continuous. RenameVoter changes the name of the only node in a directory.
+// The groups have independent logs, but some operations span groups. So Take briefly pauses all groups together and freezes their
+// states, and Cut.Write writes these states while the groups continue.
 //
-// Begin reading at Write in write.go, which describes the format, and then at Take in cut.go.
+// Begin reading at write.go, which describes the format, and then at Take.
 package backup

@@ -15,14 +15,13 @@ type Manifest struct {
 	Groups    []machine.GroupManifest `json:"groups"` // by group number; the first is the directory
 }
 
-// A backup holds group 0, the directory of the cluster, and at least one shard group, which holds events.
+// A backup holds the directory and at least one shard group.
 const (
 	maxShardGroups = 64
 	minGroups      = 2
 	maxGroups      = 1 + maxShardGroups
 )
 
-// check returns an error unless the number of groups is possible, the groups are in order, and each has applied a log entry.
 func (m *Manifest) check() error {
 	if len(m.Groups) < minGroups || len(m.Groups) > maxGroups {
 		return fmt.Errorf("%d groups: want 2 to %d, including the directory group", len(m.Groups), maxGroups)

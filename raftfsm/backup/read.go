@@ -15,33 +15,29 @@ import (
 	"strconv"
 )
 
-// This file decodes the framing of a backup file, and verifies its checksums. The file has a header with a manifest, then for each
-// Raft group a snapshot in chunks and a trailer, and finally a footer with a SHA-256. write.go specifies the layout.
-
-// reader decodes a backup. Call manifest; then, for each group, begin and Read until io.EOF; and finally end. After the first
-// error, which is in err, all methods do nothing or return that error.
+// reader decodes the layout in write.go. Call manifest; then, for each group, begin and Read until io.EOF; and finally end. After
+// the first error, all methods do nothing or return that error.
 type reader struct {
 	in     *bufio.Reader
-	offset int64 // how many bytes have been read, for error messages
+	offset int64
 	err    error
 
-	sha hash.Hash // covers every byte that was read
-	crc uint32    // covers every byte that was read, except for the checksums
+	sha hash.Hash // of every byte read
+	crc uint32    // of every byte read, except the checksums
 
-	group        int    // the group whose snapshot is being read, or noGroup
-	chunk        []byte // the bytes of the current chunk that Read has not returned yet
-	snapshotSize uint64 // how many bytes the group's chunks have had so far
-	ended        bool   // the group's trailer has been read
+	group        int // noGroup outside the snapshots
+	chunk        []byte
+	snapshotSize uint64
+	ended        bool
 
-	chunkBuffer []byte   // memory for chunks
-	small       [64]byte // memory for short fields
+	chunkBuffer []byte
+	small       [64]byte
 }
 
 const (
-	// noGroup is reader.group before the first snapshot and after the last.
 	noGroup = -1
 
-	// maxChunk and maxManifest limit the memory, in bytes, that a corrupt length can make the reader allocate.
+	// These limit what a corrupt length can make the reader allocate, in bytes.
 	maxChunk    = 1 << 20
 	maxManifest = 1 << 20
 )
@@ -53,9 +49,7 @@ func newReader(in io.Reader) *reader {
 	return &reader{in: bufio.NewReaderSize(in, bufferBytes), sha: sha256.New(), group: noGroup}
 }
 
-// manifest reads the header, and returns its manifest.
 func (r *reader) manifest() (manifest Manifest) {
-	// Make sure that this is a backup in a layout that this release knows.
 	if string(r.readSummed(len(magic))) != magic {
 		r.offset = 0
 		r.fail("this is not a backup")
@@ -66,7 +60,6 @@ func (r *reader) manifest() (manifest Manifest) {
 		}
 	}
 
-	// Read the manifest's text, and verify the checksum before parsing it.
 	length := r.length()
 	if length > maxManifest {
 		r.fail("the manifest has %d bytes, which is too long", length)
@@ -87,7 +80,6 @@ func (r *reader) manifest() (manifest Manifest) {
 	return manifest
 }
 
-// begin prepares the reader for the snapshot of a group.
 func (r *reader) begin(group int) {
 	r.group = group
 	r.snapshotSize = 0
@@ -95,7 +87,7 @@ func (r *reader) begin(group int) {
 	r.ended = false
 }
 
-// Read implements io.Reader for the current group's snapshot. It returns io.EOF after it has checked the group's trailer.
+// Read reads the current group's snapshot, and returns io.EOF once it has checked the trailer.
 func (r *reader) Read(into []byte) (int, error) {
 	for len(r.chunk) == 0 && !r.ended && r.err == nil {
 		r.next()
@@ -111,7 +103,6 @@ func (r *reader) Read(into []byte) (int, error) {
 	return n, nil
 }
 
-// next reads the group's next chunk, or its trailer.
 func (r *reader) next() {
 	length := r.length()
 	switch {
@@ -124,7 +115,6 @@ func (r *reader) next() {
 	}
 }
 
-// readChunk reads the data and the checksum of a chunk.
 func (r *reader) readChunk(length int) {
 	r.chunkBuffer = slices.Grow(r.chunkBuffer[:0], length)[:length]
 	if !r.readFull(r.chunkBuffer) {
@@ -136,7 +126,6 @@ func (r *reader) readChunk(length int) {
 	r.snapshotSize += uint64(length)
 }
 
-// readTrailer reads the rest of a group's trailer, and compares it with what was read of the group.
 func (r *reader) readTrailer() {
 	const groupBytes, sizeBytes = 2, 8
 	data := r.readSummed(groupBytes + sizeBytes)
@@ -152,7 +141,6 @@ func (r *reader) readTrailer() {
 	r.ended = true
 }
 
-// end reads the footer, and checks that the file ends there.
 func (r *reader) end() {
 	r.group = noGroup
 	if string(r.readSummed(len(endMagic))) != endMagic {
@@ -169,7 +157,7 @@ func (r *reader) end() {
 	}
 
 	switch _, err := r.in.ReadByte(); err {
-	case io.EOF: // as it should be
+	case io.EOF:
 	case nil:
 		r.fail("unexpected data after the end of the backup")
 	default:
@@ -177,7 +165,6 @@ func (r *reader) end() {
 	}
 }
 
-// length reads a length of four bytes. It returns 0 after an error.
 func (r *reader) length() int {
 	data := r.readSummed(4)
 	if data == nil {
@@ -186,7 +173,6 @@ func (r *reader) length() int {
 	return int(binary.LittleEndian.Uint32(data))
 }
 
-// checkSum reads a checksum, and compares it with the CRC so far. section names what ends here, for the error message.
 func (r *reader) checkSum(section string) {
 	start := r.offset
 	stored := r.small[:crc32.Size]
@@ -196,7 +182,7 @@ func (r *reader) checkSum(section string) {
 	}
 }
 
-// readSummed reads n bytes, and adds them to the CRC. The result is valid until the next read. It is nil after an error.
+// readSummed returns bytes that are valid until the next read, or nil after an error.
 func (r *reader) readSummed(n int) []byte {
 	if r.err != nil {
 		return nil // n may be a corrupt length
@@ -214,7 +200,6 @@ func (r *reader) readSummed(n int) []byte {
 	return data
 }
 
-// readFull fills into from the file, and adds the bytes to the SHA-256. It returns false after an error.
 func (r *reader) readFull(into []byte) bool {
 	if r.err != nil {
 		return false
@@ -233,7 +218,7 @@ func (r *reader) readFull(into []byte) bool {
 	return false
 }
 
-// fail records that the backup is corrupt at the current offset, unless there was an earlier error. It returns the first error.
+// fail records corruption at the current offset, and returns the reader's first error.
 func (r *reader) fail(format string, args ...any) error {
 	if r.err != nil {
 		return r.err
@@ -246,12 +231,11 @@ func (r *reader) fail(format string, args ...any) error {
 	return r.err
 }
 
-// failReading records an error of the input stream. It does not wrap ErrBadBackup, because the backup may be intact.
+// failReading does not wrap ErrBadBackup, because the backup may be intact.
 func (r *reader) failReading(err error) {
 	r.err = fmt.Errorf("usher: reading the backup at byte %s: %w", withThousandsCommas(r.offset), err)
 }
 
-// withThousandsCommas formats a number that is not negative, such as 1234567, as "1,234,567".
 func withThousandsCommas(n int64) string {
 	s := strconv.FormatInt(n, 10)
 	for at := len(s) - 3; at > 0; at -= 3 {

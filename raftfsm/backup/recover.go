@@ -12,17 +12,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file is the last resort for a cluster that has permanently lost its quorum. It builds the data directory of a new cluster of
-// one node from the files of one surviving node.
+// Recover creates a data directory from the directory of one stopped node, which it does not modify. It is the last resort after
+// a permanent loss of quorum.
 //
-// The node has a replica of every Raft group. Group 0, the directory group, lists the events, and the other groups hold their
-// seats.
-
-// Recover creates a data directory from the directory of one stopped node, which it does not modify.
-//
-// It replays the node's snapshots and its whole logs. Entries that other nodes acknowledged but this node never received are lost.
-// So the new directory begins a new era: its epochs, ids and fencing tokens differ from the old cluster's. If the old directory is
-// corrupt, Recover fails; use another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
+// It replays the node's snapshots and its whole logs. Entries that other nodes acknowledged but this node never received are
+// lost. So the new directory begins a new era: its epochs, ids and fencing tokens differ from the old cluster's. If the old
+// directory is corrupt, Recover fails; use another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged,
+// ErrFolderInUse.
 func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, error) {
 	keepLogStore := f.LogStore == "" // noted first, because Check fills in a default
 	if err := f.Check(); err != nil {
@@ -32,7 +28,6 @@ func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, er
 		return nil, fmt.Errorf("usher: %s and %s must not be inside each other", from, f.Dir)
 	}
 
-	// Rebuild the state of every Raft group in memory.
 	old, err := inspect.Replay(ctx, from)
 	if err != nil {
 		return nil, err
@@ -45,7 +40,7 @@ func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, er
 		f.LogStore = old.Groups[0].LogStore
 	}
 
-	// The groups' logs may end at different moments, so make their states agree. Then the caller may amend them.
+	// The groups' logs may end at different moments, so make their states agree.
 	report := describeRecovery(old)
 	report.Warnings = append(report.Warnings, reconcile(old)...)
 	if f.Amend != nil {
@@ -54,7 +49,6 @@ func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, er
 		}
 	}
 
-	// Write the states to the new directory.
 	lastEntries := make([]uint64, len(old.Groups))
 	for number, group := range old.Groups {
 		lastEntries[number] = group.Applied
@@ -81,7 +75,6 @@ type RecoverGroup struct {
 	Time  int64 // the group's time at its last entry, unix ms
 }
 
-// describeRecovery returns the report on a replayed data directory, with warnings about entries that may be lost or uncommitted.
 func describeRecovery(old *inspect.Folder) *RecoverReport {
 	report := &RecoverReport{From: old.Dir, LogStore: old.Groups[0].LogStore, Voters: old.Groups[0].Voters, Warnings: []string{}}
 	warn := func(format string, args ...any) {
@@ -101,8 +94,6 @@ func describeRecovery(old *inspect.Folder) *RecoverReport {
 	return report
 }
 
-// reconcile finishes interrupted deletions, and deactivates in the directory group the events that were lost. It returns warnings
-// about these changes, and about the reservations over several events on which the groups disagree.
 func reconcile(old *inspect.Folder) (warnings []string) {
 	warnings = append(warnings, old.FinishDeletions()...)
 	warnings = append(warnings, old.DropMissingEvents()...)
@@ -112,7 +103,7 @@ func reconcile(old *inspect.Folder) (warnings []string) {
 	return warnings
 }
 
-// isInside reports whether path is the directory dir, or lies below it. It returns false if the paths cannot be compared.
+// isInside reports whether path is dir or lies below it. It returns false if the paths cannot be compared.
 func isInside(path, dir string) bool {
 	absPath, pathErr := filepath.Abs(path)
 	absDir, dirErr := filepath.Abs(dir)

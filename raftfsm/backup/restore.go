@@ -12,13 +12,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file turns a backup into the data directory of a new cluster of one node. The old cluster may have gone on selling after the
-// backup was made. So every restored state begins a new era, with new epochs, ids and fencing tokens, which cannot be mistaken for
-// those that the old cluster gave out (see shard.State.BeginEra). folder.go writes the files.
-
-// NewFolder describes a data directory that Restore or Recover will create.
+// NewFolder describes a data directory that Restore or Recover will create. The old cluster may have gone on selling, so every
+// state begins a new era, whose epochs, ids and fencing tokens cannot be mistaken for the old cluster's (see
+// shard.State.BeginEra).
 type NewFolder struct {
-	// Dir is the path of the directory. It must not exist, or be empty.
+	// Dir must be absent or empty.
 	Dir string
 	// NodeID is the only voter of all groups.
 	NodeID string
@@ -54,8 +52,7 @@ func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, er
 	}
 	in := &ctxReader{ctx, file}
 
-	// Read the backup once without writing anything. This verifies every checksum and the invariants (except for packed past events), and
-	// shows that each state can begin its new era.
+	// Verify the whole backup (except for evicted events), and that each state can begin its new era, before anything is written.
 	if err := rewind(file); err != nil {
 		return nil, err
 	}
@@ -64,7 +61,7 @@ func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, er
 		return nil, err
 	}
 
-	// Read it again, and write each Raft group as it comes, so that only one state is in memory at a time.
+	// Read it again, writing each group as it comes, so that only one state is in memory at a time.
 	if err := rewind(file); err != nil {
 		return nil, err
 	}
@@ -74,14 +71,13 @@ func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, er
 		}
 		return f.writeGroup(group.Group, group.Index, state)
 	}
-	shardGroups := len(report.Groups) - 1 // all but group 0, the cluster's directory
+	shardGroups := len(report.Groups) - 1
 	return report, f.write(shardGroups, func() error {
 		_, err := readStates(in, restoreGroup)
 		return err
 	})
 }
 
-// rewind moves to the beginning of a backup file.
 func rewind(file io.Seeker) error {
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return fmt.Errorf("usher: backup: %w", err)
@@ -124,7 +120,6 @@ func (f NewFolder) BeginEras(states []machine.Machine) error {
 	return nil
 }
 
-// beginEra begins a new era of one group's state, and checks that its invariants still hold.
 func (f *NewFolder) beginEra(state machine.Machine) error {
 	if group0, ok := state.(*machine.Directory); ok {
 		if err := f.setIsolation(group0.Dir); err != nil {
@@ -144,7 +139,6 @@ func (f *NewFolder) beginEra(state machine.Machine) error {
 // ErrIsolatedData is returned for NewFolder.Replace and NewFolder.Live if the data is permanently isolated.
 var ErrIsolatedData = errors.New("the data is that of an isolated copy that was made for rehearsals, and can never go live")
 
-// setIsolation records whether the new cluster may contact others.
 func (f *NewFolder) setIsolation(d *directory.Directory) error {
 	permanent := f.Isolated || d.IsIsolated() && !d.IsProvisional()
 	goesLive := f.Replace || f.Live
@@ -159,9 +153,8 @@ func (f *NewFolder) setIsolation(d *directory.Directory) error {
 	return nil
 }
 
-// setOrigin records whether the new cluster replaces the cluster whose data it gets, or is a copy of it. d is the state of group 0,
-// the cluster's metadata. Its ancestry lists the clusters that the data came from, and its names identify the old cluster. A copy does
-// not keep the secrets among these names, so it can never prove that it replaces the original.
+// setOrigin records whether the new cluster replaces the old one or is a copy. A copy does not keep the secrets among the old
+// cluster's names, so it can never prove that it replaces the original.
 func (f *NewFolder) setOrigin(d *directory.Directory) {
 	if f.Replace {
 		d.RestoreAncestry(d.Ancestry().Replacement(d.Names(), f.At.UnixMilli()))

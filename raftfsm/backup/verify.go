@@ -11,12 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file reads a whole backup, and proves that it is usable. Checksums alone would not do, so the state of each Raft group is
-// actually restored in memory, compared with the digest in the manifest, and checked for its invariants. A state may have evicted
-// events: past events that are kept as packed blocks. Only Verify checks those too.
-
-// Verify reads a whole backup. It restores the state of every group, one at a time, and checks its digest and all invariants,
-// including those of evicted events. Errors in the backup wrap ErrBadBackup, and say where they are. Errors of r are wrapped.
+// Verify reads a whole backup. Checksums alone do not prove that it is usable, so Verify restores each group's state in turn, and
+// checks its digest and all invariants, including those of evicted events. Errors in the backup wrap ErrBadBackup, and say where
+// they are. Errors of r are wrapped.
 func Verify(r io.Reader) (*Report, error) {
 	return verify(r, func(m machine.Machine) error {
 		if err := machine.CatchPanic(m.Check); err != nil {
@@ -49,8 +46,6 @@ func Load(ctx context.Context, r io.Reader) (m Manifest, states []machine.Machin
 	return m, states, err
 }
 
-// verify reads a whole backup, without checking evicted events, and reports on it. It calls visit with each state, and stops at
-// visit's first error.
 func verify(r io.Reader, visit func(machine.Machine) error) (*Report, error) {
 	var totals []GroupTotals
 	manifest, err := readStates(r, func(group machine.GroupManifest, state machine.Machine) error {
@@ -63,12 +58,11 @@ func verify(r io.Reader, visit func(machine.Machine) error) (*Report, error) {
 	return &Report{Manifest: manifest, Groups: totals}, nil
 }
 
-// readStates reads a whole backup. It verifies every checksum, the digest of every group's state, and the invariants of what is not
-// evicted. It calls visit with each state in turn, and stops at visit's first error.
+// readStates verifies every checksum and digest, and the invariants of what is not evicted, and calls visit with each state.
 func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) error) (Manifest, error) {
 	file := newReader(r)
 	manifest := file.manifest()
-	shardGroups := len(manifest.Groups) - 1 // all but the directory
+	shardGroups := len(manifest.Groups) - 1
 	for _, group := range manifest.Groups {
 		if file.err != nil {
 			break
@@ -76,7 +70,7 @@ func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) 
 		file.begin(group.Group)
 		state := machine.NewOffline(group.Group, shardGroups)
 		if err := machine.CatchPanic(func() error { return restoreState(file, &group, state) }); err != nil {
-			return manifest, file.fail("%w", err) // if reading the file has failed, fail returns that earlier error
+			return manifest, file.fail("%w", err) // an earlier error of the file takes precedence
 		}
 		if err := visit(group, state); err != nil {
 			return manifest, fmt.Errorf("group %d: %w", group.Group, err)
@@ -86,11 +80,10 @@ func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) 
 	return manifest, file.err
 }
 
-// maxWindow limits the window, in bytes, that a compressed stream can make the decoder allocate.
+// maxWindow limits what a compressed stream can make the decoder allocate, in bytes.
 const maxWindow = 32 << 20
 
-// restoreState restores the current group's snapshot into state, and checks it. If the file itself cannot be read, the caller must
-// report file.err and not the returned error.
+// restoreState restores and checks the current group's snapshot. The caller must prefer file.err to the returned error.
 func restoreState(file *reader, group *machine.GroupManifest, state machine.Machine) error {
 	snapshot, err := zstd.NewReader(file, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
 	if err != nil {
@@ -101,8 +94,8 @@ func restoreState(file *reader, group *machine.GroupManifest, state machine.Mach
 		return err
 	}
 
-	// Nothing may follow the state, neither inside the compressed stream nor after it. The decoder may have stopped before the
-	// group's trailer, in which case one more read checks the trailer.
+	// Nothing may follow the state, inside the compressed stream or after it. If the decoder has stopped before the group's
+	// trailer, one more read checks the trailer.
 	if extra, err := io.Copy(io.Discard, snapshot); extra > 0 || err != nil {
 		return errors.Join(fmt.Errorf("%d bytes follow the state", extra), err)
 	}
@@ -112,7 +105,6 @@ func restoreState(file *reader, group *machine.GroupManifest, state machine.Mach
 		}
 	}
 
-	// The state must be the one that the manifest describes.
 	digest := machine.HexDigest(state.Digest())
 	if digest != group.Digest || state.Now() != group.Time {
 		return fmt.Errorf("the state has digest %s at %d, but the manifest says %s at %d", digest, state.Now(), group.Digest, group.Time)
@@ -120,7 +112,6 @@ func restoreState(file *reader, group *machine.GroupManifest, state machine.Mach
 	return state.CheckLive()
 }
 
-// ctxReader is a reader that fails once its context has ended, so that reading a large backup can be cancelled.
 type ctxReader struct {
 	ctx context.Context
 	r   io.Reader

@@ -11,19 +11,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// This file reads the backup back in rounds, to find corrupt or missing objects before a restore needs them. A checkpoint is a
-// snapshot of every group, a segment is an uploaded piece of the log, and a run is a sequence of segments without a gap. A restore
-// needs a checkpoint and the segments after it. If the newest of these are bad, the audit asks for a new checkpoint. If older ones
-// are bad, it records a gap.
-//
-// The location is the object store that holds the backup. A session is one period in which this node uploads.
-
-// keepAudited audits the store at once, and then in rounds.
+// keepAudited reads the backup back in rounds, to find bad objects before a restore needs them. It asks for a new checkpoint if
+// the newest are bad, and records a gap if older ones are.
 func (s *session) keepAudited(ctx context.Context) error {
 	a := &auditor{session: s, store: s.quietLocation(auditAttempts), spans: make(map[checkpointID]*span)}
 
-	// Earlier sessions have verified the existing checkpoints, and the segments between them. Setting readUpTo marks the objects up to
-	// that time as read.
+	// Earlier sessions have verified the existing checkpoints, and the segments between them.
 	s.state.Lock()
 	for i, c := range s.checkpoints {
 		a.span(c).base.readUpTo = c.at
@@ -35,7 +28,6 @@ func (s *session) keepAudited(ctx context.Context) error {
 
 	var audited uint64 // the newest segment that a successful round has covered
 	for {
-		// Wait until something new has been uploaded.
 		var checkpoints []checkpointName
 		var uploadedSeq uint64
 		if err := s.await(ctx, s.cfg.Interval, func() bool {
@@ -46,7 +38,6 @@ func (s *session) keepAudited(ctx context.Context) error {
 			return err
 		}
 
-		// Run a round, and pause. The next round comes sooner after a failure, and later after a long listing.
 		err := a.audit(ctx, checkpoints, uploadedSeq)
 		if ctx.Err() != nil || err == errSuperseded {
 			return cmp.Or(ctx.Err(), err)
@@ -63,13 +54,11 @@ func (s *session) keepAudited(ctx context.Context) error {
 
 // Object stores charge for each call, so the work of a round is limited.
 const (
-	// olderPerRound is how many checkpoints a round examines besides the latest; the round stops sooner once it has
-	// listed more than manyNames objects.
+	// A round examines olderPerRound checkpoints besides the latest, or fewer once it has listed manyNames objects.
 	olderPerRound = 3
 	manyNames     = 10_000
-	// delayPerName is added to the interval between rounds for each listed object: a second for each S3 page of 1,000.
-	delayPerName = time.Millisecond
-	// auditAttempts is how many times a round tries a call.
+	// delayPerName lengthens the interval between rounds by a second for each S3 page of 1,000 objects.
+	delayPerName  = time.Millisecond
 	auditAttempts = 4
 	// forkSegments is how many segments are listed beyond a checkpoint. If two nodes wrote at once, these segments show which
 	// node's stream was continued.
@@ -78,25 +67,23 @@ const (
 
 var errLogEnds = errors.New("the log ends early")
 
-// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums. The embedded
-// session supplies the state of the upload, such as checkpoints, run and needsRepair, and the mutex state that guards these fields.
+// auditor cannot decrypt, so it checks names and checksums.
 type auditor struct {
 	*session
-	store    location               // has limited retries, and its errors do not count as failures of shipping
-	spans    map[checkpointID]*span // what earlier rounds have found, by checkpoint
-	recorded scrubber               // verifies the checksums of the erasures and key revocations
-	round    int                    // the number of the current round
-	listed   int                    // how many object names this round has listed
+	store    location // has limited retries, and its errors do not count as failures of shipping
+	spans    map[checkpointID]*span
+	recorded scrubber
+	round    int
+	listed   int
 }
 
 // span is what an auditor remembers of a checkpoint and the segments up to the next.
 type span struct {
-	base, log scrubber // base verifies the checksums of the checkpoint's snapshots, and log those of the segments
-	round     int      // the round in which the checkpoint was last examined
-	warned    bool     // a fault in the checkpoint has been logged
+	base, log scrubber
+	round     int
+	warned    bool // a fault in the checkpoint has been logged
 }
 
-// span returns what the auditor remembers of a checkpoint, and creates that record if there is none.
 func (a *auditor) span(c checkpointName) *span {
 	if a.spans[c.id] == nil {
 		a.spans[c.id] = new(span)
@@ -104,22 +91,19 @@ func (a *auditor) span(c checkpointName) *span {
 	return a.spans[c.id]
 }
 
-// audit runs one round. checkpoints lists the checkpoints, the oldest first, and uploadedSeq is the number of the last segment
-// that the session has uploaded.
+// audit runs one round over checkpoints, the oldest first.
 func (a *auditor) audit(ctx context.Context, checkpoints []checkpointName, uploadedSeq uint64) error {
 	a.round++
 	a.listed = 0
 
-	// Forget the checkpoints that have been pruned.
 	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < checkpoints[0].id.number() })
 
-	// The owner object says which cluster writes to the location. A location without one may be an unmounted network share. A
-	// repair would hide that, so end the session. The next session decides whether to claim the location.
+	// A location without an owner object may be an unmounted network share, which a repair would hide. End the session, and let
+	// the next one decide whether to claim the location.
 	if owners, err := a.store.names(ctx, ownerDir); len(owners) == 0 {
 		return cmp.Or(err, errSuperseded)
 	}
 
-	// Every round checks the latest checkpoint and the records.
 	if err := a.auditLatest(ctx, checkpoints, uploadedSeq); err != nil {
 		return err
 	}
@@ -127,7 +111,7 @@ func (a *auditor) audit(ctx context.Context, checkpoints []checkpointName, uploa
 		return err
 	}
 
-	// The older checkpoints take turns, beginning with the one that has waited longest.
+	// The older checkpoints take turns.
 	older := slices.Clone(checkpoints[:len(checkpoints)-1])
 	slices.Reverse(older)
 	slices.SortStableFunc(older, func(x, y checkpointName) int { return a.span(x).round - a.span(y).round })
@@ -138,7 +122,7 @@ func (a *auditor) audit(ctx context.Context, checkpoints []checkpointName, uploa
 			return err
 		}
 		if a.listed > manyNames {
-			break // the round has done enough
+			break
 		}
 	}
 	return nil
@@ -155,16 +139,15 @@ func (a *auditor) auditLatest(ctx context.Context, checkpoints []checkpointName,
 	}
 
 	if hasNewerCheckpoint := a.checkpoints[len(a.checkpoints)-1] != checkpoints[len(checkpoints)-1]; hasNewerCheckpoint {
-		return nil // a newer checkpoint was completed meanwhile, so the result is out of date
+		return nil // the result is out of date
 	}
 
-	// A restore that ends in an earlier run, or before the last uploaded segment, would lose data: that opens a gap.
 	endsEarly := reach.end.run != a.run || reach.end.seq < uploadedSeq
 	if endsEarly {
 		a.openGap(reach.until, cmp.Or(reach.fault, errLogEnds))
 	}
 
-	// Ask for a repair, which is a new checkpoint. It is also needed if the restore gets to the end only from an earlier checkpoint.
+	// A repair is also needed if the restore gets to the end only from an earlier checkpoint.
 	if endsEarly || reach.bypassed {
 		a.needsRepair = true
 		a.metrics.repairs.Inc()
@@ -196,8 +179,8 @@ type coverage struct {
 	fault    error       // the last corrupt or missing object in its way, or nil
 }
 
-// examine returns how far a restore would get beyond the last of the checkpoints. Like a real restore, it falls back to an earlier
-// checkpoint if that checkpoint is corrupt. next is the manifest of the checkpoint after them, or nil.
+// examine returns how far a restore would get beyond the last of the checkpoints, falling back to earlier ones as a real restore
+// does. next is the following checkpoint's manifest, or nil.
 func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, next *manifest) (coverage, error) {
 	reach := coverage{until: checkpoints[len(checkpoints)-1].at}
 	for _, checkpoint := range slices.Backward(checkpoints) {
@@ -208,7 +191,7 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 			reach.fault = err
 			if !a.span(checkpoint).warned {
 				a.span(checkpoint).warned = true
-				_ = a.ignoreBadObject(err) // logs the fault
+				_ = a.ignoreBadObject(err)
 			}
 		case err != nil:
 			return reach, err
@@ -226,13 +209,9 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 	return reach, nil
 }
 
-// verifiedPlan returns the plan of a restore from a checkpoint: the objects that the restore would read, cut off before the first
-// corrupt segment. next is the manifest of the following checkpoint, or nil. If the checkpoint itself cannot be restored, the error is
-// a *badObject or errAbandoned.
-//
-// A manifest's Through is the number of the last segment that the checkpoint needs in order to be consistent.
+// verifiedPlan returns the plan of a restore from a checkpoint, cut off before the first corrupt segment. next may be nil. If the
+// checkpoint itself cannot be restored, the error is a *badObject or errAbandoned.
 func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, next *manifest) (*plan, error) {
-	// List the segments, and verify the checkpoint's own objects.
 	upTo := uint64(maxSeq)
 	nextIsInSameRun := next != nil && next.Run.number() <= checkpoint.id.number() // a run is named after its first checkpoint
 	if nextIsInSameRun {
@@ -247,7 +226,6 @@ func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, n
 	}
 	a.listed += len(p.segments)
 
-	// Verify the segments up to the next checkpoint.
 	var toVerify []listed
 	for _, segment := range p.segments {
 		isBeyondNext := next != nil && next.Run == p.Run && segment.seq > next.Through
@@ -257,8 +235,7 @@ func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, n
 	}
 	intact, err := a.span(checkpoint).log.verify(ctx, &a.store, toVerify)
 
-	// After a fault, intact counts the good segments before it. A fault beyond segment Through leaves the checkpoint usable, and
-	// only shortens the plan.
+	// A fault beyond segment Through leaves the checkpoint usable, and only shortens the plan.
 	if fault, ok := errors.AsType[*badObject](err); ok && p.segments[intact].seq > p.Through {
 		p.segments = p.segments[:intact]
 		p.broken = fault
@@ -267,7 +244,6 @@ func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, n
 	return p, err
 }
 
-// verifyChunks checks that the objects with a checkpoint's states exist, and has their checksums verified.
 func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
 	var chunks []listed
 	modifiedAt := make(map[string]time.Time)
@@ -278,7 +254,6 @@ func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
 		return err
 	}
 
-	// Entries and Snapshot count the chunks of log entries and of snapshot data that a group must have.
 	for group, state := range p.Groups {
 		for chunk := range state.Entries + state.Snapshot {
 			name := chunkName(p.name.id, group, chunk)
@@ -292,10 +267,9 @@ func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
 	return err
 }
 
-// auditRecords makes the session upload again the records that are missing or corrupt. Records are the erasures of personal data and
-// the revocations of API keys, which are stored apart from the log.
+// auditRecords makes the session upload missing or corrupt records again.
 func (a *auditor) auditRecords(ctx context.Context) error {
-	// lost begins as the set of records that the session believes to be stored. Each counts as lost until it is found intact.
+	// Each record that should be stored counts as lost until it is found intact.
 	lost := a.records.all()
 	found, err := a.store.records(ctx)
 	if err != nil {
@@ -312,7 +286,6 @@ func (a *auditor) auditRecords(ctx context.Context) error {
 	clear(a.recorded.bad)
 	maps.DeleteFunc(lost, func(_ string, isLost bool) bool { return !isLost })
 
-	// Have the lost records uploaded with the next segment.
 	if len(lost) == 0 {
 		return nil
 	}

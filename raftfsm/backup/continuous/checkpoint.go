@@ -13,15 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file writes checkpoints. The continuous backup uploads a stream, the merged logs of all Raft groups, in numbered pieces
-// called segments. A checkpoint adds a snapshot of each group, so that a restore can load it and replay only the segments after
-// it.
-//
-// A run is a sequence of segments without a gap, and is named after its first checkpoint. A repair is a checkpoint that is made
-// because corrupt or missing objects have opened a gap: a period that cannot be restored.
-
-// keepCheckpoints makes a checkpoint whenever one is due, for as long as the session, one period in which this node uploads, lasts.
-// Quiet groups get a new checkpoint too, so that erased data leaves the store.
+// keepCheckpoints makes checkpoints even when the groups are quiet, so that erased data leaves the store.
 func (s *session) keepCheckpoints(ctx context.Context) error {
 	backoff := retryAfter
 	for {
@@ -44,17 +36,15 @@ func (s *session) keepCheckpoints(ctx context.Context) error {
 const (
 	// A checkpoint is due early when the log since the last one has more than replayBytes, and more than replayFactor times that
 	// checkpoint's size. This bounds the time of a restore, and the share of snapshots in the uploads.
-	replayBytes  = 1 << 30
-	replayFactor = 4
-	// leaderTimeout limits one question to a group's leader.
+	replayBytes   = 1 << 30
+	replayFactor  = 4
 	leaderTimeout = 2 * time.Second
 )
 
 // manifest describes a checkpoint. It is written last, so a checkpoint that has one is complete.
 //
-// The groups' snapshots are taken at different moments, so they are not consistent with each other. None is older than the start of
-// segment From, and none is newer than the end of segment Through. A restore therefore replays the segments From to Through, which
-// brings all groups to the same point of the stream. After that it can stop anywhere, and the groups are consistent.
+// The groups' snapshots are taken at different moments, between the start of segment From and the end of segment Through. A
+// restore must replay those segments to make the groups consistent, and can stop anywhere afterwards.
 type manifest struct {
 	Cluster string       `json:"cluster"` // the backup ID of the cluster
 	Run     checkpointID `json:"run"`
@@ -78,8 +68,7 @@ type base struct {
 	Entries  int    `json:"entry_parts"`
 }
 
-// isCheckpointDue reports whether the run needs a first checkpoint or a repair, or the last checkpoint is too far back. The caller
-// holds s.state.
+// isCheckpointDue requires s.state to be held.
 func (s *session) isCheckpointDue() bool {
 	if s.latest == nil || s.needsRepair {
 		return true
@@ -89,10 +78,8 @@ func (s *session) isCheckpointDue() bool {
 	return age >= s.cfg.SnapshotEvery || logSinceCheckpoint > max(replayBytes, replayFactor*s.latest.Bytes)
 }
 
-// checkpoint uploads the states of all groups, while the stream goes on.
 func (s *session) checkpoint(ctx context.Context) (err error) {
-	// The checkpoint begins with the segment that is being filled now. s.open describes the stream just before that segment: its name
-	// is that of the previous segment, To holds the last entry of each group, and Bytes is the size of the run's log.
+	// The checkpoint begins with the segment that is being filled. s.open describes the stream just before that segment.
 	s.state.Lock()
 	id := s.nextCheckpointID()
 	from := s.open
@@ -108,7 +95,6 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		}
 	}
 
-	// Upload the state of each group.
 	u := &uploader{Shipper: s.Shipper}
 	for group, start := range from.To {
 		writer := &baseWriter{uploader: u, id: id, group: group}
@@ -120,7 +106,7 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		mustReach[group].Index = max(mustReach[group].Index, writer.Index)
 	}
 
-	// Wait until the uploaded stream has caught up with all these states.
+	// Wait until the uploaded stream has caught up with these states.
 	var through segmentName
 	if err := s.await(ctx, s.tick/2, func() bool {
 		if s.open.name.seq < result.From {
@@ -132,8 +118,7 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		return err
 	}
 
-	// Complete the checkpoint with its manifest. A repair also closes the open gap, which began at the time Broken in the session's
-	// progress, and records that gap in the store.
+	// The manifest completes the checkpoint. A repair also closes the open gap.
 	result.Through = through.seq
 	result.Writer = through.writer
 	name := checkpointName{id, through.at}
@@ -146,7 +131,6 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		}
 	}
 
-	// Publish the checkpoint.
 	s.state.Lock()
 	defer s.state.Unlock()
 	s.latest = result
@@ -160,11 +144,9 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	return nil
 }
 
-// committed returns, for each group, an index that is at least what any node has applied.
-//
-// The first checkpoint of a run waits until the stream has reached these indexes. The stream orders each entry after the entries
-// of other groups that it depends on, but the checkpoint's snapshots contain entries from before the run, which were never ordered
-// in that way. Whatever these old entries depend on was committed earlier, and so lies below the returned indexes.
+// committed returns, for each group, an index that is at least what any node has applied. A run's first checkpoint waits until
+// the stream has reached these indexes: its snapshots contain entries from before the run, which the stream never ordered, and
+// whatever those depend on lies below the indexes.
 func (s *session) committed(ctx context.Context) (command.Vector, error) {
 	const linearizable = true
 	indexes := s.cfg.Node.Causes().Now()
@@ -180,14 +162,13 @@ func (s *session) committed(ctx context.Context) (command.Vector, error) {
 	return indexes, nil
 }
 
-// baseWriter uploads one group's state.
 type baseWriter struct {
 	*uploader
 	id    checkpointID
 	group int
 
-	base        // describes what has been uploaded so far
-	bytes int64 // the total size of the chunks
+	base
+	bytes int64
 }
 
 // write uploads a state that has at least the entry upTo. It streams raft's own snapshot file, so a slow store keeps nothing in
@@ -200,7 +181,7 @@ func (w *baseWriter) write(ctx context.Context, upTo uint64) error {
 	w.Index = index
 	// The entries come first, before the log can be compacted during a long upload.
 	err = w.writeEntries(ctx, upTo)
-	if snapshot == nil { // the group has no snapshot
+	if snapshot == nil {
 		return err
 	}
 	if err == nil {
@@ -209,7 +190,6 @@ func (w *baseWriter) write(ctx context.Context, upTo uint64) error {
 	return errors.Join(err, snapshot.Close())
 }
 
-// writeEntries uploads the log entries after the snapshot, up to the index upTo.
 func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 	var chunk []byte
 	for index := w.Index + 1; index <= upTo; index++ {
@@ -229,7 +209,6 @@ func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 	return nil
 }
 
-// writeSnapshot uploads a snapshot file in chunks of payloadBytes.
 func (w *baseWriter) writeSnapshot(ctx context.Context, in io.Reader) error {
 	for {
 		chunk, err := io.ReadAll(io.LimitReader(in, payloadBytes))
@@ -243,7 +222,7 @@ func (w *baseWriter) writeSnapshot(ctx context.Context, in io.Reader) error {
 	}
 }
 
-// putChunk uploads the next chunk of the group's state. The caller then counts the chunk in w.Entries or w.Snapshot.
+// putChunk leaves it to the caller to count the chunk in w.Entries or w.Snapshot.
 func (w *baseWriter) putChunk(ctx context.Context, chunk []byte, compress bool) error {
 	w.bytes += int64(len(chunk))
 	return w.put(ctx, chunkName(w.id, w.group, w.Entries+w.Snapshot), nil, chunk, compress)

@@ -8,25 +8,17 @@ import (
 	"time"
 )
 
-// This file tracks gaps: periods to which the backup cannot be restored, because log segments are missing or corrupt. A gap stays
-// open until the next checkpoint, a new snapshot of every group, has been uploaded. A closed gap is stored as an empty object
-// whose name gives its two ends.
-//
-// A Shipper runs the backup on one node, and a session is one period in which that node uploads. The progress is what the node
-// knows of the backup. Its field Broken is the beginning of the open gap, or zero if no gap is open.
-
 // Gap is a period to which the backup cannot be restored. While it is open, To is zero; the next checkpoint closes it.
 type Gap struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"`
 }
 
-// name returns the name of the object that records a closed gap.
+// name returns the name of the empty object that records a closed gap.
 func (g Gap) name() string {
 	return gapDir + g.From.UTC().Format(timeLayout) + "-" + g.To.UTC().Format(timeLayout)
 }
 
-// parseGapName returns the gap that an object's name describes. It returns false if the name is not that of a gap.
 func parseGapName(name string) (g Gap, ok bool) {
 	from, to, _ := strings.Cut(strings.TrimPrefix(name, gapDir), "-")
 	g.From, _ = time.Parse(timeLayout, from)
@@ -37,12 +29,11 @@ func parseGapName(name string) (g Gap, ok bool) {
 // gaps are closed gaps in order, none of which touches another. The slice is replaced, never changed.
 type gaps []Gap
 
-// covers reports whether one of the gaps contains all of g.
 func (all gaps) covers(g Gap) bool {
 	return slices.ContainsFunc(all, func(k Gap) bool { return !k.From.After(g.From) && !k.To.Before(g.To) })
 }
 
-// with returns the union of the gaps and more, sorted, with overlapping gaps merged.
+// with returns the union of the gaps and more, sorted and merged.
 func (all gaps) with(more ...Gap) (merged gaps) {
 	all = slices.Concat(all, more)
 	slices.SortFunc(all, func(a, b Gap) int { return a.From.Compare(b.From) })
@@ -56,7 +47,6 @@ func (all gaps) with(more ...Gap) (merged gaps) {
 	return merged
 }
 
-// after returns the gaps that end after t.
 func (all gaps) after(t time.Time) gaps {
 	for len(all) > 0 && !all[0].To.After(t) {
 		all = all[1:]
@@ -71,17 +61,16 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// gaps returns the gaps that are recorded in the store.
 func (loc *location) gaps(ctx context.Context) (gaps, error) {
 	all, err := listParsed(ctx, loc, gapDir, parseGapName)
-	return gaps(all).with(), err // with sorts and merges them
+	return gaps(all).with(), err
 }
 
 // retainedFrom returns the oldest moment that the backup should have.
 func (s *Shipper) retainedFrom() time.Time { return s.cfg.Wall().Add(-s.cfg.Retention) }
 
-// openGap records that nothing after the moment from can be restored, and asks for a new checkpoint, which will close the gap. If
-// a gap is open already, the earlier beginning counts. Once the session runs, the caller must hold s.state.
+// openGap records that nothing after from can be restored, and asks for a repair: a new checkpoint that closes the gap. Once the
+// session runs, the caller must hold s.state.
 func (s *session) openGap(from time.Time, why error) {
 	s.needsRepair = true
 	openSince := s.ownProgress().Broken
@@ -90,12 +79,11 @@ func (s *session) openGap(from time.Time, why error) {
 		s.cfg.Logger.Warn("usher: the continuous backup has a gap, and starts again from new snapshots; the moments in between cannot be restored",
 			"from", stamp(from), "why", why)
 	} else if openSince.Before(from) {
-		return // the open gap began earlier
+		return
 	}
 	s.update(func(p *progress) { p.Broken = from })
 }
 
-// reportGap reports a gap before the latest checkpoint, unless it is known or no longer retained.
 func (s *session) reportGap(ctx context.Context, g Gap, why error) error {
 	if !g.To.After(s.retainedFrom()) || s.ownProgress().Gaps.covers(g) {
 		return nil
@@ -105,30 +93,25 @@ func (s *session) reportGap(ctx context.Context, g Gap, why error) error {
 	return s.storeGap(ctx, g)
 }
 
-// storeGap records a closed gap, for the nodes that ship later.
+// storeGap records a closed gap for the nodes that ship later.
 func (s *session) storeGap(ctx context.Context, g Gap) error {
 	s.update(func(p *progress) { p.Gaps = p.Gaps.with(g) })
 	return (&uploader{Shipper: s.Shipper}).put(ctx, g.name(), nil, nil, uncompressed)
 }
 
-// findLosses compares the oldest and the newest objects in the store with the progress that this node knew before the session. The
-// audit, a job that reads the stored objects back, cannot find losses at either end, because nothing that is left refers to them.
-// previous is that progress, and end describes what the store has now.
+// findLosses compares both ends of the store with the progress that this node knew before the session. The audit cannot find
+// losses there, because nothing that is left refers to them.
 func (s *session) findLosses(ctx context.Context, previous progress, end storeEnd) error {
-	// There is nothing to look for if this node knew of no backup. The same holds if even the newest moment that it knew of is too old
-	// to be retained.
 	if previous.Stored == nil || !previous.Newest.After(s.retainedFrom()) {
 		return nil
 	}
 
-	// The store may have lost every checkpoint.
 	if len(end.checkpoints) == 0 {
 		s.openGap(previous.Oldest, errors.New("the location has lost all its snapshots"))
 		return nil
 	}
 
-	// The store may have lost its newest segments. If it ends before the last segment that this node knew of, try to read that
-	// segment. isBad means that the segment is missing or corrupt; any other error is a failure of the store.
+	// The store may have lost its newest segments.
 	endsWithAnotherSegment := previous.Segment != "" && previous.Segment != end.segment.String()
 	if endsWithAnotherSegment && end.time().Before(previous.Newest) {
 		if _, err := s.location.get(ctx, previous.Segment); isBad(err) {
@@ -138,8 +121,7 @@ func (s *session) findLosses(ctx context.Context, previous progress, end storeEn
 		}
 	}
 
-	// The store may have lost its oldest checkpoints. It has not if one of them is as old as the oldest moment that this node knew
-	// of.
+	// The store may have lost its oldest checkpoints.
 	if slices.ContainsFunc(end.checkpoints, func(c checkpointName) bool { return !c.at.After(previous.Oldest) }) {
 		return nil
 	}

@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file reads only the directory from a backup. The directory is the state of Raft group 0, which holds the cluster's metadata,
-// such as its API keys. A cut is a consistent state of all groups at one moment, and a location is where a backup is stored.
-
 // DirectoryCut is the state of group 0 at a cut.
 type DirectoryCut struct {
 	*directory.Directory
@@ -33,7 +30,6 @@ func LoadDirectory(ctx context.Context, src Source) (*DirectoryCut, error) {
 		return nil, fmt.Errorf("%w at this location", ErrNoBackup)
 	}
 
-	// A checkpoint is a snapshot of every group. No moment before the first checkpoint can be restored.
 	if first := r.checkpoints[0].at; r.isAfterTarget(first) {
 		r.At = first
 	}

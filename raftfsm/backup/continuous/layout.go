@@ -9,10 +9,9 @@ import (
 	"time"
 )
 
-// This file defines the names of the objects in a backup location. A checkpoint is a snapshot of every group, which a manifest
-// describes. A segment is an uploaded piece of the log, and a run is a sequence of segments without a gap. HIGH and LOW are the
-// hexadecimal digits of maxSeq minus the segment's number. WRITER and PREVIOUS identify who uploaded the segment and the one before
-// it. An erasure is a request to remove personal data, which every restore must repeat.
+// These constants name the objects in a location. HIGH and LOW are the hexadecimal digits of maxSeq minus the segment's number.
+// WRITER and PREVIOUS identify who uploaded the segment and the one before it. Every restore must repeat the erasures of personal
+// data.
 //
 //	owner/CLUSTER                             the cluster that writes here
 //	checkpoints/ID-TIME                       a manifest
@@ -37,15 +36,14 @@ const (
 	maxSeq = 1<<40 - 1
 )
 
-// randomName returns 8 hexadecimal digits.
 func randomName() string {
 	var b [4]byte
 	rand.Read(b[:])
 	return hex.EncodeToString(b[:])
 }
 
-// checkpointID names one attempt at a checkpoint. IDs sort by their number. A new ID gets the number of the latest checkpoint in the
-// location, plus one.
+// checkpointID names one attempt at a checkpoint. IDs sort by their number, which is one more than that of the location's latest
+// checkpoint.
 type checkpointID string
 
 func newCheckpointID(number uint64) checkpointID {
@@ -69,7 +67,6 @@ func (c checkpointName) String() string {
 	return checkpointDir + string(c.id) + "-" + c.at.UTC().Format(timeLayout)
 }
 
-// parseCheckpointName splits a name of the form checkpoints/ID-TIME. It returns false for any other name.
 func parseCheckpointName(name string) (c checkpointName, ok bool) {
 	rest := strings.TrimPrefix(name, checkpointDir)
 	dash := strings.LastIndexByte(rest, '-')
@@ -78,28 +75,26 @@ func parseCheckpointName(name string) (c checkpointName, ok bool) {
 	return c, err == nil && c.id.number() > 0 && c.String() == name
 }
 
-// chunkName returns the name of one chunk of a group's state in a checkpoint.
 func chunkName(id checkpointID, group, chunk int) string {
 	return fmt.Sprintf("%s%s/%02d-%06d", baseDir, id, group, chunk)
 }
 
-// segmentName is the name of a segment. A writer is the random name of a session, one period in which a node uploads. Two writers
-// may both continue the same segment. So each name also holds the writer of the segment before it, and a listing shows which
-// segments belong together.
+// segmentName is the name of a segment. Two sessions may both continue the same segment, so the name has the random names of its
+// own writer and of the previous segment's. A listing thus shows which segments belong together.
 type segmentName struct {
 	run              checkpointID
 	seq              uint64    // from 1
 	at               time.Time // the last moment that it can restore
-	writer, previous string    // the sessions that wrote this segment and the one before
+	writer, previous string
 }
 
 func runDir(run checkpointID) string { return logDir + string(run) + "/" }
 
-// segmentPrefix returns the beginning of the name of a run's segment seq, up to the dash after LOW.
+// segmentPrefix returns a segment's name up to the dash after LOW.
 func segmentPrefix(run checkpointID, seq uint64) string {
 	countdown := maxSeq - seq
-	high := countdown >> 12  // the first seven hexadecimal digits
-	low := countdown & 0xfff // the last three
+	high := countdown >> 12
+	low := countdown & 0xfff
 	return fmt.Sprintf("%s%07x/%03x-", runDir(run), high, low)
 }
 
@@ -107,7 +102,6 @@ func (s segmentName) String() string {
 	return fmt.Sprintf("%s%s-%s-%s", segmentPrefix(s.run, s.seq), s.at.UTC().Format(timeLayout), s.writer, s.previous)
 }
 
-// parseSegmentName splits a name of the form log/RUN/HIGH/LOW-TIME-WRITER-PREVIOUS. It returns false for any other name.
 func parseSegmentName(name string) (s segmentName, ok bool) {
 	path := strings.Split(name, "/")
 	if len(path) != 4 {

@@ -11,9 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// This file wraps the object store, and lists what is in it. A checkpoint is a snapshot of every group, which a manifest
-// describes. A segment is a numbered piece of the log, and a run is a sequence of segments without a gap.
-
 // Store is the object store that holds the backup. objectstore.Store in package engine documents the methods.
 type Store interface {
 	Put(ctx context.Context, name string, data []byte) error
@@ -27,7 +24,6 @@ type scanner interface {
 	Scan(ctx context.Context, dir, after string, visit func(name string, modified time.Time) bool) error
 }
 
-// listed is an object as a listing of the store shows it.
 type listed struct {
 	name     string
 	modified time.Time // by the store's clock; zero unless the store implements scanner
@@ -48,12 +44,11 @@ type location struct {
 	store      Store
 	attempts   int // how many times each call is tried; 0 means until the context ends
 	maxBackoff time.Duration
-	// attempt wraps each attempt of a call, so that the owner of the location can catch panics and record errors. It may be nil.
+	// attempt, if not nil, wraps each attempt of a call, to catch panics and record errors.
 	attempt func(ctx context.Context, method string, call func() error) error
 }
 
-// do calls f with a timeout, and retries until f succeeds, the attempts are used up, or ctx ends. method and name label the error.
-// size is the number of bytes that f may transfer, and lengthens the timeout.
+// do calls f with a timeout and retries. size is the number of bytes that f may transfer, and lengthens the timeout.
 func (loc *location) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
 	return loc.retry(ctx, method, name, size, func(timeout time.Duration) error {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -62,7 +57,7 @@ func (loc *location) do(ctx context.Context, method, name string, size int, f fu
 	})
 }
 
-// retry calls f until it succeeds, with a backoff between the attempts. f must apply the timeout that it is given.
+// retry is do for an f that applies the timeout itself.
 func (loc *location) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
 	timeout := callTimeout + time.Duration(size)*time.Second/bytesPerSecond
 	backoff := firstBackoff
@@ -99,11 +94,11 @@ func (loc *location) delete(ctx context.Context, name string) error {
 	return loc.do(ctx, "Delete", name, 0, func(ctx context.Context) error { return loc.store.Delete(ctx, name) })
 }
 
-// get returns an object. If that is missing or corrupt, the error is a *badObject.
+// get returns a *badObject error for a missing or corrupt object.
 func (loc *location) get(ctx context.Context, name string) (o *object, err error) {
-	const typicalBytes = payloadBytes / 4 // the size is not known yet, so the timeout is based on a guess
+	const typicalBytes = payloadBytes / 4 // a guess, for the timeout
 
-	// Download a corrupt object a second time, because the bytes may have been corrupted on the way.
+	// The bytes may have been corrupted on the way, so download a corrupt object twice.
 	for range 2 {
 		var data []byte
 		missing := false
@@ -134,13 +129,12 @@ func (loc *location) get(ctx context.Context, name string) (o *object, err error
 // broke off if the store can do that.
 func (loc *location) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
 	return loc.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
-		// Cancel the listing if no name arrives within the timeout.
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		idleTimer := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
 		defer idleTimer.Stop()
 
-		// next advances after with each name, so that a retry skips the names that have been visited.
+		// A retry skips the names that have been visited.
 		next := func(name string, modified time.Time) bool {
 			idleTimer.Reset(timeout)
 			if name <= after {
@@ -150,7 +144,6 @@ func (loc *location) scan(ctx context.Context, dir, after string, visit func(lis
 			return visit(listed{name, modified})
 		}
 
-		// List with Scan if the store has it. Otherwise list from the beginning.
 		if s, ok := loc.store.(scanner); ok {
 			err = s.Scan(ctx, dir, after, next)
 		} else {
@@ -168,7 +161,6 @@ func (loc *location) scan(ctx context.Context, dir, after string, visit func(lis
 	})
 }
 
-// listParsed returns the results of parse for the names below dir that it accepts, in order.
 func listParsed[T any](ctx context.Context, loc *location, dir string, parse func(name string) (T, bool)) (all []T, err error) {
 	err = loc.scan(ctx, dir, "", func(o listed) bool {
 		if v, ok := parse(o.name); ok {
@@ -188,7 +180,7 @@ func (loc *location) checkpoints(ctx context.Context) ([]checkpointName, error) 
 	return listParsed(ctx, loc, checkpointDir, parseCheckpointName)
 }
 
-// manifest reads a checkpoint's manifest. If that is missing or corrupt, the error is a *badObject.
+// manifest returns a *badObject error for a missing or corrupt manifest.
 func (loc *location) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
 	o, err := loc.get(ctx, c.String())
 	if err != nil {
@@ -204,37 +196,31 @@ func (loc *location) manifest(ctx context.Context, c checkpointName) (*manifest,
 	return m, nil
 }
 
-// listedSegment is a segment as a listing of the store shows it.
 type listedSegment struct {
 	segmentName
-	modified time.Time // as in listed
+	modified time.Time
 }
 
-// chain lists the segments of a run, the newest first, from the number upTo down to the number from. It includes the first segment
-// that it finds even if that is below from, so with both bounds at maxSeq it returns only the run's newest segment. Missing
-// segments are left out.
-//
-// Two nodes may have written a segment with the same number. A segment's name holds its own writer and the writer of the previous
-// segment, so chain keeps the one that the following segment has continued.
+// chain lists a run's segments from upTo down to from, leaving out missing ones. It includes the first that it finds even if that
+// is below from, so with both bounds at maxSeq it returns only the newest. Of several segments with one number, it keeps the one
+// that the following segment has continued, or else the one listed last.
 func (loc *location) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
 	after := ""
 	if upTo < maxSeq {
 		after = segmentPrefix(run, upTo)
 	}
 
-	// The names list the newest segment first. Of several segments with one number, keep the one whose writer the next newer
-	// segment names as its predecessor. If there is no such segment, keep the one that is listed last.
 	err = loc.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
 		if !ok {
-			return true // the object is not a segment
+			return true
 		}
 		segment := listedSegment{name, o.modified}
 		last := len(chain) - 1
 		switch {
-		case len(chain) == 0: // the first segment is kept whatever its number
+		case len(chain) == 0:
 			chain = append(chain, segment)
-		case segment.seq == chain[last].seq: // a second segment with this number; its name sorts later
+		case segment.seq == chain[last].seq:
 			keptWasContinued := last > 0 && chain[last].writer == chain[last-1].previous
 			if !keptWasContinued {
 				chain[last] = segment

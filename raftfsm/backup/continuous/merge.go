@@ -9,10 +9,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file merges the logs of all Raft groups into one stream that can be cut anywhere. Each entry carries a vector clock: for
-// every group, the last entry that its proposer knew to be committed. An entry is emitted only after all of those.
-
-// groupLog is this node's log of one group. *raftfsm.Group implements it.
+// groupLog is implemented by *raftfsm.Group.
 type groupLog interface {
 	Applied() uint64
 	CommitIndex() uint64
@@ -25,7 +22,7 @@ var errGap = errors.New("the backup has a gap")
 // merger merges the logs of all groups into one stream, in which each entry follows all entries in its vector clock. Those were
 // committed before the entry was proposed, so the order has no cycle, and an entry waits only for entries that this node has yet to get.
 type merger struct {
-	logs  []groupLog // by group
+	logs  []groupLog
 	at    []position // by group: the last entry in the stream
 	heads []head     // by group: the next entry, which is not in the stream yet
 	// committedUpTo holds, by group, the index up to which this node's log is known to have the committed entries.
@@ -35,23 +32,23 @@ type merger struct {
 // head caches a group's next entry. It is stale unless entry.Index follows the group's position in merger.at.
 type head struct {
 	entry  raft.Log
-	causes command.Vector // the entry's vector clock: the entries that must precede it
+	causes command.Vector
 }
 
 func newMerger(logs []groupLog, at []position) *merger {
 	return &merger{logs: logs, at: at, heads: make([]head, len(logs)), committedUpTo: make([]uint64, len(logs))}
 }
 
-// advance adds entries to the stream, and calls emit with each. It goes on until the stream includes the vector target, which
-// names a committed entry of each group, or until this node lacks an entry that is needed. Every emitted entry was committed
-// before target was read. m.at already includes an entry when emit is called with it.
+// advance emits entries until the stream includes target, which names a committed entry of each group, or until this node lacks a
+// needed entry. Every emitted entry was committed before target was read. m.at already includes an entry when emit is called with
+// it.
 func (m *merger) advance(target command.Vector, emit func(group int, l *raft.Log) error) error {
-	limits := make([]uint64, len(m.logs)) // by group: the last entry that may be emitted
+	limits := make([]uint64, len(m.logs))
 	for group, wanted := range target {
 		limits[group] = m.certainUpTo(group, wanted)
 	}
 
-	// Go round the groups until none makes progress. A group that has to wait for another continues in a later round.
+	// A group that has to wait for another continues in a later round.
 	for moved := true; moved; {
 		moved = false
 		for group := range m.logs {
@@ -65,8 +62,8 @@ func (m *merger) advance(target command.Vector, emit func(group int, l *raft.Log
 	return nil
 }
 
-// advanceGroup emits a group's entries up to its limit. It stops early at an entry that depends on an entry that the stream lacks,
-// and raises the limit of that other group towards the missing entry. It reports whether it has emitted an entry or raised a limit.
+// advanceGroup emits a group's entries up to its limit. At an entry that depends on one that the stream lacks, it stops and
+// raises the other group's limit, which counts as having moved.
 func (m *merger) advanceGroup(group int, limits []uint64, emit func(group int, l *raft.Log) error) (moved bool, err error) {
 	for {
 		next, err := m.peek(group, limits[group])
@@ -88,11 +85,9 @@ func (m *merger) advanceGroup(group int, limits []uint64, emit func(group int, l
 	}
 }
 
-// certainUpTo returns the highest index, at most p.Index, up to which this node's log certainly holds the committed entries of a
-// group. p names an entry that is known to be committed.
-//
-// The result can be more than the replica has applied. If a leader dies, other groups may act on its last entries, while its
-// followers do not know yet that these entries are committed. Without a quorum the followers will never learn it.
+// certainUpTo returns the highest index, at most that of the committed entry p, up to which this node's log certainly holds a
+// group's committed entries. That can be more than the replica has applied: other groups may act on a dead leader's last entries,
+// while its followers, without a quorum, never learn that they are committed.
 func (m *merger) certainUpTo(group int, p command.Position) uint64 {
 	m.committedUpTo[group] = max(m.committedUpTo[group], m.logs[group].Applied())
 
@@ -113,7 +108,6 @@ func (m *merger) peek(group int, limit uint64) (*head, error) {
 	index := m.at[group].Index + 1
 	isBeyondLimit := index > limit
 
-	// Read the entry unless it is cached. Failing to read an entry within the limit means that the stream cannot go on.
 	if next.entry.Index != index {
 		if isBeyondLimit && index > m.logs[group].CommitIndex() {
 			return nil, nil
@@ -132,7 +126,6 @@ func (m *merger) peek(group int, limit uint64) (*head, error) {
 	return next, nil
 }
 
-// read loads an entry into the head, with its vector clock if it is a command.
 func (h *head) read(log groupLog, index uint64) error {
 	h.entry = raft.Log{}
 	h.causes = h.causes[:0]
@@ -147,7 +140,7 @@ func (h *head) read(log groupLog, index uint64) error {
 	return nil
 }
 
-// unmet returns the first group whose entry in v is not in the stream yet. It returns -1 if the stream includes all of v.
+// unmet returns the first group whose entry in v is not in the stream yet, or -1.
 func (m *merger) unmet(v command.Vector) int {
 	for group, p := range v[:min(len(v), len(m.at))] {
 		if p.Index > m.at[group].Index {
