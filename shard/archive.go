@@ -11,26 +11,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Events that no longer change are evicted from memory. An evicted, or "archived", event is serialized into frames (the records of a
-// snapshot), which a frame.Archive stores in compressed blocks: a head with the event's settings and totals, and a body with the
-// rest. Only an archivedEvent of a few hundred bytes stays in memory.
-//
-// Reads load the event from the archive, and the first command that changes the event brings it back into memory. Neither a
-// command's result nor the digest, the hash by which replicas compare their states, depends on what is archived. So each replica
-// decides for itself what to evict.
-//
-// archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back. An event whose sale has no end
-// stays in memory, and archive_pages.go evicts its old bookings.
-//
-// Events are known by their number, no, in their group (the events that share one Raft log).
+// An event that no longer changes is evicted, or "archived": its frames go to a frame.Archive, and only an archivedEvent stays in
+// memory. Reads load the event, and the first command that changes it brings it back. Neither a command's result nor the digest
+// depends on what is archived, so each replica decides for itself what to evict.
 
-// archive keeps track of a state's evicted events. Their bookings keep their positions in the feed, the list of a group's bookings
-// in the order of their last change.
+// archive keeps track of evicted events. Their bookings keep their positions in the feed.
 type archive struct {
-	to     frame.Archive    // stores the blocks; nil if all events stay in memory
-	events []*archivedEvent // by event number, and nil for an event in memory; it may be shorter than State.events
-	count  int              // how many events are archived
-	last   uint64           // no archived booking has a later position in the feed
+	to     frame.Archive    // nil if all events stay in memory
+	events []*archivedEvent // by event number, nil if in memory; may be shorter than State.events
+	count  int
+	last   uint64 // no archived booking has a later position in the feed
 
 	runs    map[uint32][]positionRun // the evicted feed positions of events in memory, by event number
 	runsEnd uint64                   // no run has a later position
@@ -41,7 +31,6 @@ type archive struct {
 	reloaded uint64 // counts the bookings of the reloaded events
 }
 
-// get returns what stays in memory of event no, or nil if the event is not archived.
 func (a *archive) get(no uint32) *archivedEvent {
 	if int(no) < len(a.events) {
 		return a.events[no]
@@ -49,12 +38,11 @@ func (a *archive) get(no uint32) *archivedEvent {
 	return nil
 }
 
-// grow extends a.events to the given length.
 func (a *archive) grow(events int) {
 	a.events = append(a.events, make([]*archivedEvent, events-len(a.events))...)
 }
 
-// at returns event no, which must exist, for reading. It loads an archived event.
+// at returns event no, which must exist, for reading.
 func (s *State) at(no uint32) *inventory.Event {
 	if e := s.events[no]; e != nil {
 		return e
@@ -62,18 +50,16 @@ func (s *State) at(no uint32) *inventory.Event {
 	return s.load(no)
 }
 
-// load returns archived event no for reading. The event stays archived, and the result may come from a cache.
+// load returns an event for reading, perhaps from a cache. The event stays archived.
 func (s *State) load(no uint32) *inventory.Event {
 	from := s.archive.get(no)
 	return frame.Parsed(from.body, from.ID, s.parser(no, from))
 }
 
-// reload brings an archived event back into memory, for a command that changes it.
 func (s *State) reload(no uint32) *inventory.Event {
 	e := s.load(no)
 	s.events[no] = e
 
-	// A parsed event has no callbacks, so connect it to the state again.
 	e.WatchHolds(s.holdEnded)
 	e.WatchBookings(s.bookingAmended)
 	e.WatchHolders(s.indexes.holds, s.indexes.bookings)
@@ -81,7 +67,7 @@ func (s *State) reload(no uint32) *inventory.Event {
 		e.WatchFreed(&s.freed)
 	}
 
-	// Take the event out of the archive's list, which a snapshot may still read, and put its bookings back into the feed's index.
+	// A snapshot may still read the old list.
 	s.archive.events = slices.Clone(s.archive.events)
 	s.archive.events[no] = nil
 	s.archive.count--
@@ -91,30 +77,27 @@ func (s *State) reload(no uint32) *inventory.Event {
 	return e
 }
 
-// archiveVersion is the version of the snapshot format in which an archive's frames are written. Archiving never forces a snapshot
-// into a newer version. It requires an event whose sale has an end time, and a feed that is in use, and these two already need
-// version 7.
+// archiveVersion is the snapshot format of an archive's frames. Archiving never raises a snapshot's version: it requires a sale
+// with an end and a feed in use, which already need version 7.
 const archiveVersion = 7
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
 type archivedEvent struct {
 	eventSummary
 	head    frame.Stored // the event's settings and totals
-	body    frame.Stored // the rest of the event
-	holders frame.Stored // a frame.Index that finds bookings by the HolderHash of their holder; nil without bookings
+	body    frame.Stored
+	holders frame.Stored // a frame.Index of the bookings by HolderHash; nil without bookings
 }
 
-// eventSummary is what an archivedEvent says about its event.
 type eventSummary struct {
 	EventFacts
-	charts      unique.Handle[[2][32]byte] // the checksums of its chart and seating plan, interned because many events share them
-	digest      uint64                     // the event's digest, against which it is verified when it is loaded
+	charts      unique.Handle[[2][32]byte] // the checksums of its chart and seating plan
+	digest      uint64                     // verified when the event is loaded
 	first, last uint64                     // the lowest and highest feed position of its bookings; 0 if it has none
-	cancelled   uint32                     // how many of its bookings are cancelled
-	linked      bool                       // whether it has multi-event bookings
+	cancelled   uint32
+	linked      bool // whether it has multi-event bookings
 }
 
-// summarize computes the summary of an event that is in memory.
 func summarize(e *inventory.Event) eventSummary {
 	summary := eventSummary{
 		EventFacts: factsOf(e),
@@ -142,8 +125,7 @@ func countCancelled(e *inventory.Event) (count uint32) {
 	return count
 }
 
-// loadHead parses only the head of archived event no, and returns an event that has just its settings and totals. The caller owns
-// it. loadHead panics if the archive cannot be read.
+// loadHead returns an event with only its settings and totals, which the caller owns. It panics if the archive cannot be read.
 func (s *State) loadHead(no uint32) *inventory.Event {
 	from := s.archive.get(no)
 	f := archiveReader(bytes.NewReader(frame.Load(from.head, from.ID)))
@@ -162,7 +144,7 @@ func (s *State) Loader(no uint32) frame.Loader {
 	return nil
 }
 
-// parser returns the function that parses the body of an archived event. That function does not read the state.
+// parser returns a function that does not read the state.
 func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.Event, error) {
 	plan := s.planOf(from)
 	return func(body []byte) (*inventory.Event, error) {
@@ -171,14 +153,12 @@ func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.
 			return nil, err
 		}
 
-		// The event's frames are the first frame of the head, followed by the body.
 		f := archiveReader(io.MultiReader(bytes.NewReader(frame.First(head)), bytes.NewReader(body)))
 		if f.Read() != inventory.FrameEvent {
 			f.Fail("it does not begin with an event")
 		}
 
-		// Readers share the parsed event, so a command must not change it in place. Commands copy any data whose copy-on-write
-		// generation is older than the state's. Generation 0 is older than every state's, and so forces that copy.
+		// Readers share the parsed event. Generation 0 is older than every state's, and so makes a command copy before it writes.
 		const oldestGeneration = 0
 		e, _ := inventory.Read(f, no, oldestGeneration, plan)
 		from.wantDigest(f, e)
@@ -192,13 +172,11 @@ func archiveReader(r io.Reader) *frame.Reader {
 	return f
 }
 
-// planOf returns a PlanFinder that always finds the seating plan of the archived event.
 func (s *State) planOf(a *archivedEvent) inventory.PlanFinder {
 	plan := s.plans[a.charts.Value()[1]]
 	return func([32]byte, uint32) (*seating.Plan, error) { return plan, nil }
 }
 
-// wantDigest fails the reader if the parsed event's digest differs from the digest recorded at eviction.
 func (a *archivedEvent) wantDigest(f *frame.Reader, e *inventory.Event) {
 	if f.Err == nil && e.Digest() != a.digest {
 		f.Fail("the digest is %016x, recomputed %016x", a.digest, e.Digest())
@@ -208,8 +186,8 @@ func (a *archivedEvent) wantDigest(f *frame.Reader, e *inventory.Event) {
 // ReloadedBookings counts the bookings that commands have brought back from the archive, on this replica.
 func (s *State) ReloadedBookings() uint64 { return s.archive.reloaded }
 
-// changeHead applies change to the head of archived event no, and stores the new head. If the archive cannot store the head, the
-// head is kept in memory. The caller must have copied s.archive.events, which a snapshot may be reading.
+// changeHead changes and stores the head of an archived event, in memory if the archive fails. The caller must have copied
+// s.archive.events, which a snapshot may be reading.
 func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
 	head := s.loadHead(no)
 	change(head)
@@ -226,7 +204,7 @@ func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
 	s.archive.to.ForgetParsed() // the cache may have the event with its old head
 }
 
-// watchFreed makes an event report its freed seats to s.freed. The choice is remembered, so that it survives eviction and reload.
+// watchFreed makes an event report its freed seats to s.freed, even after eviction and reload.
 func (s *State) watchFreed(no uint32) {
 	if s.archive.watched == nil {
 		s.archive.watched = make(map[uint32]struct{})

@@ -8,28 +8,21 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file moves finished events from memory to the archive on disk. It takes three steps, so that commands need not wait for the
-// disk: EvictableEvents picks the events, Eviction.Store writes each of them, and Evict drops them from memory.
-//
-// An evicted event is stored as three blocks: a head with its settings and totals, a body with the rest, and an index of its
-// bookings by holder. A small archivedEvent stays in memory, and refers to these blocks.
+// Eviction takes three steps, so that commands need not wait for the disk: EvictableEvents, Eviction.Store and Evict.
 
-// bookingsAtOnce bounds the work of EvictableEvents, which reads every booking of its events while commands wait. It adds no more
-// events once they have this many bookings in total.
+// bookingsAtOnce bounds the work of EvictableEvents, which reads every booking of its events while commands wait.
 const bookingsAtOnce = 1 << 16
 
 // Eviction is an event that may be archived, as it was when EvictableEvents returned it.
 type Eviction struct {
-	was  *inventory.Event // the event in memory
-	into *archivedEvent   // what will replace the event; nil until Store has succeeded
+	was  *inventory.Event
+	into *archivedEvent // nil until Store has succeeded
 }
 
-// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is left to do. It
-// skips an event whose tour (the events that share a per-holder limit with it) is still on sale. It returns none without an archive,
-// or before the feed, the list of changed bookings that webhooks read, has been started.
+// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), that have no work left, and whose
+// tour is not on sale. It returns none without an archive, or before the feed has begun.
 //
-// The caller must hold the write lock. It then calls Store on each result, which may run concurrently with commands, and finally
-// Evict.
+// The caller must hold the write lock. It then calls Store on each result, which may run concurrently with commands, and finally Evict.
 func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) {
 	if s.archive.to == nil || !s.feed.begun {
 		return nil
@@ -46,19 +39,16 @@ func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) 
 		}
 	}
 
-	// Raise the copy-on-write generation. A command that changes one of these events then works on a copy, so Store can read the
-	// original, and Evict can tell the change by comparing pointers.
+	// Commands now work on copies, so Store can read the original, and Evict can detect a change by comparing pointers.
 	if len(list) > 0 {
 		s.gen++
 	}
 	return list
 }
 
-// evictable reports whether an event's sale ended by endedBefore, and the event has no timed work, no active hold, and no money
-// that is still to be captured or refunded.
 func evictable(e *inventory.Event, endedBefore int64) bool {
 	if at := e.OffsaleAt(); at == 0 || at > endedBefore {
-		return false // the sale has no end, or had not ended by then
+		return false
 	}
 	return e.Due() == never && e.ActiveHolds() == 0 && !e.AwaitsMoney()
 }
@@ -75,8 +65,6 @@ func (l *Eviction) Store(to frame.Archive) error {
 	return err
 }
 
-// encodeFrames calls write with a writer for the archive's format, and returns the written bytes: a sequence of checksummed records
-// called frames.
 func encodeFrames(write func(*frame.Writer)) []byte {
 	return frame.Encode(frameTrailer, func(f *frame.Writer) {
 		f.Version = archiveVersion
@@ -85,7 +73,7 @@ func encodeFrames(write func(*frame.Writer)) []byte {
 }
 
 // Evict removes the stored events from memory, and returns how many it removed. It skips an event that has changed since
-// EvictableEvents returned it, or whose tour (the events that share a per-holder limit with it) is on sale again.
+// EvictableEvents returned it, or whose tour is on sale again.
 func (s *State) Evict(list []Eviction) (done int) {
 	s.archive.events = slices.Clone(s.archive.events) // a snapshot may still read the old list
 	s.archive.grow(len(s.events))
@@ -104,8 +92,6 @@ func (s *State) Evict(list []Eviction) (done int) {
 	return done
 }
 
-// shrinkFeed frees memory in the feed, the list of changed bookings and notifications that webhooks read. It drops the notifications
-// that newer ones have superseded, and the positions of evicted bookings. Both lists are cloned to release their spare capacity.
 func (s *State) shrinkFeed() {
 	notifications := &s.feed.notifications
 	newest := slices.Collect(notifications.live(notifications.list))
@@ -115,7 +101,6 @@ func (s *State) shrinkFeed() {
 	s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, isEvicted))
 }
 
-// evict replaces an event in memory by its archivedEvent.
 func (s *State) evict(no uint32, into *archivedEvent) {
 	s.archive.events[no] = into
 	s.events[no] = nil

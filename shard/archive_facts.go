@@ -5,16 +5,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file answers questions about an event without loading all of it. An event that no longer changes may be "archived": evicted
-// to disk, with only a summary left in memory (archive.go). The methods here use that summary, or the event itself if it is in
-// memory. Events are known by their number in the group, no.
-
 // EventFacts are the properties of an event that stay in memory even while the event is archived.
 type EventFacts struct {
 	ID        string
-	Epoch     [16]byte // the scope of Version; a restore from a backup changes it
-	Version   uint64   // counts the changes of its seats
-	OffsaleAt int64    // unix ms; 0 if its sale has no end
+	Epoch     [16]byte
+	Version   uint64
+	OffsaleAt int64 // unix ms; 0 if its sale has no end
 	Deleted   bool
 }
 
@@ -40,8 +36,7 @@ func (s *State) ChartsOf(no uint32) [2][32]byte {
 	return chartsOf(s.events[no])
 }
 
-// DigestOf returns the digest of event no, which must exist, without reading the archive. The digest is the hash by which replicas
-// compare their states.
+// DigestOf returns the digest of event no, which must exist, without reading the archive.
 func (s *State) DigestOf(no uint32) uint64 {
 	if a := s.archive.get(no); a != nil {
 		return a.digest
@@ -89,15 +84,13 @@ func (s *State) ArchivedEvents() []uint32 {
 	return list
 }
 
-// HolderIndex returns the stored frame.Index that finds an archived event's bookings by their holder, the buyer who owns them. It
-// returns nil if the event has no bookings.
+// HolderIndex returns the frame.Index of an archived event's bookings by holder, or nil if the event has no bookings.
 func (s *State) HolderIndex(no uint32) frame.Stored { return s.archive.get(no).holders }
 
 // HolderHash returns the hash under which a HolderIndex lists a holder. Snapshots store these hashes, so the function must never
 // change.
 func HolderHash(holder []byte) uint32 { return uint32(frame.MixBytes(0, holder)) }
 
-// indexHolders builds the index that finds an event's bookings by the hash of their holder.
 func indexHolders(e *inventory.Event) frame.Index {
 	hashes := make([]uint32, e.Bookings())
 	for n := range e.Bookings() {

@@ -15,22 +15,19 @@ import (
 // positions in the feed follow, as runs: an event's runs ascend, and feed.order has its positions after the last run. A run never
 // changes, so it may have stale positions, like feed.order.
 
-// These constants bound the positions in a run. The first runs of an event may be shorter.
+// The first runs of an event may be shorter than minRun.
 const (
 	minRun = 256
 	maxRun = 2048
 )
 
-// positionRun is a block of the archive with consecutive positions of one event.
 type positionRun struct {
 	first, last uint64
 	stored      frame.Stored
 }
 
-// positionPage is a parsed positionRun.
 type positionPage []feedPosition
 
-// IsPage implements frame.Page.
 func (positionPage) IsPage() {}
 
 // EvictablePages returns up to limit pages of events whose sale has no end. No booking on them has changed after before, in unix ms.
@@ -77,7 +74,6 @@ func (s *State) oldBookingPages(before int64) iter.Seq[frame.PageEviction] {
 
 // evictableRuns returns the evictions of the next run of up to limit events. A run ends no later than its event's evicted pages.
 func (s *State) evictableRuns(limit int) (list []frame.PageEviction) {
-	// Find the stretch of the feed that has such positions.
 	after := uint64(math.MaxUint64)
 	upTo := uint64(0)
 	for no, e := range s.events {
@@ -143,8 +139,8 @@ func (s *State) EvictPages(list []frame.PageEviction) (done int) {
 	return done
 }
 
-// dropPositionsInRuns removes the positions that runs have from feed.order. They are near its start, so it moves the positions before
-// them, and copies the rest only when that frees half of the memory.
+// dropPositionsInRuns removes evicted positions from feed.order. They are near its start, so it moves the positions before them,
+// and copies the rest only when that frees half of the memory.
 func (s *State) dropPositionsInRuns() {
 	f := &s.feed
 	start := len(f.order) - len(positionsAfter(f.order, s.archive.runsEnd))
@@ -162,7 +158,6 @@ func (s *State) dropPositionsInRuns() {
 	}
 }
 
-// lastInRuns returns the last position in the runs of event no, or 0 if it has none.
 func (a *archive) lastInRuns(no uint32) uint64 {
 	if runs := a.runs[no]; len(runs) > 0 {
 		return runs[len(runs)-1].last
@@ -170,7 +165,7 @@ func (a *archive) lastInRuns(no uint32) uint64 {
 	return 0
 }
 
-// positionsInRuns yields the positions in the runs of event no that lie between after and before, ascending.
+// positionsInRuns yields the positions strictly between after and before, ascending.
 func (a *archive) positionsInRuns(no uint32, after, before uint64) iter.Seq[feedPosition] {
 	return func(yield func(feedPosition) bool) {
 		runs := a.runs[no]
@@ -195,8 +190,8 @@ func (r *positionRun) load(event uint32) positionPage {
 	}).(positionPage)
 }
 
-// withChangesInRuns returns the first changes after seq, at most limit, among the ascending changes in found and those in the runs
-// of some events. It does not write to found.
+// withChangesInRuns merges the ascending changes in found with those in runs, and returns up to limit after seq. It does not
+// write to found.
 func (s *State) withChangesInRuns(found []inventory.FeedEntry, events EventSet, seq uint64, limit int) []inventory.FeedEntry {
 	if seq >= s.archive.runsEnd || limit <= 0 {
 		return found
@@ -220,7 +215,6 @@ func (s *State) withChangesInRuns(found []inventory.FeedEntry, events EventSet, 
 	return found
 }
 
-// appendStoredPages appends the blocks of the evicted pages and runs.
 func (s *State) appendStoredPages(list []frame.Stored) []frame.Stored {
 	for no, e := range s.events {
 		if e == nil {

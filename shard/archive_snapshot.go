@@ -9,19 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file writes evicted events to snapshots, and reads them back. From cluster version HistoryVersion on, a snapshot holds an
-// evicted event as a summary and the compressed blocks of the archive, so writing and restoring only copy bytes. The contents of the
-// blocks are verified by State.Check.
-//
-// An evicted, or "archived", event has three blocks: a head with its settings and totals, a body with the rest, and an index of its
-// bookings by holder.
-//
-// A snapshot is a sequence of records called frames, and is written from a Frozen, the state at one moment. A frame.Reader or
-// frame.Writer keeps its first error in Err.
+// From HistoryVersion on, a snapshot holds an evicted event as a summary and the archive's three compressed blocks, so writing
+// and restoring only copy bytes. State.Check verifies the blocks' contents.
 
-// historyAge is the time after the end of its sale, in ms, from which an event counts as history. A snapshot stores such an event as
-// blocks even if the event is in memory. historyAge equals the default age for eviction. So a node with the default setting can
-// restore old events by copying their blocks, even if the snapshot comes from a node that evicts later or never.
+// historyAge is the time in ms after the end of its sale from which a snapshot stores even an event in memory as blocks. It
+// equals the default age for eviction, so a node with the default can restore by copying blocks, even from a node that evicts
+// later or never.
 const historyAge = 30 * 24 * 60 * 60 * 1000
 
 // CopiesHistory reports whether the state's snapshots may contain blocks. Releases before HistoryVersion cannot read them.
@@ -39,9 +32,7 @@ func (s *State) IsHistory(no uint32) bool {
 	return saleHasEnd && e.OffsaleAt() <= s.now-historyAge
 }
 
-// inBlocks reports whether the snapshot stores an event as blocks. That is true of an archived event, for which e is nil. It is also
-// true of an event in memory whose sale ended at least historyAge ago, and which has no work left. It is always false if this
-// snapshot cannot contain blocks (see CopiesHistory).
+// inBlocks reports whether the snapshot stores an event as blocks. e is nil for an archived event.
 func (z *Frozen) inBlocks(e *inventory.Event) bool {
 	if mayHaveBlocks := z.archive != nil; !mayHaveBlocks {
 		return false
@@ -49,10 +40,8 @@ func (z *Frozen) inBlocks(e *inventory.Event) bool {
 	return e == nil || evictable(e, z.now-historyAge)
 }
 
-// hasBlocks reports whether the snapshot stores any event as blocks.
 func (z *Frozen) hasBlocks() bool { return slices.ContainsFunc(z.events, z.inBlocks) }
 
-// writeEvent writes event no, which may be archived or in memory, either as blocks or as ordinary frames.
 func (z *Frozen) writeEvent(f *frame.Writer, no int) {
 	e := z.events[no]
 	isArchived := e == nil
@@ -62,7 +51,7 @@ func (z *Frozen) writeEvent(f *frame.Writer, no int) {
 		z.archived[no].writeBlocks(f)
 	case isArchived:
 		z.archived[no].writeFrames(f)
-	case asBlocks: // an old event in memory, whose blocks are built just for the snapshot
+	case asBlocks:
 		eviction := Eviction{was: e}
 		_ = eviction.Store(z.archive.InMemory()) // that archive never fails
 		eviction.into.writeBlocks(f)
@@ -79,7 +68,6 @@ func (a *archivedEvent) writeFrames(f *frame.Writer) {
 	frame.CopyFrames(f, a.body, a.ID)
 }
 
-// writeBlocks writes the summary of an archived event, and copies its three blocks.
 func (a *archivedEvent) writeBlocks(f *frame.Writer) {
 	f.Begin(frameEvicted)
 	f.Str(fields.Append(nil, &storedSummary{a.eventSummary, a.charts.Value()}))
@@ -89,13 +77,11 @@ func (a *archivedEvent) writeBlocks(f *frame.Writer) {
 	f.Block(a.holders, a.ID)
 }
 
-// storedSummary is an eventSummary in a snapshot.
 type storedSummary struct {
 	eventSummary
-	sums [2][32]byte // the checksums of the event's chart and seating plan, which eventSummary.charts interns
+	sums [2][32]byte
 }
 
-// Fields lists the fields of the summary.
 func (a *storedSummary) Fields(f *fields.Fields) {
 	f.Text(&a.ID, inventory.MaxEventIDLen)
 	f.Raw(a.Epoch[:])
@@ -111,16 +97,14 @@ func (a *storedSummary) Fields(f *fields.Fields) {
 	f.Bool(&a.linked)
 }
 
-// readEvicted restores an event that is stored as blocks. The frame with its summary is the reader's current frame. It returns the
-// kind of the next frame, or 0 after a failure. If the event's sale ended after endedBefore, this replica keeps the event in memory,
-// and so parses it.
+// readEvicted restores an event from its summary, the current frame, and its blocks. It returns the kind of the next frame, or 0
+// after a failure. An event whose sale ended after endedBefore stays in memory.
 func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	a := &archivedEvent{eventSummary: s.readSummary(f)}
 	if f.Err != nil {
 		return 0
 	}
 
-	// The blocks go to the archive, unless this replica keeps the event in memory.
 	to := s.archive.to
 	staysArchived := a.OffsaleAt <= endedBefore
 	if !staysArchived {
@@ -134,8 +118,7 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 		return 0
 	}
 
-	// Register the event. A deleted event is parsed even if it stays archived: the index of deleted events needs the event's secret,
-	// which is not in the summary.
+	// A deleted event is parsed even if it stays archived: the index of deleted events needs its secret, which is not in the summary.
 	if !staysArchived || a.Deleted {
 		e, err := s.parse(a)
 		if err != nil {
@@ -147,7 +130,7 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 		s.addArchived(f, a)
 	}
 
-	// If the event stays archived, record it in the archive. This also drops a deleted event that was just parsed.
+	// This also drops a deleted event that was just parsed.
 	if f.Err == nil && staysArchived {
 		s.archive.grow(len(s.events))
 		s.evict(uint32(len(s.events)-1), a)
@@ -155,7 +138,6 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	return f.Read()
 }
 
-// readSummary reads and validates the summary of an evicted event, and decodes the event's seating plan.
 func (s *State) readSummary(f *frame.Reader) eventSummary {
 	var stored storedSummary
 	if err := fields.Read(f.Str(maxFrame), &stored); err != nil {
@@ -163,7 +145,7 @@ func (s *State) readSummary(f *frame.Reader) eventSummary {
 	}
 	f.Done()
 	saleHasEnded := stored.OffsaleAt > 0 && stored.OffsaleAt <= s.now
-	positionsAreOrdered := stored.first <= stored.last // its bookings' lowest and highest position in the feed of changes
+	positionsAreOrdered := stored.first <= stored.last
 	if stored.ID == "" || !saleHasEnded || !positionsAreOrdered {
 		f.Fail("the summary of an evicted event is %+v", stored.eventSummary)
 	}
@@ -171,7 +153,7 @@ func (s *State) readSummary(f *frame.Reader) eventSummary {
 		f.Fail("event %s is evicted, but there is no archive", stored.ID)
 	}
 
-	// The chart, and the seating plan if the event has one, must have been restored before the event.
+	// The chart and the seating plan must have been restored before the event.
 	chartSum := stored.sums[0]
 	planSum := stored.sums[1]
 	chart := s.Charts.Get(chartSum)
@@ -197,7 +179,6 @@ func (s *State) parse(a *archivedEvent) (*inventory.Event, error) {
 	return s.parser(uint32(len(s.events)), a)(body)
 }
 
-// addArchived gives the next event number to a restored event that was not parsed, and indexes its ID.
 func (s *State) addArchived(f *frame.Reader, a *archivedEvent) {
 	if _, twice := s.byID[a.ID]; twice {
 		f.Fail("event %s twice", a.ID)

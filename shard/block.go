@@ -9,13 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines the commands that take seats off general sale. Blocked seats are sold to nobody. Allotted seats belong to a
-// channel, and are sold only to buyers who know the channel's key, as in a presale.
-//
-// In each command, the field Key is the idempotency key, and has nothing to do with a channel's key. The Fields method of a command
-// both encodes and decodes it.
-
-// noChannel is the channel name that stands for no channel.
 const noChannel = ""
 
 // Block takes seats off sale, or with Unblock puts them back on sale: all of them or none.
@@ -43,7 +36,7 @@ func (c *Block) Fields(f *fields.Fields) {
 // apply blocks or unblocks the seats; out.Count is how many of them changed. Held or booked seats are
 // conflicts, and then nothing changes.
 func (c *Block) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
+	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
 	}
@@ -60,12 +53,11 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 		}
 	}
 
-	// Change the seats, which expired holds may still occupy, and remember the result for retries.
-	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
+	e = s.own(c.Event)
 	s.endExpiredOn(e, now, c.Seats)
 	if c.Unblock {
 		out.Count = e.Unblock(c.Seats)
-		e.NoteFreed() // tells the box office that seats are on sale again
+		e.NoteFreed()
 	} else {
 		out.Count = e.Block(c.Seats, c.Reason)
 	}
@@ -73,8 +65,7 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// refuseOffSale returns inventory.ErrPromised if the seats must stay on general sale, because a waiting room has guaranteed tickets
-// to the buyers that it admitted. GeneralAmong counts how many of the seats are on general sale now.
+// refuseOffSale returns inventory.ErrPromised if a waiting room has guaranteed the seats to admitted buyers.
 func (s *State) refuseOffSale(now int64, e *inventory.Event, seats []uint32, out *Result) error {
 	if !e.Guarantees(now) {
 		return nil
@@ -83,8 +74,8 @@ func (s *State) refuseOffSale(now int64, e *inventory.Event, seats []uint32, out
 	return e.RefusePromised(now, nil, e.GeneralAmong(seats, noChannel), &out.Outcome)
 }
 
-// Allot gives seats to a channel: all of them or none. It creates the channel if there is none with this
-// name; otherwise the channel gets the new key.
+// Allot gives seats to a channel: all of them or none. It creates the channel, or else gives it the new key. Held or booked seats
+// are conflicts.
 type Allot struct {
 	Event  uint32
 	Seats  []uint32 // strictly ascending, 1…MaxBlockSeats
@@ -108,8 +99,6 @@ func (c *Allot) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply reserves the seats for buyers who know the channel's key. Held or booked seats are conflicts, and
-// then nothing changes.
 func (c *Allot) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -126,7 +115,6 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Change the seats, which expired holds may still occupy, and remember the result for retries.
 	e = s.own(c.Event)
 	s.endExpiredOn(e, now, c.Seats)
 	out.Count = e.Allot(c.Seats, c.Name, c.Hash, c.Reason)
@@ -135,16 +123,12 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 }
 
 // Restrict extends Block and Allot: it also takes places of standing areas and an end time, and can leave a channel's key as it is.
-//
-// A standing area has no seats, only a number of places. An area code packs an area and a number of its places into one uint32. A
-// lot is the places of an area that are blocked or allotted together.
 type Restrict struct {
 	Event   uint32
 	Seats   []uint32 // strictly ascending, at most MaxBlockSeats
-	Places  []uint32 // area codes, ascending; Seats and Places must not both be empty
+	Places  []uint32 // area codes (see inventory.SplitCode), ascending; Seats and Places must not both be empty
 	Unblock bool
-	// Label holds the channel that gets the seats and places (if any), the reason, and the end time. With Unblock, it only selects
-	// the places to release: see [inventory.Lots.Release].
+	// With Unblock, Label only selects the places to release: see [inventory.Lots.Release].
 	Label inventory.Label
 	Hash  [16]byte // of the channel's new key; zero keeps an existing channel's key
 	Key   inventory.Key
@@ -190,9 +174,8 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Check the request against the current seats, after ending the holds that have expired.
 	e = s.endAllExpired(now, e)
-	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel)) // the hash of the channel's new key, or else of its present key
+	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
 	version := e.Version()
 	out.Err = c.refuse(e, now, hash, out)
 	out.Version = version
@@ -200,7 +183,6 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Release, block or allot the seats and places.
 	e = s.own(c.Event)
 	if c.Unblock {
 		out.Count = e.Unblock(c.Seats) + e.ReleasePlaces(c.Places, c.Label)
@@ -218,7 +200,7 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// refuse returns the reason why the command cannot be applied, or nil. hash is the hash of the key that the channel would have.
+// refuse takes the hash of the key that the channel would have.
 func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Result) error {
 	allots := !c.Unblock && c.Label.Channel != noChannel
 	isEmpty := len(c.Seats)+len(c.Places) == 0
@@ -232,7 +214,6 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 		return inventory.ErrBadRequest
 	}
 
-	// Check that the seats and places can be changed.
 	if len(c.Seats) > 0 {
 		if err := e.RefuseBlock(now, c.Seats, &out.Outcome); err != nil {
 			return err
@@ -242,7 +223,6 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 		return err
 	}
 
-	// What leaves general sale must not have been promised by a waiting room.
 	if c.Unblock || c.Override {
 		return nil
 	}
@@ -262,7 +242,6 @@ func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes 
 		return false
 	}
 
-	// Count the seats and places that would leave general sale or return to it.
 	if c.Unblock {
 		out.Count += c.countReleased(e)
 	} else {
@@ -272,8 +251,7 @@ func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes 
 	return out.Count > 0 || changesKey || c.changesLabel(e)
 }
 
-// countTaken returns how many seats and places a command without Unblock would take off general sale. Allotted seats have the status
-// Blocked too.
+// countTaken relies on allotted seats having the status Blocked too.
 func (c *Restrict) countTaken(e *inventory.Event) (count uint32) {
 	for _, seat := range c.Seats {
 		if e.Status(seat) != inventory.Blocked {
@@ -287,7 +265,6 @@ func (c *Restrict) countTaken(e *inventory.Event) (count uint32) {
 	return count
 }
 
-// countReleased returns how many seats and places a command with Unblock would return to general sale.
 func (c *Restrict) countReleased(e *inventory.Event) (count uint32) {
 	for _, seat := range c.Seats {
 		if e.Status(seat) == inventory.Blocked {
@@ -295,7 +272,6 @@ func (c *Restrict) countReleased(e *inventory.Event) (count uint32) {
 		}
 	}
 
-	// In each area, no more is released than the free places of the channel's lots.
 	for _, code := range c.Places {
 		area, places, _ := inventory.SplitCode(code)
 		free := uint32(0)
@@ -309,7 +285,6 @@ func (c *Restrict) countReleased(e *inventory.Event) (count uint32) {
 	return count
 }
 
-// changesLabel reports whether the command would give any of its seats another channel, reason or end time.
 func (c *Restrict) changesLabel(e *inventory.Event) bool {
 	if c.Unblock {
 		return false

@@ -8,30 +8,24 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file defines the commands that turn a hold into a booking, and that cancel a booking. Sales that involve a payment provider
-// go through Pay and Settle instead of Book, and have a checkout, the record of their payment.
-//
-// The field Key of a command is its idempotency key. The Fields method of a command both encodes and decodes it.
-
-// Book sells a hold's seats to its holder. If the hold is the first of a bundle, a reservation with one hold in each of several
-// events, Book sells the whole bundle. Each hold then gets a booking record, but callers see only the first record.
+// Book sells a hold's seats to its holder, without a checkout: sales through a payment provider use Pay and Settle. For the first
+// hold of a bundle, it sells the whole bundle.
 type Book struct {
 	Event    uint32
 	Hold     uint32
-	Token    uint64  // the hold's fencing token; 0 skips the check
+	Token    uint64  // the hold's fencing token; 0 skips the check, unless the hold is a lease
 	Amount   int64   // minor units
 	Currency [3]byte // zero if there is no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
-	// Parts lists the price of each hold of a bundle, in the bundle's order. The first hold always costs Amount, and a hold without
-	// an element is free. If there are more elements than holds, Book ignores the rest. The engine itself sells through Pay, which
-	// rejects a list that is too long.
+	// Parts lists the price of each hold of a bundle, in the bundle's order. The first hold always costs Amount, a hold without
+	// an element is free, and extra elements are ignored. The engine sells through Pay, which rejects a list that is too long.
 	Parts []int64
 	Key   inventory.Key
 }
 
 var (
 	opBook      = opcode.Define[Book](opcode.Op{Number: 4, Since: 1})
-	opBookParts = opcode.Define[Book](opcode.Op{Number: 17, Since: 1}) // with Parts
+	opBookParts = opcode.Define[Book](opcode.Op{Number: 17, Since: 1})
 )
 
 func (c *Book) Op() *opcode.Op {
@@ -58,13 +52,12 @@ func (c *Book) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply turns the hold into a booking.
 func (c *Book) apply(s *State, now int64, out *Result) {
-	e, ok := s.startOrReplay(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
+	e, ok := s.startOrReplay(now, c.Event, &c.Key, out)
 	if !ok {
 		return
 	}
-	out.Err = s.refusePaymentKey(e, &c.Key) // fails if the event has no room for the idempotency key
+	out.Err = s.refusePaymentKey(e, &c.Key)
 	if out.Err != nil {
 		return
 	}
@@ -73,14 +66,12 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// The hold must be active, its fencing token must match, and no payment for it may be in progress. The token may be omitted
-	// unless the hold is a lease.
 	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() {
 		out.Err = inventory.ErrTokenRequired
 		return
 	}
 	if out.Err = s.checkUsable(now, e, c.Hold, c.Token, out); out.Err != nil {
-		if out.Err == inventory.ErrAlreadyBooked { // the result then names the existing booking
+		if out.Err == inventory.ErrAlreadyBooked {
 			h, _ := e.Hold(c.Hold)
 			out.Number = h.Booking()
 		}
@@ -90,7 +81,7 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
+	e = s.own(c.Event)
 	const noFees = 0
 	out.Number = s.book(now, e, c, noFees, inventory.ChangeBooked, nil)
 	out.Token = e.Token(c.Hold)
@@ -98,15 +89,15 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// book sells c.Hold and the rest of its bundle, and returns the booking's number. Every sale of a hold ends here. It publishes the
-// records in the feed as kind, after change, which may be nil. fees are those of the booking as a whole, and are added to c.Amount.
+// book sells c.Hold and the rest of its bundle, and returns the booking's number. Every sale of a hold ends here. change may be
+// nil. fees are those of the whole booking, and are added to c.Amount.
 func (s *State) book(now int64, e *inventory.Event, c *Book, fees int64, kind inventory.ChangeKind, change func(*inventory.Booking)) uint32 {
 	c.Amount += fees
 	n := s.sell(now, e, c.Hold, c.sale())
 	s.sellRest(now, e, c)
 	s.noteChangeAll(now, e, n, kind, change)
 
-	// Only a split bundle, whose events can be changed independently, has a field for the fees.
+	// Only a split bundle has a field for the fees.
 	if fees > 0 {
 		s.SplitBooking(c.Event, n)
 		s.changeBundle(e.Booking(n).Bundle, func(booked *bundle) { booked.split.Fees = fees })
@@ -114,7 +105,6 @@ func (s *State) book(now int64, e *inventory.Event, c *Book, fees int64, kind in
 	return n
 }
 
-// sale returns what the booking's record stores about its payment.
 func (c *Book) sale() *inventory.Sale {
 	return &inventory.Sale{Amount: c.Amount, Currency: c.Currency, Payment: c.Payment}
 }
@@ -163,19 +153,16 @@ func (c *Cancel) apply(s *State, now int64, out *Result) {
 	} else {
 		s.cancelWithBundle(now, e, c.Booking, inventory.ChangeCancelled)
 	}
-	e.AnswerBooking(c.Booking, &out.Outcome) // writes the booking to the result
+	e.AnswerBooking(c.Booking, &out.Outcome)
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// cancelWithBundle cancels a booking and the other bookings of its bundle.
 func (s *State) cancelWithBundle(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind) {
 	bundle := e.Booking(n).Bundle
 	s.cancelBooking(now, e, n, kind)
 	s.cancelRest(now, bundle, kind)
 }
 
-// cancelBooking cancels booking record n, unless it is already cancelled. It frees the seats, publishes the change in the feed as
-// kind, and cancels the extra payments that were made for changes of the booking.
 func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind) {
 	if e.Booking(n).State != inventory.BookingBooked {
 		return

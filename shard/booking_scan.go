@@ -2,10 +2,6 @@ package shard
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// This file lists the bookings of an event. Not every booking record is a booking that callers see. A bundle, which is a booking
-// over several events, has a record in each event, and only its first record is shown. An extra payment is a record that only holds
-// the money paid for changing another booking, and is never shown.
-
 // BookingScan is a scan of an event's bookings in the order of their numbers, in bounded steps.
 type BookingScan struct {
 	Event  uint32
@@ -45,20 +41,18 @@ func (scan *BookingScan) Selects(e *inventory.Event, n uint32) bool {
 	return scan.Holder == "" || string(e.BookingHolder(n)) == scan.Holder
 }
 
-// scanMatches reports whether a scan returns booking record n of its event e.
 func (s *State) scanMatches(scan *BookingScan, e *inventory.Event, n uint32) bool {
 	if !scan.Selects(e, n) {
 		return false
 	}
-	if scan.Parts && s.PaidFor(scan.Event, n) == 0 { // PaidFor is 0 for any record but an extra payment
+	if scan.Parts && s.PaidFor(scan.Event, n) == 0 {
 		return true
 	}
 	return s.bookingIsShown(e, n)
 }
 
-// BookingIsShown reports whether booking record n is shown to callers. An extra payment is never shown. A record of a bundle is
-// shown only if it is the bundle's first record. A bundle whose events are in several Raft groups is shown only by the group of its
-// first event.
+// BookingIsShown reports whether callers see booking record n. They see only the first record of a bundle, in its home group, and
+// never an extra payment, which only holds the money paid for changing another booking.
 func (s *State) BookingIsShown(event, n uint32) bool {
 	e := s.Event(event)
 	exists := e != nil && n > 0 && n <= e.Bookings()

@@ -6,21 +6,15 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// A bundle ties together the holds of one reservation over several events. Each hold is a "part" of the bundle. The events may be in
-// different Raft groups; the group of the first event is the bundle's "home", and decides its fate. Callers extend, book and release
-// the first hold in the home group, and the other holds follow.
+// Callers extend, book and release a bundle's first hold in its home group, and the other holds follow. Every other group with a
+// part stores a record too, and its holds neither expire nor end until the home says so (see bundle_decide.go).
 //
-// Every other group with a part stores a bundle record too, which names the home. The holds there neither expire nor end until the
-// home group says so. This file defines the stored record and its indexes; bundle_decide.go has the protocol between the groups.
-//
-// In a bundle, the group number 0 always means this group. Fields marked "derived" are not in snapshots, and are rebuilt on
-// restore.
+// In a bundle, the group number 0 always means this group. Fields marked "derived" are not in snapshots, and are rebuilt on restore.
 
-// noBundle stands for a bundle's number where a hold belongs to no bundle. Bundles are numbered from 1.
+// Bundles are numbered from 1.
 const noBundle = 0
 
-// BundleState is the state of a bundle. A bundle over several groups begins as BundleOpen, while each group claims its seats. It
-// becomes BundleHeld if all succeed, and BundleEnded otherwise. A bundle within one group begins as BundleHeld.
+// BundleState is the state of a bundle. A bundle over several groups begins as BundleOpen, and one within a group as BundleHeld.
 type BundleState uint8
 
 // The states of a bundle. Numbers are in logs and snapshots: they never change.
@@ -32,9 +26,9 @@ const (
 	BundleCancelled BundleState = 5
 )
 
-// Part is one hold of a bundle. A booked bundle may be "split", which means that its parts can be changed independently.
+// Part is one hold of a bundle.
 type Part struct {
-	Group   uint16   // the Raft group of the event; 0 for this group
+	Group   uint16   // 0 for this group
 	End     NightEnd // only in a split bundle: why the booking no longer has tickets for this event
 	Event   uint32   // the event's number in its group
 	Hold    uint32
@@ -46,48 +40,46 @@ type Part struct {
 type BundleInfo struct {
 	Number  uint32
 	State   BundleState
-	Home    uint16   // the group that decides; 0 for this group
+	Home    uint16   // 0 for this group
 	At      uint32   // the bundle's number in the home group
 	Parts   []Part   // in the home group: all parts, the home's own first; elsewhere: this group's parts
 	Pending []uint16 // groups that have not yet acknowledged the bundle's state
 	Since   int64    // unix ms, while the bundle is open. In the home group: when it may be aborted. Elsewhere: when it began
-	Split   Split    // set if the bundle is booked and its parts can be changed independently
+	Split   Split    // set if the bundle is split
 }
 
-// bundle is the stored record of a bundle. Its slices are replaced, never changed in place, because a snapshot may be reading them.
+// bundle is the stored form of a BundleInfo. Its slices are replaced, never changed in place, because a snapshot may be reading them.
 type bundle struct {
-	state   BundleState    // 0 in an unused record
-	home    uint16         // the group that decides; 0 for this group
-	at      uint32         // if another group decides: the bundle's number there
-	since   int64          // unix ms, while the bundle is open. In the home group: when it may be aborted. Elsewhere: when it began
+	state   BundleState // 0 in an unused record
+	home    uint16
+	at      uint32
+	since   int64
 	endedAt int64          // unix ms; set in BundleEnded
 	life    inventory.Life // the shortest maximum lifetime of holds among the events of other groups
-	split   Split          // set if the bundle is booked and its parts can be changed independently
-	key     inventory.Key  // the request's idempotency key; kept only in the home group, while the bundle is open
-	parts   []Part         // in the home group: all parts, the home's own first; elsewhere: this group's parts
-	pending []uint16       // groups that have not yet acknowledged the bundle's state
+	split   Split
+	key     inventory.Key // kept only in the home group, while the bundle is open
+	parts   []Part
+	pending []uint16
 }
 
-// bundles stores the bundles of a group. Booked bundles are kept forever, like bookings.
+// bundles keeps booked bundles forever, like bookings.
 type bundles struct {
 	bundleTable
-	busy  map[uint32]struct{} // numbers of the bundles that are open or have groups to notify; derived
-	keys  map[[16]byte]uint32 // open bundles that this group decides, by the hash of their idempotency key; derived
-	index map[Txn]uint32      // numbers of the bundles that another group decides, by that group and their number there; derived
+	busy  map[uint32]struct{} // the bundles that are open or have groups to notify; derived
+	keys  map[[16]byte]uint32 // open bundles that this group decides, by key hash; derived
+	index map[Txn]uint32      // the bundles that another group decides; derived
 }
 
 type bundleTable = table.Table[bundle, *bundle]
 
 func newBundles() bundles { return bundles{Due: never} }
 
-// newBundle stores a new bundle and returns its number.
 func (s *State) newBundle(r bundle) uint32 {
 	n := table.Add(&s.bundles.bundleTable, s.gen)
 	s.putBundle(n, r)
 	return n
 }
 
-// putBundle replaces bundle n and updates the indexes.
 func (s *State) putBundle(n uint32, r bundle) {
 	if was := s.bundles.Get(n); !was.key.IsZero() {
 		delete(s.bundles.keys, was.key.Hash)
@@ -95,7 +87,6 @@ func (s *State) putBundle(n uint32, r bundle) {
 	s.bundles.reindex(n, table.Put(&s.bundles.bundleTable, n, r, s.gen))
 }
 
-// reindex brings the indexes up to date with bundle n, whose record is r.
 func (b *bundles) reindex(n uint32, r *bundle) {
 	if r.busy() {
 		if b.busy == nil {
@@ -119,11 +110,9 @@ func (b *bundles) reindex(n uint32, r *bundle) {
 	}
 }
 
-// busy reports whether the bundle is undecided, or some group has not yet been notified of its state.
 func (r *bundle) busy() bool { return r.state == BundleOpen || len(r.pending) > 0 }
 
-// Sum returns the contribution of bundle n to the state's digest, the hash by which replicas are compared. Small fields are packed
-// into one word before they are mixed in. An unused record contributes 0.
+// Sum returns the contribution of bundle n to the state's digest.
 func (r *bundle) Sum(n uint32) uint64 {
 	if r.state == 0 {
 		return 0
@@ -147,8 +136,7 @@ func (r *bundle) Sum(n uint32) uint64 {
 	return h
 }
 
-// KeptUntil returns when the record may be forgotten, in unix ms. It returns never until the bundle has ended and all groups know
-// it.
+// KeptUntil returns when the record may be forgotten, in unix ms.
 func (r *bundle) KeptUntil() int64 {
 	if r.state != BundleEnded || len(r.pending) > 0 {
 		return never
@@ -156,7 +144,6 @@ func (r *bundle) KeptUntil() int64 {
 	return r.endedAt + inventory.Retention
 }
 
-// unindex removes a bundle that is being forgotten from the index of bundles that other groups decide.
 func (b *bundles) unindex(_ uint32, r *bundle) { delete(b.index, Txn{r.home, r.at}) }
 
 // Bundle returns bundle n. It returns false if the bundle does not exist or was forgotten.
@@ -168,8 +155,7 @@ func (s *State) Bundle(n uint32) (BundleInfo, bool) {
 	return BundleInfo{Number: n, State: r.state, Home: r.home, At: r.at, Parts: r.parts, Pending: r.pending, Since: r.since, Split: r.split}, true
 }
 
-// JoinedBundle returns this group's record of a bundle that another group decides. t names that group, and the bundle's number
-// there.
+// JoinedBundle returns this group's record of a bundle that another group decides.
 func (s *State) JoinedBundle(t Txn) (BundleInfo, bool) { return s.Bundle(s.bundles.index[t]) }
 
 // BusyBundles appends the bundles that must be decided or reported to other groups, in no particular order. Read-only.
@@ -182,9 +168,8 @@ func (s *State) BusyBundles(buf []BundleInfo) []BundleInfo {
 	return buf
 }
 
-// markUndecided flags the conflicts in out (the seats that a claim could not get) whose seats are held by an open bundle, because
-// these seats may be free again in a moment. Each conflict names an item of claim, and so an event. If claim is nil, all conflicts
-// are in the event out.Event.
+// markUndecided flags the conflicts whose seats an open bundle holds, because these may be free again in a moment. If claim is
+// nil, all conflicts are in out.Event.
 func (s *State) markUndecided(claim *Claim, out *Result) {
 	if s.bundles.Last == 0 {
 		return
@@ -196,7 +181,7 @@ func (s *State) markUndecided(claim *Claim, out *Result) {
 			e = s.at(claim.Items[conflict.Item].Event)
 		}
 
-		// The places of a standing area are only counted, so no single hold is in the way there.
+		// An area's places are only counted, so no single hold is in the way.
 		if _, _, isArea := inventory.SplitCode(conflict.Seat); isArea || conflict.Status != inventory.Held {
 			continue
 		}

@@ -9,19 +9,15 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A bundle is the holds of one reservation over several events; each hold is a "part". If the events are in several Raft groups, the
-// bundle is made by a two-phase commit. Its home group, the group of the first event, coordinates:
+// A bundle over several groups is made by a two-phase commit, which its home group coordinates:
 //
-//  1. The home group logs Begin.
-//  2. Every group that takes part reserves its seats with a Claim that names the Txn.
-//  3. The home group logs Decide, which commits only while the bundle is open.
-//  4. Resolve notifies the other groups of the result, and Ack records in the home group that they know it.
+//   1. The home group logs Begin.
+//   2. Every group that takes part reserves its seats with a Claim that names the Txn.
+//   3. The home group logs Decide, which commits only while the bundle is open.
+//   4. Resolve notifies the other groups of the result, and Ack records in the home group that they know it.
 //
-// If the node that runs these steps fails, the bundle stays undecided. Another node then finds the old bundle, and sends Decide to
-// the home group, which aborts the bundle once its Wait is over, or else reports its state.
-//
-// Until the decision, a bundle is "open" and its holds do not expire. In a bundle or a Txn, the group number 0 means this group.
-// The Fields method of each command both encodes and decodes it, and its apply method runs it on every replica.
+// Until the decision, the bundle is open and its holds do not expire. If the node that runs these steps fails, another node finds
+// the old bundle and sends Decide to the home group, which aborts the bundle once its Wait is over, or else reports its state.
 
 // Txn identifies a bundle across groups, by its home group (0: this group) and its number there. The zero Txn means none.
 type Txn struct {
@@ -52,17 +48,16 @@ func (c *Begin) Fields(f *fields.Fields) {
 
 // apply opens a bundle and returns its number. A retry with its key returns the same bundle, or that bundle's result.
 func (c *Begin) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
+	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
 	}
-	key := e.FollowLink(now, c.Key) // the first attempt's idempotency key, if the retry's key is an alias of it
+	key := e.FollowLink(now, c.Key)
 	if !c.valid() {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
 
-	// A retry finds the bundle that the first attempt has opened.
 	if n := s.bundles.keys[key.Hash]; n != 0 {
 		out.Number = n
 		out.Bundle = BundleOpen
@@ -74,7 +69,6 @@ func (c *Begin) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Open the bundle. In the home group, since is the time from which the bundle may be aborted.
 	out.Number = s.newBundle(bundle{state: BundleOpen, since: now + c.Wait, key: key, pending: slices.Clone(c.Groups)})
 	out.Bundle = BundleOpen
 
@@ -109,7 +103,7 @@ type Decide struct {
 
 var (
 	opDecide     = opcode.Define[Decide](opcode.Op{Number: 14, Since: 1})
-	opDecideLife = opcode.Define[Decide](opcode.Op{Number: 101, Since: IsolationVersion}) // with Life
+	opDecideLife = opcode.Define[Decide](opcode.Op{Number: 101, Since: IsolationVersion})
 )
 
 func (c *Decide) Op() *opcode.Op {
@@ -158,7 +152,7 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 		out.Err = ErrBundleEnded
 	case c.Commit:
 		s.replayCommit(r, out)
-	case isOpen: // the command is an abort
+	case isOpen:
 		waitIsOver := r.since <= now
 		if waitIsOver || !c.Late {
 			s.giveUp(now, c.Bundle, asReleased)
@@ -167,7 +161,6 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 	out.Bundle = s.bundles.Get(c.Bundle).state
 }
 
-// replayCommit writes the result for a retried commit of bundle r, which describes the first hold again.
 func (s *State) replayCommit(r *bundle, out *Result) {
 	first := r.parts[0]
 	out.Number = first.Hold
@@ -179,25 +172,24 @@ func (s *State) replayCommit(r *bundle, out *Result) {
 	out.Replayed = true
 }
 
-// commit changes the open bundle r to BundleHeld. Its holds in this group expire c.TTL from now, or at the end of their maximum
-// lifetime. If the bundle's Wait is over, commit aborts the bundle instead.
+// commit aborts the bundle instead if its Wait is over.
 func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	switch {
 	case c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL:
 		return inventory.ErrBadRequest
 	case len(c.Parts) > MaxItems || !r.samePartsHere(c.Parts):
 		return inventory.ErrBadRequest
-	case r.since <= now: // the bundle's Wait is over
+	case r.since <= now:
 		s.giveUp(now, c.Bundle, asReleased)
 		return ErrBundleEnded
 	}
 	home := c.Parts[0]
 	e := s.own(home.Event)
-	if err := e.RefuseKey(&r.key); err != nil { // the event must have room for the idempotency key
+	if err := e.RefuseKey(&r.key); err != nil {
 		return err
 	}
 
-	// Record the decision. The idempotency key moves from the bundle to the home event, which remembers the result below.
+	// The idempotency key moves from the bundle to the home event.
 	key := r.key
 	r.state = BundleHeld
 	r.key = inventory.Key{}
@@ -206,31 +198,31 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	r.life = c.Life
 	s.putBundle(c.Bundle, r)
 
-	// The holds had no expiry while the bundle was open, and get one now. The maximum lifetime does not apply to long holds.
+	// The holds had no expiry while the bundle was open. The maximum lifetime does not apply to long holds.
 	until := now + c.TTL
 	if !inventory.IsLong(c.TTL) {
 		until = min(until, s.ExtendableUntil(home.Event, home.Hold, notBuyer))
 	}
 	s.moveExpiry(e, home.Hold, until)
 	out.Event = home.Event
-	e.AnswerHold(home.Hold, until, &out.Outcome) // writes the first hold to the result
+	e.AnswerHold(home.Hold, until, &out.Outcome)
 	e.Remember(now, &key, &out.Outcome)
 	return nil
 }
 
-// samePartsHere validates the parts that a commit lists. The parts of this group (Group 0) must be exactly the holds that were
-// claimed here, and must include the first part. Any other part must be in a group that Begin has named.
+// samePartsHere reports whether the parts of this group are exactly the holds that were claimed here, and include the first part.
+// Any other part must be in a group that Begin has named.
 func (r *bundle) samePartsHere(parts []Part) bool {
 	if len(parts) == 0 || parts[0].Group != 0 {
 		return false
 	}
-	unlisted := r.ownParts() // the holds that were claimed here, and that the loop has not found in parts yet
+	unlisted := r.ownParts()
 	for _, p := range parts {
 		if p.Booking != 0 || p.Amount != 0 {
-			return false // only a booked part has these
+			return false
 		}
 		if p.Group != 0 {
-			if p.Group > MaxGroups || !slices.Contains(r.pending, p.Group) { // pending still has the groups that Begin has named
+			if p.Group > MaxGroups || !slices.Contains(r.pending, p.Group) {
 				return false
 			}
 			continue
@@ -244,10 +236,8 @@ func (r *bundle) samePartsHere(parts []Part) bool {
 	return len(unlisted) == 0
 }
 
-// asReleased is the argument of giveUp for holds that are released rather than expired.
 const asReleased = false
 
-// giveUp ends a bundle and its holds in this group. The holds count as expired if expired is set, and otherwise as released.
 func (s *State) giveUp(now int64, n uint32, expired bool) {
 	r := *s.bundles.Get(n)
 	end := inventory.HoldReleased
@@ -286,8 +276,7 @@ func (c *Resolve) Fields(f *fields.Fields) {
 	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, partFields)
 }
 
-// apply applies the home group's decision to this group's holds of the bundle. If this group has no record of the bundle,
-// out.Bundle is BundleEnded.
+// apply sets out.Bundle to BundleEnded if this group has no record of the bundle.
 func (c *Resolve) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	n := s.bundles.index[c.Txn]
@@ -301,7 +290,7 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Follow the home group's state. Any combination that is not listed is a repeated or outdated message, and changes nothing.
+	// Any combination that is not listed is a repeated or outdated message.
 	isActive := r.state == BundleOpen || r.state == BundleHeld
 	switch {
 	case c.State == BundleHeld && r.state == BundleOpen:
@@ -339,7 +328,6 @@ func (c *Ack) Fields(f *fields.Fields) {
 	fields.Fixed8(f, &c.State)
 }
 
-// apply removes a group from the list of groups to notify, unless the bundle is open or has another state by now.
 func (c *Ack) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	stored := s.bundles.Get(c.Bundle)
@@ -364,7 +352,7 @@ func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 		return false
 	}
 
-	// Find the bundle. Outside the home group, it does not exist until its claim is granted.
+	// Outside the home group, the bundle does not exist until its claim is granted.
 	n := c.Txn.Bundle
 	if c.Txn.Home != 0 {
 		n = s.bundles.index[c.Txn]
@@ -381,7 +369,7 @@ func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 		return true
 	}
 
-	// If the bundle has holds in this group, the claim was granted before: return the same holds.
+	// If the bundle has holds here, the claim was granted before.
 	own := r.ownParts()
 	if len(own) == 0 {
 		return false
@@ -402,7 +390,6 @@ func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 	return true
 }
 
-// ownParts returns the parts of a bundle that are in this group.
 func (r *bundle) ownParts() []Part {
 	own := make([]Part, 0, len(r.parts))
 	for _, p := range r.parts {
@@ -413,8 +400,7 @@ func (r *bundle) ownParts() []Part {
 	return own
 }
 
-// joinTxn returns the number of the bundle that a transaction's holds in this group belong to. If another group is the home,
-// joinTxn creates this group's record of the bundle.
+// joinTxn returns this group's number for the bundle, and creates its record if another group is the home.
 func (s *State) joinTxn(now int64, t Txn) uint32 {
 	if t.Home == 0 {
 		return t.Bundle
@@ -422,7 +408,6 @@ func (s *State) joinTxn(now int64, t Txn) uint32 {
 	return s.newBundle(bundle{state: BundleOpen, home: t.Home, at: t.Bundle, since: now})
 }
 
-// addParts appends parts to bundle n.
 func (s *State) addParts(n uint32, parts []Part) {
 	r := *s.bundles.Get(n)
 	r.parts = append(slices.Clone(r.parts), parts...)

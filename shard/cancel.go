@@ -10,14 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file cancels bookings, and records what must be refunded. It calls no payment provider: a refund is added to the booking's
-// checkout (the record of its payment), and the leader then sends it. The journal records the reason for each refund, and any money
-// that the organizer keeps. A bundle is a booking over several events, or nights, with one booking record in each.
-//
-// The field Key of a command is its idempotency key. The Fields method of a command both encodes and decodes it.
-
-// CancelSeats cancels a booking, or some of its seats, and refunds some of the money. Its list of seats may contain area codes, each
-// of which packs a standing area and a number of its places into one uint32.
+// CancelSeats cancels a booking, or some of its seats. A refund is only added to the booking's checkout, and the leader then sends it.
 type CancelSeats struct {
 	Event   uint32
 	Booking uint32
@@ -32,8 +25,8 @@ type CancelSeats struct {
 
 var (
 	opCancelSeats   = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
-	opCancelAndKeep = opcode.Define[CancelSeats](opcode.Op{Number: 145, Since: TicketsVersion}) // with Keep
-	opCancelNights  = opcode.Define[CancelSeats](opcode.Op{Number: 250, Since: OriginsVersion}) // with KeepByNight too
+	opCancelAndKeep = opcode.Define[CancelSeats](opcode.Op{Number: 145, Since: TicketsVersion})
+	opCancelNights  = opcode.Define[CancelSeats](opcode.Op{Number: 250, Since: OriginsVersion})
 )
 
 func (c *CancelSeats) Op() *opcode.Op {
@@ -65,11 +58,10 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
-// apply cancels a booking or some of its seats, and records how much to refund. It cancels a bundle (a reservation over several
-// events) only as a whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of
-// the checkout that refunds the money, or 0 if there is none.
+// apply cancels a bundle only as a whole. Cancelling a whole booking is idempotent. out.Number is the booking, and out.Checkout
+// is the state of the checkout that refunds the money, or 0.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
+	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		if out.Replayed {
 			out.Checkout = s.checkoutStateOf(c)
@@ -81,18 +73,16 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Cancel the seats, unless the booking is already cancelled.
 	left, err := s.seatsKept(e, c)
 	if err != nil {
 		out.Err = err
 		return
 	}
 	if e.Booking(c.Booking).State == inventory.BookingBooked {
-		s.beginFeed() // starts the feed of booking changes, unless it has begun
+		s.beginFeed()
 		s.cancelSeats(now, c, left)
 	}
 
-	// Describe the booking as it is now, and remember the result for retries.
 	e = s.at(c.Event)
 	e.AnswerBooking(c.Booking, &out.Outcome)
 	out.Checkout = s.checkoutStateOf(c)
@@ -101,17 +91,15 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// cancelSeats cancels a booking, or reduces it to the seats in left if there are any. One booking stays booked although it loses its
-// last seats: one that has put other seats up for resale. Its buyer is refunded for those seats only when they are sold.
+// cancelSeats cancels a booking, or reduces it to the seats in left. A booking that has put other seats up for resale stays
+// booked even without seats: its buyer is refunded for those only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
 
-	// Record the money that the organizer keeps: first what the command assigns to single nights, and then the rest.
 	keptByNight := s.keepByNight(now, c)
 	undivided := c.Keep - keptByNight
 	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: money.EveryNight}, undivided)
 
-	// The booking stays booked if it keeps seats, or if the command lists its last seats while others are offered for resale.
 	keepsSeats := len(left) > 0
 	awaitsResale := !keepsSeats && len(c.Seats) > 0 && s.office.Resells(c.Event, c.Booking)
 	if !keepsSeats && !awaitsResale {
@@ -121,7 +109,7 @@ func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	s.trim(now, e, c, left)
 }
 
-// checkoutStateOf returns the state of the booking's checkout, or 0 if there is no checkout or it was forgotten.
+// checkoutStateOf returns 0 if the booking has no checkout, or it was forgotten.
 func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 	e := s.at(c.Event)
 	if c.Booking == 0 || c.Booking > e.Bookings() {
@@ -133,7 +121,7 @@ func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 	return 0
 }
 
-// seatsKept validates a cancellation, and returns the seats that the booking keeps. It returns nil if all seats are cancelled.
+// seatsKept validates a cancellation, and returns the seats that the booking keeps, or nil.
 func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) {
 	if c.Keep < 0 {
 		return nil, inventory.ErrBadRequest
@@ -145,14 +133,12 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 		return nil, nil
 	}
 
-	// Only some seats are cancelled, which is not possible for a bundle.
 	r := e.Booking(c.Booking)
 	if r.Bundle != 0 || c.Refund < 0 {
 		return nil, inventory.ErrBadRequest
 	}
 
-	// The booking must have these seats. RefusePositional rejects a booking whose tickets the box office stores individually, because
-	// a list of seats does not say which of those tickets are meant.
+	// If the box office stores a booking's tickets individually, a list of seats does not say which tickets are meant.
 	if err := cmp.Or(e.CheckSeats(c.Seats, seating.MaxSeatsPerHold), s.office.RefusePositional(c.Event, c.Booking)); err != nil {
 		return nil, err
 	}
@@ -161,14 +147,12 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 		return nil, inventory.ErrNotOfBooking
 	}
 
-	// The booking's money must cover the refund, unless another system took the money.
 	if c.Refund > s.Refundable(e.No(), c.Booking)-c.Keep && r.Money != inventory.MoneyElsewhere {
 		return nil, ErrRefundTooHigh
 	}
 	return left, nil
 }
 
-// trim cancels the seats c.Seats of a booking, which keeps the seats in left, and refunds c.Refund.
 func (s *State) trim(now int64, e *inventory.Event, c *CancelSeats, left []uint32) {
 	s.Refund(now, e.No(), c.Booking, c.Refund, RefundForCancellation)
 	e.Vacate(c.Booking, c.Seats)
@@ -176,23 +160,20 @@ func (s *State) trim(now int64, e *inventory.Event, c *CancelSeats, left []uint3
 	s.noteChange(now, e, c.Booking, inventory.ChangeTrimmed, nil)
 }
 
-// cancelAndRefund cancels a booking and its bundle, unless that was done before, and refunds all money that
-// is neither refunded nor kept.
+// cancelAndRefund is idempotent, and refunds all money that is neither refunded nor kept.
 func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	b := *e.Booking(n)
 	if b.State != inventory.BookingBooked {
 		return
 	}
 
-	// Choose the reason for the refund. Record n may be an extra payment, which only holds the money paid for changing another
-	// booking, paidFor. If paidFor is still booked, the buyer is refunded for a failed change, and not for a cancellation.
+	// An extra payment whose booking is still booked is refunded for a failed change, not for a cancellation.
 	why := RefundForCancellation
 	if paidFor := s.PaidFor(e.No(), n); paidFor != 0 && e.Booking(paidFor).State == inventory.BookingBooked {
-		why = RefundForMove // the change that it paid for was not made
+		why = RefundForMove
 	}
 	if s.splitOf(&b) != nil {
-		// The nights of this bundle change independently. The extra payments for such changes are cancelled first, so that each refunds
-		// the night that it was made for.
+		// The extra payments are cancelled first, so that each refunds the night that it was made for.
 		for _, extra := range s.ExtraPayments(e.No(), n) {
 			s.cancelPayment(now, e, extra, why)
 		}
@@ -200,19 +181,18 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	s.cancelPayment(now, e, n, why)
 }
 
-// cancelPayment cancels booking record n, which must be booked, with its bundle. It refunds or voids the record's payment.
+// cancelPayment requires that record n is booked.
 func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why RefundReason) {
 	b := *e.Booking(n)
 	left := s.refundable(e, n)
 
-	// The payment cannot be voided if another system took the money, or if the organizer keeps some of it. Refund the rest.
+	// The payment cannot be voided if another system took the money, or if the organizer keeps some of it.
 	if b.Money.IsOutside() || s.journaled(e, n, JournalKept) > 0 {
 		s.refundRecord(now, e, n, left, why, money.EveryNight)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
 
-	// Return the money, mark the records that share the payment, and free their seats.
 	state, checkout := s.returnPayment(now, e, n, left, why)
 	for _, part := range s.bookedTogether(e, n) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
@@ -223,13 +203,13 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 	s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 }
 
-// returnPayment voids the payment of booking record n, or refunds the amount that is left of it. It returns the new state of the
-// booking's money, and the number of the booking's checkout from now on.
+// returnPayment voids the payment of record n, or refunds what is left of it. It returns the booking's new money state and
+// checkout, which is a new one if the old one was forgotten.
 func (s *State) returnPayment(now int64, e *inventory.Event, n uint32, left int64, why RefundReason) (inventory.MoneyState, uint32) {
 	number := e.Booking(n).Checkout
-	checkout := s.checkouts.Get(number) // nil if there is none, or if it has finished and was forgotten
+	checkout := s.checkouts.Get(number)
 
-	// A payment that is not yet captured is voided, which is called unwinding its checkout.
+	// A payment that is not yet captured is voided.
 	if checkout != nil && checkout.state == CheckoutBooked {
 		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: money.EveryNight, Amount: left})
 		next := *checkout
@@ -238,12 +218,11 @@ func (s *State) returnPayment(now int64, e *inventory.Event, n uint32, left int6
 		return inventory.MoneyReturning, number
 	}
 
-	// A captured payment is refunded. addRefund queues the refund, in a new checkout if the old one was forgotten.
 	if refunding, queued := s.addRefund(now, e, n, left, why, money.EveryNight); queued {
 		return inventory.MoneyReturning, refunding
 	}
 
-	// Nothing is left to refund. The money counts as returned, unless an earlier refund is still in progress.
+	// Nothing is left to refund, but an earlier refund may still be in progress.
 	if checkout != nil && checkout.state == CheckoutRefunding {
 		return inventory.MoneyReturning, number
 	}

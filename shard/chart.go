@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file stores charts (seat maps) in a group's state. A chart's document can be too large for one log entry, so it arrives in
-// chunks, and is usable once it is complete and its checksum matches.
-
 // Chart is a seat map in the log, as an opaque document. The state machine needs only its number of seats.
 //
 // A chart has two checksums, because two releases may pack the same document into different bytes: Sum identifies the chart, and
@@ -33,20 +30,20 @@ func (c *Chart) Complete() bool { return len(c.Data) == int(c.Size) }
 // Charts stores the charts of a log, in the order of their first chunks.
 type Charts struct {
 	list  []*Chart
-	bySum map[[32]byte]int // the index in list
+	bySum map[[32]byte]int
 }
 
 // ErrBadChunk means that a chunk does not continue the bytes that have arrived, or that the document has
 // another checksum than announced.
 var ErrBadChunk = errors.New("usher: the chart's bytes are out of order or do not match its checksum")
 
-// ChartChunk is one chunk of a chart's document. The first chunk (Offset 0) announces the chart. Duplicates are
-// ignored, so a sender may retry.
+// ChartChunk is one chunk of a chart's document, which can be too large for one log entry. The first chunk (Offset 0) announces
+// the chart. Duplicates are ignored, so a sender may retry.
 type ChartChunk struct {
-	Sum, Blob [32]byte // the chart's identity, and the checksum of its packed document
+	Sum, Blob [32]byte
 	Seats     uint32
 	Size      uint32 // bytes of the whole packed document
-	Offset    uint32 // where Data begins in the packed document
+	Offset    uint32
 	Data      []byte
 }
 
@@ -90,7 +87,6 @@ func (c *Charts) Put(chunk *ChartChunk) error {
 		return inventory.ErrBadRequest
 	}
 
-	// Find the chart that the chunk belongs to.
 	old := c.Get(chunk.Sum)
 	if old != nil && old.Complete() {
 		return nil
@@ -100,7 +96,6 @@ func (c *Charts) Put(chunk *ChartChunk) error {
 		old = &Chart{Sum: chunk.Sum, Blob: chunk.Blob, Seats: chunk.Seats, Size: chunk.Size}
 	}
 
-	// Ignore a duplicate, and refuse a chunk that does not continue the document.
 	have := uint32(len(old.Data))
 	isDuplicate := have > 0 && chunk.Offset+uint32(len(chunk.Data)) <= have
 	if isDuplicate {
@@ -110,7 +105,6 @@ func (c *Charts) Put(chunk *ChartChunk) error {
 		return ErrBadChunk
 	}
 
-	// Append the chunk, and verify the document if this was its last chunk.
 	next := *old
 	next.Data = append(old.Data, chunk.Data...) // a snapshot may be reading old.Data, whose bytes an append leaves alone
 	if next.Complete() && sha256.Sum256(next.Data) != next.Blob {
@@ -121,7 +115,6 @@ func (c *Charts) Put(chunk *ChartChunk) error {
 	return nil
 }
 
-// set replaces the chart that has the same Sum as ch, or else appends ch.
 func (c *Charts) set(ch *Chart) {
 	if i, ok := c.bySum[ch.Sum]; ok {
 		c.list[i] = ch

@@ -10,15 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file verifies that the records of a state agree with each other. It runs the checks in order, and has those of events; the
-// checks of bundles (reservations over several events), checkouts (payments) and the feed of booking changes are in files of their
-// own.
-//
-// An archived event has been evicted to disk, and must be parsed to be checked. It is nil in State.events. A summary stays in
-// memory, and the event's head (its settings and totals) and an index of its holders are stored beside it.
-
-// Check verifies every invariant of the whole state and returns the first violation. It reads everything, so it is for tests, for
-// `usher check`, and for the verification of a backup. It parses the archived events one after the other. A look-up.
+// Check verifies every invariant of the whole state, archived events included, and returns the first violation. It reads
+// everything, so it is for tests, `usher check` and verifying a backup. A look-up.
 func (s *State) Check() error {
 	c := &checker{State: s, deferred: make(map[uint32][]func() error)}
 	return c.check()
@@ -28,19 +21,16 @@ func (s *State) Check() error {
 // that refer to them.
 func (s *State) CheckLive() error { return (&checker{State: s}).check() }
 
-// checker is one run of Check or CheckLive.
 type checker struct {
 	*State
 	deferred  map[uint32][]func() error // the checks that wait for each archived event to be parsed; nil in CheckLive
-	positions positionSet               // the feed positions that were seen so far; each may occur only once
+	positions positionSet               // the feed positions seen so far
 }
 
-// skips reports whether this run leaves an event out, which CheckLive does for archived events.
 func (c *checker) skips(event uint32) bool { return c.deferred == nil && c.Archived(event) }
 
-// about runs a check that needs to read an event. If the event is archived, about queues the check instead, and checkEvents runs it
-// when it parses the event. Without the queue, an archived event would be parsed again for each bundle or checkout that refers to
-// it.
+// about runs a check that reads an event. For an archived event it leaves the check to checkEvents, so that the event is not
+// parsed again for each record that refers to it.
 func (c *checker) about(event uint32, check func() error) error {
 	if !c.Archived(event) {
 		return check()
@@ -63,7 +53,7 @@ func (c *checker) check() error {
 	return nil
 }
 
-// checkIDs verifies the index of event ids. It also checks each event in memory by itself, before other records are compared with it.
+// checkIDs also checks each event in memory by itself, before other records are compared with it.
 func (c *checker) checkIDs() error {
 	live := 0
 	for no := range uint32(len(c.events)) {
@@ -82,13 +72,12 @@ func (c *checker) checkIDs() error {
 			return err
 		}
 	}
-	return c.scratch.Check(c.events) // verifies the caches of the search for seats
+	return c.scratch.Check(c.events)
 }
 
-// checkEvent verifies one event by itself: its entry in the index of IDs, its chart, its own invariants, and its seating plan.
 func (s *State) checkEvent(no uint32, e *inventory.Event) error {
 	if e.Deleted() {
-		return s.checkTombstone(e) // a deleted event must be empty
+		return s.checkTombstone(e)
 	}
 	if at, ok := s.byID[e.ID()]; !ok || at != e.No() || e.No() != no {
 		return fmt.Errorf("event %d has number %d, and its id %q is indexed as event %d (found: %v)", no, e.No(), e.ID(), at, ok)
@@ -108,8 +97,6 @@ func (s *State) checkEvent(no uint32, e *inventory.Event) error {
 	return nil
 }
 
-// checkEvents verifies what the holds and bookings of each event refer to: their bundles (checkLinks), their checkouts
-// (checkPaying), and their positions in the feed (checkPositions).
 func (c *checker) checkEvents() error {
 	for no := range uint32(len(c.events)) {
 		if c.skips(no) {
@@ -126,8 +113,6 @@ func (c *checker) checkEvents() error {
 	return nil
 }
 
-// checkArchived verifies an event that was parsed, compares it with what is stored beside it, and runs the checks that have waited
-// for it. It does nothing for an event in memory.
 func (c *checker) checkArchived(no uint32, e *inventory.Event) error {
 	a := c.archive.get(no)
 	if a == nil {
@@ -154,7 +139,6 @@ func (c *checker) checkArchived(no uint32, e *inventory.Event) error {
 	return nil
 }
 
-// checkDisputes verifies the chargebacks, each of which must refer to a payment that exists.
 func (c *checker) checkDisputes() error {
 	return c.disputes.Check(func(p dispute.Payment) bool { return c.skips(p.Event) || c.hasPayment(p) })
 }

@@ -8,14 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file verifies the invariants of bundles, for State.Check. A bundle is a reservation over several events; its "parts" are its
-// holds, one in each event, and later their booking records. The events may be in several Raft groups, one of which is the bundle's
-// "home" and decides it. In a bundle, the group number 0 means this group.
-//
-// A bundle is "open" until it is decided, and "split" if it is booked and its parts can change independently. Ended holds and ended
-// bundles are forgotten after a while, each on its own schedule.
+// Ended holds and ended bundles are forgotten on separate schedules, so either may outlive the other.
 
-// checkBundles verifies each bundle and its holds, and the index of idempotency keys.
 func (c *checker) checkBundles() error {
 	s := c.State
 	keyed := 0
@@ -39,9 +33,6 @@ func (c *checker) checkBundles() error {
 	return nil
 }
 
-// checkBundle verifies that bundle n is in the right indexes, and that its list of parts is well-formed. A bundle is "busy" while it
-// is open, or while another group has yet to acknowledge its state. If another group is the home, r.at is the bundle's number in
-// that group.
 func (s *State) checkBundle(n uint32, r *bundle) error {
 	if _, busy := s.bundles.busy[n]; busy != r.busy() {
 		return fmt.Errorf("it is wrongly listed or not listed as busy (listed: %v)", busy)
@@ -56,7 +47,6 @@ func (s *State) checkBundle(n uint32, r *bundle) error {
 	return r.checkListOfParts()
 }
 
-// checkListOfParts verifies that the bundle's parts are in the right groups, and that no event of this group occurs twice.
 func (r *bundle) checkListOfParts() error {
 	wasGranted := r.state != BundleOpen && r.state != BundleEnded
 	beginsHere := len(r.parts) > 0 && r.parts[0].Group == 0
@@ -67,7 +57,7 @@ func (r *bundle) checkListOfParts() error {
 		if p.Group != 0 && r.home != 0 {
 			return fmt.Errorf("group %d decides it, but it lists a hold of group %d", r.home, p.Group)
 		}
-		if p.Group != 0 { // the hold is in another group
+		if p.Group != 0 {
 			continue
 		}
 		for _, q := range r.parts[:k] {
@@ -79,8 +69,6 @@ func (r *bundle) checkListOfParts() error {
 	return nil
 }
 
-// checkParts verifies the holds that a bundle has in this group. c.about runs each check at once, or, for an event that was evicted
-// to disk, when that event has been loaded.
 func (c *checker) checkParts(n uint32, r *bundle) error {
 	for k, p := range r.parts {
 		if p.Group != 0 {
@@ -99,13 +87,11 @@ func (c *checker) checkParts(n uint32, r *bundle) error {
 	return nil
 }
 
-// holdStates lists, for each state of a bundle, the states that its holds may have.
 var holdStates = map[BundleState][]inventory.HoldState{
 	BundleOpen: {inventory.HoldHeld}, BundleHeld: {inventory.HoldHeld}, BundleEnded: {inventory.HoldReleased, inventory.HoldExpired},
 	BundleBooked: {inventory.HoldBooked}, BundleCancelled: {inventory.HoldBooked},
 }
 
-// checkPart verifies that part k of bundle n agrees with its booking record and its hold.
 func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	part := r.parts[k]
 	if part.Event >= uint32(len(s.events)) {
@@ -118,7 +104,7 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 		return fmt.Errorf("its booking is %d of %d, but the bundle is in state %d", part.Booking, e.Bookings(), r.state)
 	}
 
-	// Check the booking. The parts of a split bundle change independently, so their original holds no longer matter.
+	// The parts of a split bundle change independently, so their original holds no longer matter.
 	if r.split.Sold > 0 {
 		b := e.Booking(part.Booking)
 		statesDiffer := (b.State == inventory.BookingBooked) != (r.state == BundleBooked)
@@ -136,14 +122,13 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	return s.checkHoldOfPart(n, r, e, part)
 }
 
-// checkHoldOfPart verifies that the hold of a part, in event e, names bundle n and is in a matching state.
 func (s *State) checkHoldOfPart(n uint32, r *bundle, e *inventory.Event, part Part) error {
 	h, ok := e.Hold(part.Hold)
 	if !ok {
 		if r.state == BundleOpen || r.state == BundleHeld {
 			return fmt.Errorf("the hold does not exist")
 		}
-		return nil // the hold was forgotten before the bundle
+		return nil
 	}
 	if h.Bundle() != n {
 		return fmt.Errorf("the hold belongs to bundle %d", h.Bundle())
@@ -158,7 +143,6 @@ func (s *State) checkHoldOfPart(n uint32, r *bundle, e *inventory.Event, part Pa
 		return nil
 	}
 
-	// An active hold has no expiry while the bundle is open or another group decides it. Otherwise all holds expire together.
 	undecided := r.state == BundleOpen || r.home != 0
 	if undecided != (h.Expires() == never) {
 		return fmt.Errorf("the hold expires at %d, but the bundle is in state %d and decided by group %d", h.Expires(), r.state, r.home)
@@ -173,8 +157,6 @@ func (s *State) checkHoldOfPart(n uint32, r *bundle, e *inventory.Event, part Pa
 	return nil
 }
 
-// checkLinks verifies that the bundles that an event's bookings name exist, and that the bundles that its holds name list these
-// holds.
 func (s *State) checkLinks(e *inventory.Event) error {
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		if b := e.Booking(n).Bundle; b != 0 && s.bundles.Get(b) == nil {
@@ -189,14 +171,13 @@ func (s *State) checkLinks(e *inventory.Event) error {
 	return nil
 }
 
-// checkLink verifies that the bundle that a hold names, if any, lists the hold. st is the state of the hold.
 func (s *State) checkLink(e *inventory.Event, hold, bundle uint32, st inventory.HoldState) error {
 	if bundle == 0 {
 		return nil
 	}
 	r := s.bundles.Get(bundle)
 	if r == nil && st != inventory.HoldHeld && bundle <= s.bundles.Last {
-		return nil // the hold has ended, and its bundle was forgotten
+		return nil
 	}
 	if r != nil {
 		for _, p := range r.parts {

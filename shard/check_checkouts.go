@@ -10,24 +10,13 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file verifies the invariants of checkouts and of the money of bookings. A checkout is the record of one attempt to pay for a
-// hold; it goes on to track the capture and any refunds. It is "busy" while the payment provider must still be called.
-//
-// A finished checkout is eventually forgotten, so a booking may name a checkout that no longer exists. A bundle is a booking over
-// several events, with a record in each and one checkout for all. If the bundle is "split", its events (nights) change
-// independently, and only its first record follows the payment.
-
-// checkCheckouts verifies that checkouts, holds and bookings refer to each other.
 func (c *checker) checkCheckouts() error {
 	stored := &c.checkouts
 	busy := 0
 	keyed := 0
-	newest := make(map[holdRef]uint32) // the newest checkout of each hold so far
+	newest := make(map[holdRef]uint32)
 	var failures failureIndex
 
-	// Check each checkout, and recompute the indexes along the way. c.about runs a check at once, or, for an event that was evicted
-	// to disk, when that event has been loaded. stored.tries links the checkouts of one hold into a list, in the order of the
-	// attempts.
 	for n, r := range stored.All() {
 		failures.count(r, 1)
 		err := c.about(r.event, func() error {
@@ -59,7 +48,6 @@ func (c *checker) checkCheckouts() error {
 		}
 	}
 
-	// Compare the stored indexes with the recomputed ones.
 	if err := table.Check(&stored.checkoutTable); err != nil {
 		return fmt.Errorf("checkouts: %w", err)
 	}
@@ -72,7 +60,6 @@ func (c *checker) checkCheckouts() error {
 	return stored.checkTries(newest)
 }
 
-// checkTries verifies that the list of each hold's checkouts ends with the checkout in newest, and that no links are left over.
 func (t *checkouts) checkTries(newest map[holdRef]uint32) error {
 	for hold, n := range newest {
 		if t.index[hold] != n || t.tries[n].newer != 0 {
@@ -87,7 +74,6 @@ func (t *checkouts) checkTries(newest map[holdRef]uint32) error {
 	return nil
 }
 
-// checkCheckout verifies that checkout n agrees with the hold that it pays, and with its booking.
 func (s *State) checkCheckout(n uint32, r *checkout) error {
 	if int(r.event) >= len(s.events) {
 		return ErrUnknownEvent
@@ -99,7 +85,7 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 	if r.state == CheckoutPaying {
 		h, ok := e.Hold(r.hold)
 		isBeingPaid := ok && h.State() == inventory.HoldHeld && h.Paying()
-		if !isBeingPaid || h.Expires() != r.until || !s.holdIsShown(e, r.hold) { // of a bundle, only the first hold is shown to callers
+		if !isBeingPaid || h.Expires() != r.until || !s.holdIsShown(e, r.hold) {
 			return fmt.Errorf("it pays hold %d until %d, but the hold says otherwise", r.hold, r.until)
 		}
 	}
@@ -107,7 +93,7 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 		return nil
 	}
 
-	// The booking must name the checkout, and have the same total of refunds. A bundle that is not split does not store that total.
+	// A bundle that is not split stores no total of refunds.
 	b := e.Booking(r.booking)
 	storesRefunds := b.Bundle == 0 || s.splitOf(b) != nil
 	refundsDiffer := storesRefunds && s.Refunded(b) != r.returned
@@ -117,7 +103,7 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 	return nil
 }
 
-// problem describes what is wrong with a checkout of event e. It returns "" if all values are in range.
+// problem describes what is wrong with a checkout of event e, or returns "".
 func (r *checkout) problem(e *inventory.Event) string {
 	switch {
 	case r.state < CheckoutPaying || r.state > CheckoutUncollected:
@@ -132,23 +118,21 @@ func (r *checkout) problem(e *inventory.Event) string {
 	return cmp.Or(r.refundProblem(), r.stageProblem(), r.timeProblem(), r.pending.problem(r))
 }
 
-// refundProblem describes what is wrong with the checkout's refunds, or returns "".
 func (r *checkout) refundProblem() string {
-	// The completed refunds (returned), the current refund (refunding) and the queued one (next) together stay within the amount.
 	hasNegative := min(r.amount, r.returned, r.refunding, r.next) < 0
 	refundsTooMuch := r.returned > r.amount || r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding
 	if hasNegative || refundsTooMuch {
 		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
 	}
 
-	// There is a current refund exactly while the checkout is refunding. A queued refund waits for that refund, or for the capture.
+	// A queued refund waits for the current one, or for the capture.
 	isRefunding := r.state == CheckoutRefunding
 	currentFits := (r.refunding > 0) == isRefunding
 	queuedFits := r.next == 0 || isRefunding || r.state == CheckoutBooked
 	switch {
 	case !currentFits || !queuedFits:
 		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
-	case r.taken && r.state != CheckoutUnwinding: // only an unwanted payment, which "unwinds", is marked as taken
+	case r.taken && r.state != CheckoutUnwinding:
 		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
 	case r.refused && r.state != CheckoutUnwinding && !isRefunding:
 		return fmt.Sprintf("its refund is refused, but it is in state %d", r.state)
@@ -156,11 +140,9 @@ func (r *checkout) refundProblem() string {
 	return ""
 }
 
-// stageProblem returns "" if the checkout has the pending payment or the booking that its state calls for, and otherwise what is wrong.
 func (r *checkout) stageProblem() string {
-	// r.pending holds what is needed to sell the seats once the payment succeeds. So it is set while the provider has not responded,
-	// even if the hold has expired meanwhile (CheckoutLapsed). A declined checkout keeps the prices of a bundle there, because it
-	// may still be paid late.
+	// r.pending is set until the provider responds, even if the hold has expired. A declined checkout keeps a bundle's prices
+	// there, because it may still be paid late.
 	hasPending := r.pending != nil
 	declinedWithPrices := r.state == CheckoutDeclined && hasPending && len(r.pending.parts) > 0
 	awaitsPayment := r.state == CheckoutPaying || r.state == CheckoutLapsed || declinedWithPrices
@@ -177,7 +159,6 @@ func (r *checkout) stageProblem() string {
 	return ""
 }
 
-// timeProblem describes what is wrong with the checkout's times, or returns "".
 func (r *checkout) timeProblem() string {
 	hasEnded := r.endedAt != 0
 	isFinished := !r.state.busy()
@@ -190,7 +171,7 @@ func (r *checkout) timeProblem() string {
 	return ""
 }
 
-// problem describes what is wrong with the pending payment of checkout r, or returns "". p may be nil.
+// problem accepts a nil p.
 func (p *pendingPayment) problem(r *checkout) string {
 	if p == nil {
 		return ""
@@ -201,18 +182,14 @@ func (p *pendingPayment) problem(r *checkout) string {
 	return ""
 }
 
-// moneyStates lists, for each state of a checkout, the money states that its bookings may have.
 var moneyStates = [CheckoutUncollected + 1][]inventory.MoneyState{
 	CheckoutBooked: {inventory.MoneyReserved}, CheckoutCaptured: {inventory.MoneyTaken, inventory.MoneyReturned}, CheckoutUnwinding: {inventory.MoneyReturning},
 	CheckoutVoided: {inventory.MoneyReturned}, CheckoutRefunding: {inventory.MoneyReturning}, CheckoutRefunded: {inventory.MoneyReturned},
 	CheckoutUncollected: {inventory.MoneyUncollected},
 }
 
-// bookedStates lists the states of a checkout whose booking may be in state BookingBooked.
 var bookedStates = []CheckoutState{CheckoutBooked, CheckoutCaptured, CheckoutRefunding}
 
-// checkPaying verifies that each hold of an event that is being paid has a checkout that is paying, and that the money state of
-// each booking matches its checkout.
 func (c *checker) checkPaying(e *inventory.Event) error {
 	for n, h := range e.Holds() {
 		if !h.Paying() {
@@ -224,7 +201,7 @@ func (c *checker) checkPaying(e *inventory.Event) error {
 	}
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		b := e.Booking(n)
-		if r := c.checkouts.Get(b.Checkout); r != nil && c.skips(r.event) { // this run leaves out evicted events
+		if r := c.checkouts.Get(b.Checkout); r != nil && c.skips(r.event) {
 			continue
 		}
 		if err := c.checkMoney(e, n, b); err != nil {
@@ -234,17 +211,16 @@ func (c *checker) checkPaying(e *inventory.Event) error {
 	return nil
 }
 
-// checkMoney verifies that booking n, whose record is b, agrees with its checkout.
 func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) error {
 	refundFits := 0 <= b.Refunded && b.Refunded <= b.Amount
 	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneySettled || !refundFits {
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
 
-	// Without a checkout, no capture or refund can be pending. The second and later records of a split bundle are checked as if they
-	// had no checkout, because captures and refunds update only the first record.
+	// A finished checkout may have been forgotten. The later records of a split bundle count as having none, because captures and
+	// refunds update only the first record.
 	r := s.checkouts.Get(b.Checkout)
-	isLaterNight := r != nil && s.splitOf(b) != nil && !s.bookingIsShown(e, n) // callers see only a bundle's first record
+	isLaterNight := r != nil && s.splitOf(b) != nil && !s.bookingIsShown(e, n)
 	if r == nil || isLaterNight {
 		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
 			return fmt.Errorf("its money is in state %d, but it has no checkout", b.Money)
@@ -252,7 +228,6 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 		return nil
 	}
 
-	// The checkout must be for this booking, or for another booking of the same bundle.
 	paidBooking := s.at(r.event).Booking(max(r.booking, 1)) // bookings are numbered from 1; the check below rejects 0
 	isSameBooking := r.event == e.No() && r.booking == n
 	isSameBundle := b.Bundle != 0 && paidBooking.Bundle == b.Bundle
@@ -263,15 +238,13 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 	return s.checkStates(b, r)
 }
 
-// checkStates verifies that the states of a booking and of its money fit the state of its checkout.
 func (s *State) checkStates(b *inventory.Booking, r *checkout) error {
 	if !slices.Contains(moneyStates[r.state], b.Money) {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}
 
-	// Before TicketsVersion, every cancellation returned all the money. So in those versions, a booking must still be booked if its
-	// money is reserved or captured and no refund is in progress. Later versions let the organizer keep money of a cancelled
-	// booking.
+	// Before TicketsVersion, every cancellation returned all the money. Later versions let the organizer keep money of a
+	// cancelled booking.
 	mayBeBooked := slices.Contains(bookedStates, r.state)
 	mustBeBooked := s.version < TicketsVersion && mayBeBooked && r.state != CheckoutRefunding
 	isBooked := b.State == inventory.BookingBooked

@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// These lists hold the error numbers with which Windows reports each cause of failure. Some socket errors have both a Winsock number
-// (WSAE…) and a Win32 number (ERROR_…), because the overlapped (asynchronous) calls that package net makes may end with either.
+// Some socket errors have both a Winsock number (WSAE…) and a Win32 number (ERROR_…), because the overlapped calls of package net
+// may end with either.
 var (
 	nativeConnRefused  = []syscall.Errno{windows.WSAECONNREFUSED, windows.ERROR_CONNECTION_REFUSED}
 	nativeConnReset    = []syscall.Errno{windows.WSAECONNRESET, windows.WSAECONNABORTED, windows.ERROR_NETNAME_DELETED}

@@ -1,8 +1,7 @@
-// Package syserr tells what an error of the operating system means, on every system.
+// Package syserr classifies errors of the operating system portably.
 //
-// Comparing with a constant of package syscall is not enough. On Windows, syscall.ECONNREFUSED and its like are numbers that Go
-// made up, and no call returns them: Winsock reports WSAECONNREFUSED. The functions here accept both, so a test can inject
-// syscall's constant anywhere.
+// On Windows no call returns syscall.ECONNREFUSED and its like: Winsock reports WSAECONNREFUSED. The functions here accept both,
+// so a test can inject syscall's constant anywhere.
 package syserr
 
 import (
@@ -12,10 +11,9 @@ import (
 	"syscall"
 )
 
-// kind is one cause of failure, with the error numbers that report it.
 type kind struct {
 	posix  []syscall.Errno
-	native []syscall.Errno // the numbers of a system that does not use those of POSIX
+	native []syscall.Errno // the system's own numbers, on Windows
 }
 
 var (
@@ -62,12 +60,10 @@ func ReadOnly(err error) bool { return readOnly.wrappedBy(err) || readOnly.quote
 // FileInUse reports whether a file could not be opened, renamed or removed because it is open elsewhere. Only Windows has this error.
 func FileInUse(err error) bool { return fileInUse.wrappedBy(err) }
 
-// wrappedBy reports whether err wraps one of the kind's error numbers.
 func (k kind) wrappedBy(err error) bool {
 	return err != nil && k.any(func(errno syscall.Errno) bool { return errors.Is(err, errno) })
 }
 
-// quotedBy reports whether the text of err contains the message of one of the kind's error numbers.
 func (k kind) quotedBy(err error) bool {
 	return err != nil && k.any(func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) })
 }

@@ -1,8 +1,4 @@
-// Package telemetry writes a node's log lines and spans. [Throttle] keeps a recurring fault from flooding the log, and a
-// [Tracer] starts OpenTelemetry spans.
-//
-// [RaftLogger] forwards the messages of hashicorp's libraries to the embedder's slog.Logger. Their level Info becomes Debug,
-// and so do the messages that raft repeats during an election or while a node is down.
+// Package telemetry writes a node's log lines and spans. It uses only OpenTelemetry's API: the application supplies the SDK.
 package telemetry
 
 import (
@@ -20,11 +16,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// levelTrace is for hclog's level Trace. slog has no such level.
 const levelTrace = slog.LevelDebug - 4
 
-// slogBridge is an hclog.Logger that writes to the embedder's slog.Logger. The slog handler
-// decides which levels are written; SetLevel is ignored. It is safe for concurrent use.
+// slogBridge is safe for concurrent use. The slog handler decides which levels are written, so SetLevel is ignored.
 type slogBridge struct {
 	base    *slog.Logger // without the attribute "component"
 	logger  *slog.Logger // base with name as "component"
@@ -34,8 +28,8 @@ type slogBridge struct {
 
 var _ hclog.Logger = (*slogBridge)(nil)
 
-// RaftLogger returns a logger that writes to l, or discards everything if l is nil. The name, if not
-// empty, becomes the attribute "component".
+// RaftLogger returns a logger that writes to l, or discards everything if l is nil. A non-empty name becomes the attribute
+// "component". Info becomes Debug, and so do the messages that raft repeats during an election or while a node is down.
 func RaftLogger(l *slog.Logger, name string) hclog.Logger {
 	if l == nil {
 		l = slog.New(slog.DiscardHandler)
@@ -51,7 +45,6 @@ func newBridge(base *slog.Logger, name string, implied []any) *slogBridge {
 	return b
 }
 
-// Log writes one line. Info and routine messages get the level Debug.
 func (b *slogBridge) Log(level hclog.Level, msg string, args ...any) {
 	ctx := context.Background()
 	if isRoutine(msg, args) {
@@ -62,9 +55,8 @@ func (b *slogBridge) Log(level hclog.Level, msg string, args ...any) {
 	}
 }
 
-// routine lists the prefixes of raft's errors and warnings that every node start and stop causes, once per group and
-// attempt. The node's health watcher reports the same conditions to operators: one line for a node that is down, and one for
-// groups that stay without a leader.
+// routine lists the prefixes of raft's errors and warnings that every node start and stop causes, once per group and attempt. The
+// node's health watcher reports these conditions to operators instead.
 var routine = []string{
 	// a node is down, or its connections end
 	"failed to heartbeat to", "failed to appendEntries to", "failed to pipeline appendEntries", "failed to start pipeline replication to",
@@ -79,10 +71,9 @@ var routine = []string{
 	"clearing log suffix", "skipping application of old log",
 }
 
-// transientErrors lists transient errors that need no action: the next attempt succeeds, or the node is stopping.
+// transientErrors need no action: the next attempt succeeds, or the node is stopping.
 var transientErrors = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now", raft.ErrNothingNewToSnapshot.Error()}
 
-// isRoutine reports whether a message of raft needs no attention. args are its key-value pairs.
 func isRoutine(msg string, args []any) bool {
 	if slices.ContainsFunc(routine, func(r string) bool { return strings.HasPrefix(msg, r) }) {
 		return true
@@ -90,7 +81,7 @@ func isRoutine(msg string, args []any) bool {
 	for i := 0; i+1 < len(args); i += 2 {
 		switch v := args[i+1].(type) {
 		case error:
-			// The entries that a follower lacks are no longer in the log. It gets a snapshot instead.
+			// The follower gets a snapshot instead.
 			if msg == "failed to get log" && errors.Is(v, raft.ErrLogNotFound) {
 				return true
 			}
@@ -98,7 +89,7 @@ func isRoutine(msg string, args []any) bool {
 				return true
 			}
 		case raft.ServerID:
-			// This leader could not install a snapshot on another node. That node logs the cause.
+			// The peer logs the cause.
 			if args[i] == "peer" && msg == "failed to install snapshot" {
 				return true
 			}
@@ -111,7 +102,6 @@ func (b *slogBridge) Trace(msg string, args ...any) { b.Log(hclog.Trace, msg, ar
 
 func (b *slogBridge) Debug(msg string, args ...any) { b.Log(hclog.Debug, msg, args...) }
 
-// Info writes one line at level Debug, see Log.
 func (b *slogBridge) Info(msg string, args ...any) { b.Log(hclog.Info, msg, args...) }
 
 func (b *slogBridge) Warn(msg string, args ...any) { b.Log(hclog.Warn, msg, args...) }
@@ -148,10 +138,8 @@ func (b *slogBridge) ResetNamed(name string) hclog.Logger {
 	return newBridge(b.base, name, b.implied)
 }
 
-// SetLevel does nothing: the slog handler decides.
 func (b *slogBridge) SetLevel(hclog.Level) {}
 
-// GetLevel returns the lowest level that is written.
 func (b *slogBridge) GetLevel() hclog.Level {
 	for _, l := range []hclog.Level{hclog.Trace, hclog.Debug, hclog.Info, hclog.Warn, hclog.Error} {
 		if b.enabled(l) {
@@ -165,7 +153,6 @@ func (b *slogBridge) StandardLogger(opts *hclog.StandardLoggerOptions) *log.Logg
 	return log.New(b.StandardWriter(opts), "", 0)
 }
 
-// StandardWriter returns a writer that logs each Write as one line.
 func (b *slogBridge) StandardWriter(opts *hclog.StandardLoggerOptions) io.Writer {
 	level := hclog.Info
 	if opts != nil && opts.ForceLevel != hclog.NoLevel {
@@ -206,8 +193,6 @@ func slogLevel(l hclog.Level) (slog.Level, bool) {
 	}
 }
 
-// slogArgs converts hclog's key-value pairs to slog attributes. hclog's wrappers for numbers and
-// formats become the text that hclog would print.
 func slogArgs(args []any) []any {
 	out := make([]any, 0, len(args)+1)
 	for i := 0; i+1 < len(args); i += 2 {

@@ -11,17 +11,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file starts the OpenTelemetry spans of an engine and its nodes. It uses only the API: the application supplies
-// the SDK. Spans leave the cluster, so they have numbers and opaque ids, and never the content of a command.
-
-// traceScope is the instrumentation scope of the engine's spans.
 const traceScope = "github.com/usherhq/usher/engine"
 
-// Tracer starts spans. A nil Tracer means that tracing is off. Its methods are safe for concurrent use.
+// Tracer starts spans, and is safe for concurrent use. A nil Tracer means that tracing is off. Spans leave the cluster, so they
+// have numbers and opaque ids, and never the content of a command.
 type Tracer struct {
 	trace.Tracer
-	// OnPropose is called on a group's leader before it proposes a sampled call's command, with that call's span. Work that the
-	// command causes can then join the trace, although the log has no trace ids. It must not block or keep cmd. It may be nil.
+	// OnPropose, if not nil, is called on the leader before it proposes a sampled call's command. Work that the command causes
+	// can then join the trace, although the log has no trace ids. It must not block or keep cmd.
 	OnPropose func(group int, cmd command.Command, call trace.SpanContext)
 }
 
@@ -38,8 +35,8 @@ func (t *Tracer) Sampled(ctx context.Context) bool {
 	return t != nil && trace.SpanFromContext(ctx).IsRecording()
 }
 
-// Propose starts the span in which a leader takes a command from its proposal until it is applied. The parent is the span in ctx,
-// which is on another node if the command was forwarded.
+// Propose starts the leader's span from a command's proposal until it is applied. The parent, in ctx, is remote if the command
+// was forwarded.
 func (t *Tracer) Propose(ctx context.Context, node string, group int, cmd command.Command) trace.Span {
 	parent := trace.SpanContextFromContext(ctx)
 	kind := trace.SpanKindInternal
@@ -57,8 +54,8 @@ func (t *Tracer) Propose(ctx context.Context, node string, group int, cmd comman
 // GroupAttribute returns the attribute for a group's number.
 func GroupAttribute(no int) attribute.KeyValue { return attribute.Int("usher.group", no) }
 
-// EndSpan ends a span, and records the text of err in it. Pass only nil or an error of consensus, such as a lost quorum. Other
-// errors may quote a request, whose content must not leave the cluster.
+// EndSpan ends a span, and records err in it. Pass only nil or an error of consensus: other errors may quote a request, whose
+// content must not leave the cluster.
 func EndSpan(span trace.Span, err error) {
 	if err != nil {
 		span.SetStatus(codes.Error, err.Error())

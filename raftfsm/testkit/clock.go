@@ -6,13 +6,11 @@ import (
 	"time"
 )
 
-// Clock is a clock.Clock whose readings a test sets. It simulates the three clocks of a machine: the wall clock, the monotonic clock,
-// and the boot clock, which returns an id of the current boot and the time since then. The test may write to the fields
-// while nothing else reads the clock.
+// Clock is a clock.Clock whose readings a test sets. The test may write to the fields while nothing else reads the clock.
 type Clock struct {
 	mu    sync.Mutex
-	Now   time.Time     // the reading of the wall clock
-	Mono  time.Duration // the reading of the monotonic clock
+	Now   time.Time
+	Mono  time.Duration
 	ID    string        // the id of the current boot
 	Since time.Duration // the time since that boot
 	Asked int           // how often the boot clock was read
@@ -63,9 +61,8 @@ func (c *Clock) Jump(d time.Duration) {
 	c.Now = c.Now.Add(d)
 }
 
-// Standstill simulates a virtual machine that was paused for d. Each of its clocks may count the pause or
-// not, and the boot clock may fall behind its last reading. At least one clock shows the pause: no process
-// could notice it otherwise.
+// Standstill simulates a virtual machine that was paused for d. Each clock may count the pause or not, and the boot clock may go
+// back. At least one clock shows the pause: no process could notice it otherwise.
 func (c *Clock) Standstill(rng *rand.Rand, d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -75,7 +72,7 @@ func (c *Clock) Standstill(rng *rand.Rand, d time.Duration) {
 		bootCounts
 		bootGoesBack
 	)
-	effects := 1 + rng.IntN(15) // a non-empty set of the four bits
+	effects := 1 + rng.IntN(15)
 	if effects&monotonicCounts != 0 {
 		c.Mono += d
 	}
@@ -86,7 +83,6 @@ func (c *Clock) Standstill(rng *rand.Rand, d time.Duration) {
 		c.Since += d
 	}
 	if effects&bootGoesBack != 0 {
-		// Go back to between a nanosecond and an hour before the last reading.
 		c.Since = c.Told - 1 - time.Duration(rng.Int64N(int64(time.Hour)))
 	}
 }

@@ -12,19 +12,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inNamespaceEnv is set in the environment of the child process, which has its own mount namespace.
 const inNamespaceEnv = "USHER_TEST_OWN_MOUNTS"
 
-// RunWithOwnMounts runs the test again in a child process with its own mount namespace. In the child it returns true. In the parent
-// it logs the child's output and returns false, and the test must then return. Some systems forbid such namespaces, so these tests
-// have the build tag slow.
+// RunWithOwnMounts reruns the test in a child process with its own mount namespace. It returns true in the child. In the parent
+// it returns false, and the test must then return. Some systems forbid such namespaces, so these tests have the build tag slow.
 func RunWithOwnMounts(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(inNamespaceEnv) != "" {
 		return true
 	}
 
-	// Run only this test in the child, within the time that remains.
 	args := []string{"-test.run=^" + t.Name() + "$", "-test.v"}
 	if end, ok := t.Deadline(); ok {
 		args = append(args, fmt.Sprint("-test.timeout=", time.Until(end)))
@@ -37,7 +34,7 @@ func RunWithOwnMounts(t *testing.T) bool {
 	defer runtime.UnlockOSThread()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Unshareflags: syscall.CLONE_NEWNS}
 	if os.Geteuid() != 0 {
-		// Only root may mount, so make the child root in a user namespace of its own.
+		// Only root may mount.
 		cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
 		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Geteuid(), Size: 1}}
 		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getegid(), Size: 1}}

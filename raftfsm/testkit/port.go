@@ -20,23 +20,21 @@ func ReservePort(t testing.TB) string {
 	return addr
 }
 
-// reserveLow reserves a port on systems that let no two sockets have the same one. It picks an even port below every system's
-// ephemeral range, and listens on the odd port above it as a token, which keeps other tests from picking the same pair. The even port
-// stays unbound, for the node. free releases the token.
+// reserveLow is for systems that let no two sockets share a port. It picks an even port below every system's ephemeral range, and
+// listens on the next odd port to keep other tests from picking the same pair.
 func reserveLow() (addr string, free func(), err error) {
 	const first, end = 20000, 32768
 	for range 100 {
-		port := (first + rand.IntN(end-first)) &^ 1 // rounded down to an even number
+		port := (first + rand.IntN(end-first)) &^ 1
 		var token, ln net.Listener
 		token, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+1))
 		if err != nil {
 			continue
 		}
 
-		// Check that the port itself is free, by listening on it for a moment.
 		ln, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 		if err == nil {
-			return ln.Addr().String(), func() { _ = token.Close() }, ln.Close() // nothing was ever sent over the token
+			return ln.Addr().String(), func() { _ = token.Close() }, ln.Close()
 		}
 		err = errors.Join(err, token.Close())
 	}

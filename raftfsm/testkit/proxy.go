@@ -12,17 +12,16 @@ import (
 // for concurrent use.
 type Proxy struct {
 	ln   net.Listener
-	to   atomic.Value // the target's address, a string; if it is empty, new connections are closed
-	mute atomic.Bool  // responses are dropped
+	to   atomic.Value // the target's address, a string
+	mute atomic.Bool
 
-	stall atomic.Pointer[stall] // the latest Stall, or nil
+	stall atomic.Pointer[stall]
 
-	mu    sync.Mutex     // guards conns
-	conns []net.Conn     // both sides of each connection, for Cut
-	wg    sync.WaitGroup // counts the goroutines, for Close
+	mu    sync.Mutex
+	conns []net.Conn // both sides of each connection
+	wg    sync.WaitGroup
 }
 
-// stall holds back the requests of the connections that began with prefix, until ended is closed.
 type stall struct {
 	prefix []byte
 	ended  chan struct{}
@@ -78,7 +77,6 @@ func (p *Proxy) Accepted() int {
 	return len(p.conns) / 2
 }
 
-// carry connects an accepted connection to the target, and copies the responses back until either side ends.
 func (p *Proxy) carry(client net.Conn) {
 	defer client.Close()
 	to := p.to.Load().(string)
@@ -112,9 +110,8 @@ func (p *Proxy) carry(client net.Conn) {
 	}
 }
 
-// carryRequests copies the requests to the target, and waits while a Stall applies. It returns when either connection has ended.
 func (p *Proxy) carryRequests(target, client net.Conn) {
-	var first []byte // the data of the first read, which a stall's prefix is compared with
+	var first []byte
 	buf := make([]byte, 32<<10)
 	for {
 		n, err := client.Read(buf)

@@ -26,7 +26,7 @@ func CPUTime(t testing.TB) time.Duration {
 		t.Fatal(err)
 	}
 
-	// Nanoseconds treats a Filetime as a date, and shifts it to the Unix epoch. These two are durations, so undo the shift for each.
+	// Nanoseconds shifts a Filetime to the Unix epoch. These two are durations, so undo the shift for each.
 	shift := new(windows.Filetime).Nanoseconds()
 	return time.Duration(kernel.Nanoseconds() + user.Nanoseconds() - 2*shift)
 }

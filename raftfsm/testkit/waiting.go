@@ -5,8 +5,8 @@ import (
 	"strconv"
 )
 
-// Waiting lets more tests run in parallel than there are CPUs. It is for packages whose tests mostly wait: for an
-// election, a timeout, a worker's next poll. The flag -parallel takes precedence. Call it in TestMain.
+// Waiting lets more tests run in parallel than there are CPUs, for packages whose tests mostly wait. The flag -parallel takes
+// precedence. Call it in TestMain.
 func Waiting(parallel int) {
 	flag.Parse()
 	given := false

@@ -37,7 +37,7 @@ func PutU32s(buf []byte, v []uint32) []byte {
 
 // Reader reads fields one after the other. After the first error its methods return zero values.
 type Reader struct {
-	Buf []byte // the bytes that are not read yet
+	Buf []byte
 	At  uint32 // the number of the command in its entry, from 1 on, for the error
 	Err error  // the first error; it wraps ErrBadEntry
 }
