@@ -7,37 +7,31 @@ import (
 	"sync/atomic"
 )
 
-// A server can have two public listeners: the main listener, and an API-only listener for clients that make many short calls. This
-// file works out the origin (scheme, host and port) at which a client of either listener finds the other.
-
-// listenerAddresses holds the addresses of the main listener and of the API-only listener, so that each can refer clients to the other.
-// An address is nil while its listener is not served.
+// listenerAddresses lets the main listener and the API-only listener refer clients to each other. An address is nil while its
+// listener is not served.
 type listenerAddresses struct {
 	main, api atomic.Pointer[net.TCPAddr]
-	secure    bool // both listeners speak HTTPS
+	secure    bool
 	// lastMain caches the latest result of mainFor, which each call on the API-only listener needs.
 	lastMain atomic.Pointer[cachedOrigin]
 }
 
-// cachedOrigin is a result of mainFor, with the host and the addresses that it was computed from.
 type cachedOrigin struct {
 	host, origin string
 	api, main    *net.TCPAddr
 }
 
-// isFor reports whether the origin was computed from this host and these addresses.
 func (c *cachedOrigin) isFor(host string, api, main *net.TCPAddr) bool {
 	return c.host == host && c.api == api && c.main == main
 }
 
-// tcpAddr returns a listener's address, or nil if it is not a TCP listener.
 func tcpAddr(l net.Listener) *net.TCPAddr {
 	a, _ := l.Addr().(*net.TCPAddr)
 	return a
 }
 
-// mainFor returns the origin of the main listener, for a client that has reached the API-only listener under the name host. It returns ""
-// if the client did not come directly, since the port at which it could reach the main listener is then unknown.
+// mainFor returns the main listener's origin, for a client of the API-only listener. It returns "" if the client did not come
+// directly, since its port for the main listener is then unknown.
 func (a *listenerAddresses) mainFor(host string) string {
 	cached := a.lastMain.Load()
 	api := a.api.Load()
@@ -51,8 +45,8 @@ func (a *listenerAddresses) mainFor(host string) string {
 	return cached.origin
 }
 
-// readsFor returns the origin of the API-only listener, for a client that has reached the main listener under the name host. It returns
-// "" if the client did not come directly, or if some clients of the main listener cannot reach the API-only listener.
+// readsFor returns the API-only listener's origin, for a client of the main listener. It returns "" if the client did not come
+// directly, or if some such clients cannot reach that origin.
 func (a *listenerAddresses) readsFor(host string) string {
 	main := a.main.Load()
 	api := a.api.Load()
@@ -66,8 +60,7 @@ func (a *listenerAddresses) readsFor(host string) string {
 	return a.originOfOther(host, main, api)
 }
 
-// originOfOther turns the host under which a client has reached one listener into the origin of the other listener, by replacing the
-// port. It returns "" if host does not end with the port of the reached listener, as behind a proxy.
+// originOfOther returns "" if host does not end with the port of the reached listener, as behind a proxy.
 func (a *listenerAddresses) originOfOther(host string, reached, other *net.TCPAddr) string {
 	if reached == nil || other == nil {
 		return ""

@@ -22,9 +22,7 @@
 // Package mailer sends the mail of an engine.
 package transport
 
-// For developers of this package: its files have the listeners (listeners.go, apiport.go), their adapters to the request pipeline
-// (httpconn.go, frontconn.go), authentication (callers.go, ownauth.go, sockets.go, operators.go, relay_callers.go) and CORS
-// (origin.go, cors.go). The packages in internal do not know the Server.
+// For developers of this package: the packages in internal do not know the Server.
 //
 // A request goes through these packages, in this order:
 //

@@ -11,7 +11,7 @@ import (
 // Key is the hash of something that a record can be found by.
 type Key struct {
 	hash uint64
-	bits int // how many bits it sets in a filter
+	bits int
 }
 
 // Whole returns a key that a query may ask for alone, such as a holder. A filter with 64 of these matches one in 1,700 other keys.
@@ -21,7 +21,6 @@ func Whole(hash uint64) Key { return Key{frame.Mix(hash, frame.K3), 8} }
 // room of a whole key.
 func Fragment(hash uint64) Key { return Key{frame.Mix(hash, frame.K3), 2} }
 
-// nextBit advances the key's hash, and returns the number of one of its bits in a filter.
 func (k *Key) nextBit() uint64 {
 	k.hash *= 0x9e3779b97f4a7c15 // Fibonacci hashing, which leaves its best bits at the top
 	return k.hash >> (64 - filterShift)
@@ -33,7 +32,6 @@ const (
 	filtersInBlock = 64
 )
 
-// filters holds the Bloom filters of an Index.
 type filters struct {
 	blocks []block
 	full   int // the blocks before this one have no free column
@@ -56,7 +54,6 @@ func (f *filters) locate(no filterNo) (_ *block, column uint64) {
 	return &f.blocks[no/filtersInBlock], 1 << (no % filtersInBlock)
 }
 
-// take returns an empty filter for a page of an event.
 func (f *filters) take(event uint32) filterNo {
 	for f.full < len(f.blocks) && f.blocks[f.full].used == math.MaxUint64 {
 		f.full++
@@ -74,7 +71,7 @@ func (f *filters) take(event uint32) filterNo {
 	return filterNo(f.full*filtersInBlock + column)
 }
 
-// free empties the filters of some pages for reuse. It visits each block once, because that costs as much as emptying one filter.
+// free visits each block once, because emptying many of its filters costs as much as emptying one.
 func (f *filters) free(pages ...page) {
 	freed := make(map[*block]uint64)
 	for _, p := range pages {
@@ -106,7 +103,6 @@ func (b *block) add(column uint64, key Key) {
 	}
 }
 
-// matches returns the block's filters that may match a query.
 func (b *block) matches(q Query) uint64 {
 	left := b.used
 	for i := 0; i < len(q) && left != 0; i++ {
@@ -119,7 +115,6 @@ func (b *block) matches(q Query) uint64 {
 	return left | b.stale | b.overfull
 }
 
-// withKey returns the columns that have all bits of a key.
 func (b *block) withKey(columns uint64, key Key) uint64 {
 	for range key.bits {
 		columns &= b.rows[key.nextBit()]
@@ -127,13 +122,11 @@ func (b *block) withKey(columns uint64, key Key) uint64 {
 	return columns
 }
 
-// has reports whether a filter belongs to an event, and matches a key.
 func (f *filters) has(no filterNo, event uint32, key Key) bool {
 	b, column := f.locate(no)
 	return b.events[no%filtersInBlock] == event && b.matches(Query{{key}})&column != 0
 }
 
-// check verifies that the given number of filters is in use, and that all others are empty.
 func (f *filters) check(want int) error {
 	used := 0
 	for no, b := range f.blocks {

@@ -1,14 +1,13 @@
-// Package lookup tells which of a group's records may have a key, such as a holder or a part of a name, so that a scan can skip the
-// others. It is never wrong about a record that it excludes, and the caller compares the rest.
+// Package lookup tells which of a group's records may have a key, such as a holder or a part of a name, so that a scan can skip
+// the others. It never excludes a match, and the caller compares the rest.
 //
-// An [Index] keeps a Bloom filter of 1,024 bits for each page of an event's records. The filters are stored bit-sliced: each is a
-// column in a block of 64, so one word holds the same bit of 64 filters, and a search excludes a whole block with a few loads. Unlike
-// a hash table, this takes about two bytes for a key, and never rehashes.
+// An [Index] keeps a Bloom filter of 1,024 bits for each page of an event's records. The filters are bit-sliced: one word holds
+// the same bit of a block of 64 filters, so a search excludes a whole block with a few loads. Unlike a hash table, this takes
+// about two bytes for a key, and never rehashes.
 //
-// Commands do not index the records that they add. A [Search] does that, within its caller's budget, so an index that nobody
-// uses costs neither time nor memory. An index is in no snapshot or digest, and no command reads it.
-//
-// A search changes its index. Searches may therefore run together with reads of the state, but not with each other.
+// A [Search] indexes new records within its caller's budget, so an unused index costs nothing. An index is in no snapshot or
+// digest, and no command reads it. Because searches change the index, they may run together with reads of the state, but not with
+// each other.
 package lookup
 
 import (
@@ -40,20 +39,18 @@ type Index struct {
 	archived eventBits           // the events whose records cannot be indexed
 }
 
-// indexed is an Index's part for one event.
 type indexed struct {
 	last  uint32   // the records up to this one are indexed
 	pages []page   // ascending, without the pages that have no key
 	stale []uint32 // the numbers of the pages whose filters Changed has emptied
 }
 
-// page says where the filter of the records no×PageSize+1…(no+1)×PageSize is.
+// page locates the filter of the records no×PageSize+1…(no+1)×PageSize.
 type page struct {
 	no     uint32
 	filter filterNo
 }
 
-// find returns the index of a page in e.pages, or the index at which it belongs.
 func (e *indexed) find(no uint32) (at int, found bool) {
 	return slices.BinarySearchFunc(e.pages, no, func(p page, no uint32) int { return cmp.Compare(p.no, no) })
 }
@@ -125,7 +122,7 @@ func (x *Index) bounds(no, last uint32) (after, end uint32) {
 // maxKeys bounds the work for one page. With more keys, a filter would exclude hardly anything.
 const maxKeys = filterBits
 
-// addKeys adds the records after+1…last, which are in one page, to the page's filter. It returns how many keys it has read.
+// addKeys indexes the records after+1…last, which must be in one page, and returns how many keys it has read.
 func (x *Index) addKeys(event uint32, e *indexed, after, last uint32) (keys int) {
 	var block *block
 	var column uint64
@@ -143,7 +140,6 @@ func (x *Index) addKeys(event uint32, e *indexed, after, last uint32) (keys int)
 	return keys
 }
 
-// refill indexes a stale page again, and returns how many keys it has read.
 func (x *Index) refill(event uint32, e *indexed, no uint32) (keys int) {
 	at, _ := e.find(no)
 	block, column := x.filters.locate(e.pages[at].filter)
@@ -157,7 +153,6 @@ func (x *Index) refill(event uint32, e *indexed, no uint32) (keys int) {
 	return keys
 }
 
-// filterOf returns the filter of a page, and gives the page an empty one if it has none.
 func (x *Index) filterOf(event uint32, e *indexed, no uint32) filterNo {
 	at, found := e.find(no)
 	if !found {

@@ -122,7 +122,6 @@ func (s Search) Before(event uint32, at *uint32, budget *int) iter.Seq[uint32] {
 	}
 }
 
-// previousRun is like nextRun, for the last records up to at.
 func (s Search) previousRun(event, at uint32, budget *int) (after, end uint32) {
 	x := s.index
 	if x == nil {
@@ -143,7 +142,6 @@ func (s Search) previousRun(event, at uint32, budget *int) (after, end uint32) {
 	return 0, 0
 }
 
-// firstMatch returns the first page that may match, beginning at index i and going in the direction of step.
 func (s Search) firstMatch(pages []page, i, step int) (p page, found bool) {
 	var tested *block // adjacent pages are mostly in the same block
 	var matches uint64
@@ -174,7 +172,6 @@ func (s Events) From(event uint32) uint32 {
 	return s.only.from(event)
 }
 
-// eventBits is a set of events, with one bit for each.
 type eventBits []uint64
 
 const noEvent = math.MaxUint32
@@ -203,7 +200,6 @@ func (s eventBits) union(other eventBits) eventBits {
 	return both
 }
 
-// from returns the first event that is not below the given one, or noEvent.
 func (s eventBits) from(event uint32) uint32 {
 	for ; int(event/64) < len(s); event = (event/64 + 1) * 64 {
 		if word := s[event/64] >> (event % 64); word != 0 {

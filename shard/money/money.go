@@ -1,5 +1,5 @@
-// Package money has the rule that divides a refund among the payments and the nights of a booking. The state machine applies it to
-// commands, and the engine to their previews, so the two cannot disagree.
+// Package money divides a refund among the payments and the nights of a booking. The state machine and the engine's previews
+// share it, so the two cannot disagree.
 //
 // Old logs are replayed with this rule, so its results must never change. Amounts are in minor units of the currency.
 package money
@@ -63,7 +63,6 @@ func Divide(r Request, payments []Payment, balances []int64) (shares []Share) {
 	return shares
 }
 
-// order returns the indexes of the payments in the order in which the request draws on them.
 func (r Request) order(payments []Payment) []int {
 	var own, others []int
 	for i := range payments {
@@ -80,7 +79,6 @@ func (r Request) order(payments []Payment) []int {
 	return append(own, others...)
 }
 
-// byPayment returns what each of the payments in order gives.
 func (r Request) byPayment(payments []Payment, order []int) []int64 {
 	preferred := make([]int64, len(order))
 	refundable := make([]int64, len(order))

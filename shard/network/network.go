@@ -1,6 +1,5 @@
-// Package network bounds what the guests of one network can take together. A guest is a buyer without an account. Anybody can
-// become any number of guests, so a limit for each buyer does not stop a script. A network, which is an IPv4 address or an IPv6
-// prefix, is harder to come by.
+// Package network bounds what the guests of one network can take together. Anybody can become any number of guests, so a limit
+// for each buyer does not stop a script, but networks are harder to come by.
 //
 // A guest's command carries a [Mark]. Whatever the command takes keeps that mark, and counts against the [Share] of its network:
 //
@@ -60,9 +59,8 @@ func (m *Mark) List(f *fields.Fields) { f.U32((*uint32)(m)) }
 // Rules are what the log must know of an event's settings for guests. The zero value has the defaults.
 type Rules struct {
 	Percent uint32 // a network's share, 1…100, or 0 for DefaultPercent. With 100 there is no bound
-	// NoAnonymous excludes guests who have not confirmed an e-mail address, and NoGuests excludes all guests. For an ordinary claim,
-	// the engine checks both before it writes the command to the log. But seats are offered to a waiting guest much later, by the
-	// replicated state machine, so it needs these settings too.
+	// NoAnonymous excludes guests who have not confirmed an e-mail address, and NoGuests excludes all guests. The engine checks
+	// ordinary claims itself, but the state machine needs both settings to offer seats to waiting guests.
 	NoAnonymous bool
 	NoGuests    bool
 }
@@ -70,7 +68,7 @@ type Rules struct {
 // DefaultPercent is a network's share unless the event has another.
 const DefaultPercent = 5
 
-// Fields lists the rules in stored order. The same calls encode for the log or, if f is reading, decode.
+// Fields lists the rules in stored order.
 func (r *Rules) Fields(f *fields.Fields) {
 	f.U32(&r.Percent)
 	f.Bool(&r.NoAnonymous)
@@ -80,7 +78,7 @@ func (r *Rules) Fields(f *fields.Fields) {
 // Allow reports whether the buyer with a mark may be offered seats.
 func (r Rules) Allow(m Mark) bool {
 	switch {
-	case m == 0: // the buyer is not a guest
+	case m == 0:
 		return true
 	case r.NoGuests:
 		return false
@@ -115,9 +113,8 @@ type Share uint32
 // Unbounded is the share at an event that sets no bound.
 const Unbounded Share = math.MaxUint32
 
-// For returns the limit that applies to a guest with this mark: the most that the whole network may have once the guest's command is
-// done. For an anonymous guest, that is half the share. So a script that cannot confirm e-mail addresses leaves the other half to real
-// people in the same network.
+// For returns the most that the whole network may have once a command with this mark is done. For an anonymous guest that is half
+// the share, so a script that cannot confirm e-mail addresses leaves the other half to real people.
 func (s Share) For(m Mark) uint32 {
 	if m.IsAnonymous() && s != Unbounded {
 		return uint32(s) / 2
@@ -139,7 +136,6 @@ var (
 
 const advice = ". A guest who has confirmed an e-mail address has a larger share"
 
-// shareUsed is an error with a message of its own that wraps ErrShareUsed.
 type shareUsed string
 
 func (e shareUsed) Error() string { return string(e) }

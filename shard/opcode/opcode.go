@@ -54,17 +54,17 @@ type Reusable interface {
 // Op describes one encoding of a command.
 type Op struct {
 	Number uint8
-	// Since is the cluster version that introduced the op. Cluster versions number the extensions of the log's format. A replica halts
-	// at an op that it does not know, so the op is not proposed before all nodes have that version.
+	// Since is the cluster version that introduced the op. A replica halts at an unknown op, so the op is not proposed before all
+	// nodes have that version.
 	Since        uint32
 	Office       bool // a command of the box office, which has its own numbers, and follows PrefixOffice in the log
 	LeaderOnly   bool // the leader does not accept the command from other nodes
 	SnapshotOnly bool // the command occurs in snapshots of the directory, and cannot be proposed
 
-	empty func() Command // returns a new command of the op's type; set by Define
+	empty func() Command // set by Define
 }
 
-// These numbers are reserved for prefixes. In the log, a prefix stands before a command, and says something about that command.
+// These numbers are reserved for prefixes, which stand before a command in the log.
 const (
 	PrefixAdmission = 27 // the admission that the following claim presents
 	PrefixFormerKey = 57 // the idempotency key that the following command may have had before

@@ -2,28 +2,21 @@ package seating
 
 import "slices"
 
-// This file defines which seats are the best for a party, the people of one claim, and has the entry point of the search. A Plan is
-// the geometry of a seat map, and a SeatSet is a bit set of seats.
-//
-// Callers name seats by number, but the search works on positions, which are the seats' indexes in the chart. The two differ only
-// after an event's chart has changed.
-
 // Best asks for the best available seats, instead of naming them.
 //
-// A seat qualifies if it is free and has the category and section asked for. A group is Quantity qualifying seats next to each other
-// in one stretch (a run of a row between aisles), or with AcrossAisle in one row. Exactly Accessible of them are accessible seats,
-// exactly Companion are companion seats, and the rest are neither, so that only buyers who ask for accessible seats get them. A seat
-// that is both counts as accessible.
+// A seat qualifies if it is free and has the category and section asked for. A group is Quantity qualifying seats next to each
+// other in one stretch (a run of a row between aisles), or with AcrossAisle in one row. Exactly Accessible of them are accessible
+// seats, exactly Companion are companion seats, and the rest are neither, so that only buyers who ask for accessible seats get
+// them. A seat that is both counts as accessible.
 //
 // The best group is the group whose centre, the middle between its first and last seat, is nearest to the point of reference. If
-// several are equally near, the lowest seat numbers win. An orphan is a free seat without a free neighbour. An event that forbids
-// orphans allows only groups that leave no new orphan. An event that avoids orphans prefers such a group, at any distance, to all
-// others. A row that is sold whole, such as a table, is a group for a party that fills it.
+// several are equally near, the lowest seat numbers win. An event that forbids [Orphans] allows only groups that leave no new
+// orphan. An event that avoids orphans prefers such a group, at any distance, to all others. A row that is sold whole, such as a
+// table, is a group for a party that fills it.
 //
-// Apart allows several pieces if there is no group for the whole party. The first piece has the accessible
-// and companion seats, if any. Then, until everybody has a seat, each piece is the best group of the largest
-// size that is available. The seats of earlier pieces count as taken. Either all pieces are found, or none is
-// returned.
+// Apart allows several pieces if there is no group for the whole party. The first piece has the accessible and companion seats,
+// if any. Then, until everybody has a seat, each piece is the best group of the largest size that is available. The seats of
+// earlier pieces count as taken. Either all pieces are found, or none is returned.
 type Best struct {
 	Quantity          uint16 // 1…MaxSeatsPerHold, including accessible and companion seats
 	Category, Section uint16 // numbered from 1; 0 for any
@@ -55,15 +48,12 @@ func (p *Plan) FindBest(request *Best, free SeatSet, orphans Orphans, buffers *B
 	return p.findBestByPosition(request, p.positionSet(free), orphans, buffers)
 }
 
-// findBest runs the search, once findBestByPosition has converted seat numbers to positions. free and the result hold positions.
-// The request must fit the plan.
+// findBest takes and returns positions. The request must fit the plan.
 func (p *Plan) findBest(request *Best, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	finding := p.search(request, free, orphans, buffers)
 
-	// A row that is sold whole is available only if the party fills it.
 	finding.removeUnfilled(uint32(request.Quantity))
 
-	// Try one group for the whole party, and then pieces, if they are allowed. Both add their seats to buffers.taken.
 	if !finding.takeGroup(request.Quantity, request.Accessible, request.Companion) {
 		if !request.Apart || !finding.takePieces() {
 			return nil, false
@@ -83,19 +73,17 @@ func (q *Best) Fits(p *Plan) bool {
 	return validParty && inPlan && validPoint
 }
 
-// Buffers is scratch memory for searches. A caller keeps it from one search to the next; two searches must not use it at the same
-// time. The zero value is ready to use.
+// Buffers is scratch memory for one search at a time. The zero value is ready to use.
 type Buffers struct {
-	free   SeatSet  // seats that are still free
-	fit    SeatSet  // free seats that qualify
-	groups SeatSet  // first seats of groups
-	clean  SeatSet  // first seats of groups that leave no new orphan
-	spare  SeatSet  // for intermediate steps
-	taken  []uint32 // the result
+	free   SeatSet // seats that are still free
+	fit    SeatSet // free seats that qualify
+	groups SeatSet // first seats of groups
+	clean  SeatSet // first seats of groups that leave no new orphan
+	spare  SeatSet // for intermediate steps
+	taken  []uint32
 	border []uint32 // free seats beside a party, or seats that it would leave as orphans
 
-	// These fields serve FindBestInSpan, which searches for a span of consecutive events, such as the nights of a stay. preferred
-	// lists sets of seats, the most preferred first, and is empty in other searches.
+	// These fields serve FindBestInSpan. preferred has the most preferred set first, and is empty in other searches.
 	preferred  []SeatSet
 	takenInAll SeatSet // seats that are taken in all events beside a span
 	takenInOne SeatSet // seats that are taken in some event beside a span
@@ -105,8 +93,7 @@ type Buffers struct {
 	allowed SeatSet // first seats of groups that no event refuses
 	judge   judge
 
-	// A Finder speeds up frequent requests with precomputed rankings, but a ranking is slow to build. plainSearches keeps these builds
-	// apart. It is the number of searches without a ranking that must still run before the next ranking may be built. All Finders that
-	// use these Buffers share the count.
+	// plainSearches is how many searches without a ranking must still run before the next ranking may be built, which is slow.
+	// All Finders that use these Buffers share the count.
 	plainSearches int
 }

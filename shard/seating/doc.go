@@ -1,16 +1,11 @@
 // Package seating describes the geometry of a chart, and finds the best of its free seats.
 //
-// A [Plan] holds a chart's seats with their rows, aisles, categories and coordinates, and its standing areas.
-// It never changes, so all events of a chart share one. [PlanSpec.Encode] writes a plan as a document,
-// [DecodePlan] reads it.
+// A [Plan] never changes, so all events of a chart share one. Its searches depend on no event, and equal input always gives the
+// same result. [Plan.FindBest] reads the whole plan. A [Finder] gives the same results faster during a sale, when few seats
+// change between searches.
 //
-// [Plan.FindBest] finds the best seats for a party, the people of one claim. [Plan.Substitute] replaces wanted seats that are no
-// longer free. [Plan.NewOrphans] finds the single seats that a claim would leave free. None of them depends on an event, and equal
-// input always gives the same result.
+// Callers name seats by number, but searches work on positions, the seats' indexes in the chart. The two differ only after an
+// event's chart has changed: see [Numbers].
 //
-// FindBest starts from nothing, and reads the whole plan. A [Finder] gives the same results for a sale, in which few seats change
-// between searches: for each frequent kind of request, it keeps a ranking of the groups, which are the runs of adjacent free seats
-// that could seat the party.
-//
-// Start reading at [Best], which defines "best".
+// Start reading at [Best], which defines "best", groups and pieces.
 package seating

@@ -7,16 +7,6 @@ import (
 	"slices"
 )
 
-// This file speeds up repeated searches for the best seats during a sale. A group is a run of adjacent free seats for one party. A
-// party that may sit apart gets several smaller groups, called pieces. The criteria of a request are the fields that decide which
-// groups qualify, and which group is best.
-//
-// A plain search reads the whole plan. A Finder avoids that for frequent criteria: it builds a ranking, which keeps the best group
-// for these criteria up to date as seats change.
-//
-// Callers name seats by number. Inside, a Finder uses positions, the seats' indexes in the chart, and keeps them in bit sets with
-// 64 seats to a word. So position>>6 is a seat's word, and position&63 is its bit.
-
 // Limits of a Finder. They decide what a search costs, never what it finds.
 const (
 	maxRankings     = 1024    // enough for each party size in each section of a stadium
@@ -24,12 +14,12 @@ const (
 	maxCounted      = 2048    // criteria whose searches are counted
 	maxFailures     = 64      // failed searches that are remembered
 
-	// maxRankedApart is the largest party that may be split up with the help of rankings. It needs a ranking for each size of a
-	// piece, and all of them must fit into maxRankingBytes, even for MaxSeats.
+	// maxRankedApart is the largest party that is split with the help of rankings. It needs one for each size of a piece, and all
+	// must fit into maxRankingBytes, even for MaxSeats.
 	maxRankedApart = 12
 
-	// Building a ranking costs several plain searches, which does not pay for a request that comes only once or twice, such as a
-	// request near a certain seat. In a plan of up to smallPlan seats, both take only microseconds.
+	// Building a ranking costs several plain searches, which does not pay for a rare request. In a plan of up to smallPlan seats,
+	// both take only microseconds.
 	searchesBeforeRanking = 3
 	smallPlan             = 1024
 
@@ -41,32 +31,28 @@ const (
 // [Plan.FindBest] and [Plan.Substitute]. It keeps a ranking for each kind of request that comes often, so the cost of a search
 // depends on the changes since the last search of its kind, and not on the size of the plan.
 //
-// Seats are named by their numbers. Only the methods that are marked read-only may run concurrently, with each other.
+// Only the methods that are marked read-only may run concurrently, with each other.
 type Finder struct {
 	plan *Plan
-	free SeatSet // the free seats, by position
+	free SeatSet
 
-	// Changes are forwarded to the rankings one word at a time. changed marks the seats of word changedWord that have changed,
-	// and of which the rankings have not been told yet.
+	// changed marks the seats of word changedWord whose changes the rankings have not been told yet.
 	changedWord int
 	changed     uint64
 
-	// These fields are the cache of rankings.
 	rankings   []*ranking
-	byCriteria map[criteria]*ranking // the same rankings, for lookups
-	bytes      int                   // the memory of all rankings
-	counted    map[criteria]uint8    // how many plain searches there have been for criteria without a ranking
-	searches   uint64                // counts the uses of rankings, so that the least recently used ranking can be found
+	byCriteria map[criteria]*ranking
+	bytes      int
+	counted    map[criteria]uint8 // plain searches so far, for criteria without a ranking
+	searches   uint64             // the clock of LRU eviction
 
-	// freed is a counter that starts at 1, and grows whenever seats become free. A ranking that runs out of groups copies the counter
-	// to its field exhaustedAt. While the two are equal, no seat has been freed since, and so the ranking still has no group.
+	// freed starts at 1, and grows whenever seats become free. A ranking whose exhaustedAt equals it still has no group.
 	freed uint64
 
 	taken    []uint32  // the seats that the current search has chosen
 	failures []failure // the plain searches that have failed since the last change of a seat
 }
 
-// failure identifies a request for which a plain search has found nothing.
 type failure struct {
 	criteria
 	apart bool
@@ -91,8 +77,7 @@ func (f *Finder) FindBest(request *Best, orphans Orphans, buffers *Buffers) ([]u
 		return f.searchPlainly(request, c, buffers)
 	}
 
-	// Try one group for the whole party, and then pieces, if they are allowed. Pieces need a ranking for each size; while one is
-	// missing, a plain search finds the same seats.
+	// Pieces need a ranking for each size. While one is missing, a plain search finds the same seats.
 	f.taken = f.taken[:0]
 	if !f.takeGroup(c, buffers) {
 		if !request.Apart {
@@ -109,30 +94,29 @@ func (f *Finder) FindBest(request *Best, orphans Orphans, buffers *Buffers) ([]u
 	return f.taken, true
 }
 
-// worthRanking counts a search, and reports whether it should use a ranking. buffers.plainSearches is the number of plain searches
-// that must still run before another ranking may be built.
+// worthRanking counts a search, and reports whether it should use a ranking.
 func (f *Finder) worthRanking(c criteria, apart bool, buffers *Buffers) bool {
 	switch {
 	case c.size > maxRankedSize:
-		return false // the party is too large for a ranking
+		return false
 	case apart && c.size > maxRankedApart:
-		return false // its pieces would need too many rankings
+		return false
 	case f.plan.Seats() <= smallPlan || f.byCriteria[c] != nil:
-		return true // the ranking is cheap, or exists
+		return true
 	case f.counted[c] == searchesBeforeRanking && buffers.plainSearches > 0:
-		return false // the request is frequent, but another ranking was built too recently
+		return false
 	case f.counted[c] == searchesBeforeRanking:
 		delete(f.counted, c)
-		return true // the request is frequent, and gets its ranking now
+		return true
 	case len(f.counted) == maxCounted:
-		clear(f.counted) // start over, to bound the memory
+		clear(f.counted) // to bound the memory
 	}
 	f.counted[c]++
 	return false
 }
 
-// searchPlainly searches without rankings, unless the same search has failed and no seat has changed since. When only scattered
-// seats are left, many waiting buyers' requests fail in the same way.
+// searchPlainly searches without rankings. It remembers failures, because many waiting buyers' requests fail alike when only
+// scattered seats are left.
 func (f *Finder) searchPlainly(request *Best, c criteria, buffers *Buffers) ([]uint32, bool) {
 	buffers.plainSearches = max(buffers.plainSearches-1, 0)
 	search := failure{c, request.Apart}
@@ -169,7 +153,7 @@ func (f *Finder) Set(seat uint32, free bool) {
 // SetAll replaces the free seats. Rankings remain valid where nothing has changed.
 func (f *Finder) SetAll(free SeatSet) {
 	for w, word := range f.plan.positionSet(free) {
-		if word&^f.free[w] != 0 { // a seat of this word has become free
+		if word&^f.free[w] != 0 {
 			f.freed++
 		}
 		if word != f.free[w] {
@@ -179,10 +163,8 @@ func (f *Finder) SetAll(free SeatSet) {
 	}
 }
 
-// flip makes a free seat taken, or a taken seat free.
 func (f *Finder) flip(position uint32) { f.flipInWord(int(position>>6), 1<<(position&63)) }
 
-// flipInWord toggles the seats of word w that are set in positions.
 func (f *Finder) flipInWord(w int, positions uint64) {
 	if w != f.changedWord {
 		f.forwardChanges()
@@ -192,7 +174,6 @@ func (f *Finder) flipInWord(w int, positions uint64) {
 	f.changed |= positions
 }
 
-// forwardChanges tells all rankings which seats have changed.
 func (f *Finder) forwardChanges() {
 	if f.changed == 0 {
 		return
@@ -221,30 +202,23 @@ func (f *Finder) Exhausted(request *Best, orphans Orphans) bool {
 		return true
 	}
 
-	// A party that may sit apart is certain to fail only if it needs an ordinary seat, and not even a single such seat is left.
+	// A party that may sit apart is certain to fail only if it needs an ordinary seat, and none is left.
 	needsOrdinarySeat := c.size > c.accessible+c.companion
 	return needsOrdinarySeat && f.exhausted(f.plan.piece(c, 1, 0, 0))
 }
 
-// exhausted reports whether the ranking for the criteria has run out of groups, and no seat has been freed since.
 func (f *Finder) exhausted(c criteria) bool {
 	r := f.byCriteria[c]
 	return r != nil && r.exhaustedAt == f.freed
 }
 
-// takeGroup appends the seats of the best group to f.taken. It returns false if there is no group.
 func (f *Finder) takeGroup(c criteria, buffers *Buffers) bool {
 	f.forwardChanges()
 	r := f.ranking(c, buffers)
 	first, ok := r.best(f.plan, f.free)
 	if !ok {
-		// Mark the ranking as exhausted, which means that it cannot succeed until a seat is freed. Two kinds of failure may end
-		// sooner, and so are not marked:
-		//
-		// Earlier pieces of this search (f.taken) may be in the way. Their seats are put back when the search ends.
-		//
-		// Groups may exist, but each would leave an orphan, a single free seat. Another sale can change that. r.tree[0] is the best
-		// group even if it leaves an orphan, so it is noGroup only if there is no group at all.
+		// Two kinds of failure may end before a seat is freed, and so do not count as exhaustion. Earlier pieces of this search
+		// may be in the way. Or every group leaves an orphan, which another sale can change; r.tree[0] includes such groups.
 		if len(f.taken) == 0 && r.tree[0] == noGroup {
 			r.exhaustedAt = f.freed
 		}
@@ -256,9 +230,8 @@ func (f *Finder) takeGroup(c criteria, buffers *Buffers) bool {
 	return true
 }
 
-// rankPieces reports whether takePieces can run without delay: the plan is small, or there is a ranking for every size of a piece.
-// If not, it may build one more ranking. A waiting room's offer of seats may search 64 times, and building all rankings at once
-// would make the offer take several times as long.
+// rankPieces reports whether takePieces can run without delay. If not, it builds at most one missing ranking: a waiting room's
+// offer may search 64 times, and building all at once would make it several times slower.
 func (f *Finder) rankPieces(c criteria, buffers *Buffers) bool {
 	if f.plan.Seats() <= smallPlan {
 		return true
@@ -275,10 +248,9 @@ func (f *Finder) rankPieces(c criteria, buffers *Buffers) bool {
 	return true
 }
 
-// takePieces seats a party in several pieces, as [Best] describes.
 func (f *Finder) takePieces(c criteria, buffers *Buffers) bool {
-	// take finds one more piece. It first removes the seats of the earlier pieces from f.free, so that no seat is chosen twice.
-	removed := 0 // how many seats of f.taken have been removed
+	// Earlier pieces are removed from f.free, so that no seat is chosen twice.
+	removed := 0
 	take := func(size, accessible, companion uint16) bool {
 		for ; removed < len(f.taken); removed++ {
 			f.flip(f.taken[removed])
@@ -286,7 +258,6 @@ func (f *Finder) takePieces(c criteria, buffers *Buffers) bool {
 		return f.takeGroup(f.plan.piece(c, size, accessible, companion), buffers)
 	}
 
-	// The accessible and companion seats form the first piece. Each further piece is as large as possible.
 	special := c.accessible + c.companion
 	ok := special == 0 || take(special, c.accessible, c.companion)
 	for ok && len(f.taken) < int(c.size) {
@@ -297,7 +268,7 @@ func (f *Finder) takePieces(c criteria, buffers *Buffers) bool {
 		ok = size > 0
 	}
 
-	// Put the removed seats back, because a search must leave the free seats as they were.
+	// A search must leave the free seats as they were.
 	for _, position := range f.taken[:removed] {
 		f.flip(position)
 	}
@@ -305,8 +276,6 @@ func (f *Finder) takePieces(c criteria, buffers *Buffers) bool {
 	return ok
 }
 
-// ranking returns the ranking for the criteria, which it builds if needed. To make room, it evicts the least recently used
-// rankings.
 func (f *Finder) ranking(c criteria, buffers *Buffers) *ranking {
 	r := f.byCriteria[c]
 	if r == nil {
@@ -326,7 +295,6 @@ func (f *Finder) ranking(c criteria, buffers *Buffers) *ranking {
 	return r
 }
 
-// evict drops a ranking.
 func (f *Finder) evict(r *ranking) {
 	f.rankings = slices.DeleteFunc(f.rankings, func(other *ranking) bool { return other == r })
 	delete(f.byCriteria, r.criteria)
@@ -343,7 +311,7 @@ func (f *Finder) Check(free, pending SeatSet) error {
 		}
 	}
 
-	// The rankings must be told of the changes in f.changed first. Check must not write, so it tells and checks copies.
+	// Check must not write, so it forwards the pending changes to copies of the rankings.
 	shadow := Finder{changedWord: f.changedWord, changed: f.changed}
 	for _, r := range f.rankings {
 		copied := *r

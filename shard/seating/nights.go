@@ -149,14 +149,13 @@ func (f *search) doubtfulGroups(n uint32, earlier []uint32) SeatSet {
 	return doubtful
 }
 
-// numbersOf returns the numbers of the seats at these positions.
 func (f *search) numbersOf(positions []uint32) []uint32 {
 	numbers := slices.Sorted(slices.Values(positions))
 	f.plan.toNumbers(numbers)
 	return numbers
 }
 
-// groupAt returns the numbers of the n seats from the position first on. They are valid until the next call.
+// groupAt returns the numbers of a group's seats. They are valid until the next call.
 func (f *search) groupAt(first, n uint32) []uint32 {
 	f.border = f.border[:0]
 	for position := first; position < first+n; position++ {
@@ -166,16 +165,14 @@ func (f *search) groupAt(first, n uint32) []uint32 {
 	return f.border
 }
 
-// verdict is what the events of a claim say about one of its groups.
 type verdict uint8
 
 const (
-	noOrphans          verdict = iota // the group leaves none
-	unavoidableOrphans                // it leaves some, which the policies allow
+	noOrphans          verdict = iota
+	unavoidableOrphans         // the group leaves orphans that the policies allow
 	refused
 )
 
-// judge applies [Plan.NewOrphans] to each event of a claim.
 type judge struct {
 	earlier, all            []uint32 // the claim's seats without and with the group, in the numbers of one event
 	orphans, earlierOrphans []uint32

@@ -6,14 +6,8 @@ import (
 	"sort"
 )
 
-// This file converts between the two ways to name a seat. A seat's position is its index in the order of the chart, and searches
-// work on positions. A seat's number is what holds and bookings store.
-//
-// The two are equal until an event's chart changes. A seat then keeps its number forever: new seats get numbers after the old ones,
-// and the numbers of removed seats stay unused. A plan whose seats are numbered by their positions has no numbering, and its
-// conversions do nothing.
-
-// Numbers are the numbers that seats have in an event whose chart has changed.
+// Numbers are the numbers that seats have in an event whose chart has changed. Holds and bookings store them, so a seat keeps its
+// number forever: new seats get numbers after the old ones, and the numbers of removed seats stay unused.
 type Numbers struct {
 	Count uint32 // how many numbers there are, with unused ones
 	Runs  []Run  // the seats' numbers in the order of the chart, run-length encoded
@@ -46,7 +40,6 @@ func (n *Numbers) Seats() (seats []uint32) {
 	return seats
 }
 
-// numbering converts between numbers and positions.
 type numbering struct {
 	*Numbers
 	byNumber   []positionedRun // sorted by First
@@ -54,18 +47,15 @@ type numbering struct {
 	used       SeatSet         // the numbers that have a seat
 }
 
-// positionedRun is a run together with its position in the chart.
 type positionedRun struct {
 	Run
 	position uint32 // of the first seat
 }
 
-// newNumbering builds the tables for converting in both directions. It returns false if two seats have the same number, or if a
-// number is out of range.
+// newNumbering returns false if two seats have the same number, or if a number is out of range.
 func newNumbering(n *Numbers) (*numbering, bool) {
 	m := &numbering{Numbers: n, used: NewSeatSet(n.Count)}
 
-	// The runs are in the order of the chart, so each run's position is the number of seats before it.
 	position := uint32(0)
 	m.byPosition = make([]positionedRun, 0, len(n.Runs))
 	for _, run := range n.Runs {
@@ -73,7 +63,6 @@ func newNumbering(n *Numbers) (*numbering, bool) {
 		position += run.Seats
 	}
 
-	// In the order of their numbers, the runs must not overlap, and must end within Count.
 	m.byNumber = slices.Clone(m.byPosition)
 	slices.SortFunc(m.byNumber, func(a, b positionedRun) int { return cmp.Compare(a.First, b.First) })
 	previousEnd := uint32(0)
@@ -89,7 +78,6 @@ func newNumbering(n *Numbers) (*numbering, bool) {
 	return m, true
 }
 
-// seats returns how many seats have a number.
 func (m *numbering) seats() (n uint64) {
 	for _, r := range m.Runs {
 		n += uint64(r.Seats)
@@ -97,9 +85,7 @@ func (m *numbering) seats() (n uint64) {
 	return n
 }
 
-// positionOf returns the position of a seat. It returns false if the number is unused.
 func (m *numbering) positionOf(number uint32) (uint32, bool) {
-	// Only the last run that begins at or before the number can contain it.
 	i := sort.Search(len(m.byNumber), func(i int) bool { return m.byNumber[i].First > number }) - 1
 	if i < 0 || number >= m.byNumber[i].First+m.byNumber[i].Seats {
 		return 0, false
@@ -121,14 +107,12 @@ func (m *numbering) positions(numbers []uint32) ([]uint32, bool) {
 	return positions, true
 }
 
-// numberOf returns the number of the seat at a position.
 func (m *numbering) numberOf(position uint32) uint32 {
 	nextRun := sort.Search(len(m.byPosition), func(i int) bool { return m.byPosition[i].position > position })
 	run := m.byPosition[nextRun-1]
 	return run.First + position - run.position
 }
 
-// toNumbers replaces positions by their numbers, and sorts these.
 func (m *numbering) toNumbers(positions []uint32) {
 	for i, position := range positions {
 		positions[i] = m.numberOf(position)
@@ -136,7 +120,6 @@ func (m *numbering) toNumbers(positions []uint32) {
 	slices.Sort(positions)
 }
 
-// positionSet converts a set of numbers to a set of positions.
 func (m *numbering) positionSet(numbers SeatSet, seats uint32) SeatSet {
 	set := NewSeatSet(seats)
 	position := uint32(0)
@@ -147,12 +130,11 @@ func (m *numbering) positionSet(numbers SeatSet, seats uint32) SeatSet {
 	return set
 }
 
-// copyBits copies a range of n bits into m, with a bitwise or. The range begins at bit from in other, and at bit to in m.
+// copyBits ORs the n bits that begin at from in other into m, beginning at to.
 func (m SeatSet) copyBits(to uint32, other SeatSet, from, n uint32) {
 	for n > 0 {
-		// Copy as many bits as fit into the current 64-bit word of m.
 		step := min(n, 64-(to&63))
-		bits := other.ahead(int(from>>6), from&63) // the 64 bits that begin at from
+		bits := other.ahead(int(from>>6), from&63)
 		if step < 64 {
 			bits &= 1<<step - 1
 		}
@@ -188,7 +170,6 @@ func (p *Plan) Has(number uint32) bool {
 	return number < p.numbers.Count && p.numbers.used.Has(number)
 }
 
-// positionOf returns the position of a seat. It returns false if the number is unused.
 func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	if p.numbers == nil {
 		return number, true
@@ -196,7 +177,7 @@ func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	return p.numbers.positionOf(number)
 }
 
-// positionSet converts a set of numbers to a set of positions. The result may be the same memory.
+// positionSet converts a set of numbers to positions. The result may alias the argument.
 func (p *Plan) positionSet(numbers SeatSet) SeatSet {
 	if p.numbers == nil {
 		return numbers
@@ -204,15 +185,13 @@ func (p *Plan) positionSet(numbers SeatSet) SeatSet {
 	return p.numbers.positionSet(numbers, p.Seats())
 }
 
-// toNumbers replaces ascending positions by their numbers, ascending.
 func (p *Plan) toNumbers(positions []uint32) {
 	if p.numbers != nil {
 		p.numbers.toNumbers(positions)
 	}
 }
 
-// nearPosition returns a copy of the request whose NearSeat refers to a position instead of a number. NearSeat stores its seat plus
-// 1, so that 0 can mean no seat.
+// nearPosition returns a copy of the request whose NearSeat refers to a position instead of a number.
 func (p *Plan) nearPosition(q *Best) Best {
 	request := *q
 	if q.NearSeat > 0 {
@@ -225,7 +204,7 @@ func (p *Plan) nearPosition(q *Best) Best {
 	return request
 }
 
-// findBestByPosition finds the best seats in a set of free positions, and returns their numbers.
+// findBestByPosition takes a set of free positions, and returns numbers.
 func (p *Plan) findBestByPosition(q *Best, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	request := p.nearPosition(q)
 	seats, ok := p.findBest(&request, free, orphans, buffers)
@@ -233,7 +212,7 @@ func (p *Plan) findBestByPosition(q *Best, free SeatSet, orphans Orphans, buffer
 	return seats, ok
 }
 
-// substituteByPosition finds substitutes for wanted seats in a set of free positions. wanted and the result are numbers.
+// substituteByPosition takes a set of free positions. wanted and the result are numbers.
 func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) (seats []uint32, ok bool) {
 	if p.numbers != nil {
 		wanted, ok = p.numbers.positions(wanted)
@@ -246,8 +225,7 @@ func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, orphans Orpha
 	return seats, ok
 }
 
-// newOrphansByNumber finds the orphans, or single free seats, that a claim of the seats in taken would leave. It is for a plan
-// whose numbers differ from its positions. Its arguments and its result are numbers.
+// newOrphansByNumber takes and returns numbers. p.numbers must not be nil.
 func (p *Plan) newOrphansByNumber(free func(seat uint32) bool, taken []uint32, orphans Orphans, buf []uint32) []uint32 {
 	positions, ok := p.numbers.positions(taken)
 	if !ok {

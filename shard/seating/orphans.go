@@ -24,8 +24,7 @@ func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, policy Or
 	return p.newOrphans(free, taken, policy, buf)
 }
 
-// newOrphans finds the orphans, one run of free seats at a time. It works on positions, the seats' indexes in the chart, so that
-// neighbours are consecutive. Positions differ from seat numbers only in a plan with p.numbers.
+// newOrphans works on positions, so that neighbours are consecutive.
 func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, policy Orphans, buf []uint32) []uint32 {
 	buf = buf[:0]
 	if policy == OrphansAllow {
@@ -33,7 +32,7 @@ func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, polic
 	}
 	for len(taken) > 0 {
 		from, to, takenInRun := p.freeRun(free, taken)
-		unavoidable := int(to-from)-takenInRun == 1 // the claim takes all seats of the run but one
+		unavoidable := int(to-from)-takenInRun == 1
 		if policy == OrphansForbid || !unavoidable {
 			buf = appendOrphans(from, to, taken[:takenInRun], buf)
 		}
@@ -45,15 +44,13 @@ func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, polic
 // freeRun returns the run of adjacent free seats, from ≤ s < to, that contains taken[0], and the number n of taken seats in the run.
 // It cuts the run short after two seats that stay free: they are not orphans, and make every orphan of the run avoidable.
 func (p *Plan) freeRun(free func(position uint32) bool, taken []uint32) (from, to uint32, n int) {
-	const margin = 2 // how many seats that stay free are examined at each end
+	const margin = 2
 
-	// Extend the run to the left. besidePrevious is false at an aisle and at the ends of a row.
 	from = taken[0]
 	for taken[0]-from < margin && p.besidePrevious(from) && free(from-1) {
 		from--
 	}
 
-	// Extend the run to the right, and count the taken seats on the way. taken[n-1] is the last of them so far.
 	to = taken[0] + 1
 	n = 1
 	for to-taken[n-1] <= margin && p.besidePrevious(to) && free(to) {
@@ -65,9 +62,8 @@ func (p *Plan) freeRun(free func(position uint32) bool, taken []uint32) (from, t
 	return from, to, n
 }
 
-// appendOrphans appends the seats of from ≤ s < to that are not taken and have no free neighbour in this range.
 func appendOrphans(from, to uint32, taken, buf []uint32) []uint32 {
-	// The taken seats divide the range into gaps. A gap of exactly one seat is an orphan.
+	// A gap of exactly one seat between taken seats, or at an end of the range, is an orphan.
 	gapStart := from
 	for _, seat := range taken {
 		if seat == gapStart+1 {

@@ -2,13 +2,6 @@ package seating
 
 import "slices"
 
-// This file defines the plan: the geometry of a seat map, in the form that searches for the best seats need. Seats are indexed by
-// their position in the chart, row by row. Besides each seat's properties, a plan holds bit sets of the seats of each kind, and
-// bounding boxes around its rows, with which a search skips distant seats.
-//
-// A stretch is the run of a row between aisles. A row that is sold whole, such as a table, goes to one party or to none. A seat's
-// number, which holds and bookings store, equals its position until the event's chart changes.
-
 // Limits of a plan, and of a search in it.
 const (
 	MaxSeats        = 1_000_000
@@ -22,26 +15,24 @@ const (
 // Plan is the geometry of a chart, as far as the state machine needs it. It never changes, so all events of
 // the chart share it. It takes about 18 bytes a seat.
 type Plan struct {
-	categories, sections uint16 // how many there are
-	focal                point  // the best seats are near this point, unless a request names another
+	categories, sections uint16
+	focal                point
 	areas                []PlanArea
 	units                units
 	numbers              *numbering // nil if each seat's number is its position
-	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
+	whole                []Run      // rows that are sold whole, such as tables, by position, ascending
 	inWhole              SeatSet    // the seats of these rows; nil if there are none
-	largestWhole         uint32     // the most seats in one of these rows
+	largestWhole         uint32
 
-	// These four slices are indexed by the seats' positions.
-	positions []point // the seats' coordinates
+	// These four slices are indexed by position.
+	positions []point
 	category  []uint16
 	section   []uint16
 	traits    []trait
 
-	// These fields divide the seats into rows, and into stretches.
 	rows      spans
-	stretches spans // maximal runs of seats of one row without an aisle; equal to rows if there are no aisles
+	stretches spans // runs of a row between aisles; equal to rows if there are no aisles
 
-	// These bit sets hold the seats of each kind, category and section.
 	plain      SeatSet // neither accessible nor companion
 	accessible countedSet
 	companion  countedSet // companion seats that are not accessible
@@ -80,10 +71,8 @@ type PlanSpec struct {
 	Numbers *Numbers // nil if the seats are numbered by their positions
 }
 
-// point is a pair of coordinates in the chart.
 type point struct{ x, y int32 }
 
-// trait is a set of flags of a seat.
 type trait uint8
 
 const (
@@ -94,13 +83,11 @@ const (
 	isRestricted
 )
 
-// traits packs the seat's flags into one byte.
 func (s *PlanSeat) traits() trait {
 	return isRow.when(s.Row) | isAisle.when(s.Aisle) | isAccessible.when(s.Accessible) |
 		isCompanion.when(s.Companion) | isRestricted.when(s.Restricted)
 }
 
-// when returns the trait if set is true, else no trait.
 func (t trait) when(set bool) trait {
 	if set {
 		return t
@@ -137,29 +124,24 @@ func (p *Plan) Seat(seat uint32) PlanSeat {
 	}
 }
 
-// besidePrevious reports whether a seat and the seat before it are neighbours in a stretch. It accepts Seats(), which has no
-// neighbour.
+// besidePrevious reports whether a seat has a neighbour before it in its stretch. It accepts Seats().
 func (p *Plan) besidePrevious(seat uint32) bool {
 	return seat < p.Seats() && !p.stretches.starts.Has(seat)
 }
 
-// build derives the fields that searches need from the fields that were decoded.
 func (p *Plan) build() *Plan {
-	// Divide the seats into rows. Of a row that is sold whole only the first seat was decoded, and the next row's start gives its
-	// size.
+	// Only the first seat of a row that is sold whole was decoded.
 	p.rows = p.divide(isRow)
 	for i := range p.whole {
 		row, _ := slices.BinarySearch(p.rows.first, p.whole[i].First)
 		p.whole[i].Seats = p.rows.first[row+1] - p.whole[i].First
 	}
 
-	// Divide the rows into stretches, unless there are no aisles.
 	p.stretches = p.rows
 	if slices.ContainsFunc(p.traits, func(t trait) bool { return t&isAisle != 0 }) {
 		p.stretches = p.divide(isRow | isAisle)
 	}
 
-	// Collect the seats of each kind, category and section.
 	accessible, companion := NewSeatSet(p.Seats()), NewSeatSet(p.Seats())
 	p.plain = NewSeatSet(p.Seats())
 	for i, t := range p.traits {
@@ -182,20 +164,17 @@ func (p *Plan) build() *Plan {
 	return p
 }
 
-// tractSpans is the number of consecutive spans in a tract.
 const tractSpans = 32
 
-// spans divides a plan's seats into "spans", which are either rows or stretches. Seats with near positions are mostly near each
-// other in the building too. So bounding boxes around spans, and around "tracts" of consecutive spans, soon rule out most seats of a
-// search.
+// spans divides a plan's seats into rows or stretches. Seats with near positions are mostly near each other in the building too,
+// so bounding boxes around spans, and around tracts of consecutive spans, soon rule out most seats of a search.
 type spans struct {
-	starts SeatSet  // the first seat of each span
-	first  []uint32 // the first seat of each span as a list, followed by the number of seats, which ends the last span
-	box    []box    // the bounding box of each span
-	tracts []box    // the bounding box of each tract; tract t begins with span t*tractSpans
+	starts SeatSet
+	first  []uint32 // the first seat of each span, followed by the number of seats
+	box    []box
+	tracts []box // tract t begins with span t*tractSpans
 }
 
-// divide divides the seats into spans. Each seat that has one of the traits in boundary begins a span.
 func (p *Plan) divide(boundary trait) spans {
 	s := spans{starts: NewSeatSet(p.Seats())}
 	for i, traits := range p.traits {
@@ -210,7 +189,6 @@ func (p *Plan) divide(boundary trait) spans {
 	return s
 }
 
-// begin starts a new span with a seat at the given coordinates, and a new tract if the last tract is full.
 func (s *spans) begin(seat uint32, at point) {
 	s.starts.Add(seat)
 	if len(s.box)%tractSpans == 0 {
@@ -220,33 +198,27 @@ func (s *spans) begin(seat uint32, at point) {
 	s.box = append(s.box, box{at, at})
 }
 
-// tract returns the seats of tract t: from ≤ s < to.
 func (s *spans) tract(t int) (from, to uint32) {
 	return s.first[t*tractSpans], s.first[min((t+1)*tractSpans, len(s.box))]
 }
 
-// centre is the middle of two points. Its coordinates are doubled, so that they are integers.
+// centre is the middle of two points. Its coordinates are doubled, so that they are integers, and distances are squared.
 type centre struct{ x, y int64 }
 
-// doubled returns the point in doubled coordinates.
 func (p point) doubled() centre { return p.middle(p) }
 
-// middle returns the middle of two points. In doubled coordinates, that is their sum.
 func (p point) middle(q point) centre {
 	return centre{int64(p.x) + int64(q.x), int64(p.y) + int64(q.y)}
 }
 
-// distance returns the squared distance between two centres.
 func (c centre) distance(d centre) int64 {
 	dx := c.x - d.x
 	dy := c.y - d.y
 	return dx*dx + dy*dy
 }
 
-// box is the smallest rectangle, parallel to the axes, around some seats.
 type box struct{ min, max point }
 
-// include grows the box so that it contains a point.
 func (b *box) include(p point) {
 	b.min.x = min(b.min.x, p.x)
 	b.max.x = max(b.max.x, p.x)
@@ -254,8 +226,7 @@ func (b *box) include(p point) {
 	b.max.y = max(b.max.y, p.y)
 }
 
-// distance returns the squared distance, in doubled coordinates, from c to the nearest point of the box. It is a lower bound: the
-// middle of any two seats in the box is at least this far from c.
+// distance returns a lower bound on the distance from c to the middle of any two seats in the box.
 func (b *box) distance(c centre) int64 {
 	dx := max(0, 2*int64(b.min.x)-c.x, c.x-2*int64(b.max.x))
 	dy := max(0, 2*int64(b.min.y)-c.y, c.y-2*int64(b.max.y))

@@ -7,27 +7,18 @@ import (
 	"slices"
 )
 
-// This file has the ranking, which keeps the best group for one kind of request up to date while seats are sold and freed. A Finder
-// owns the rankings of an event. A group is a run of adjacent free seats for one party, and is represented by its first seat. An
-// orphan is a free seat that a sale would leave without a free neighbour.
-//
-// Sets of seats are bit sets with 64 seats to a word, so seat>>6 is a seat's word, and w<<6 is the first seat of word w.
-// set.ahead(w, k) is word w shifted so that each seat has the bit of the seat k after it, and set.back(w, k) gives each seat the
-// bit of the seat k before it. So one operation tests 64 groups.
-
-// ranking knows the best group for some criteria. It is a tournament tree with a leaf for each word of 64 seats, which holds the
-// rank of the best group that begins there. A change of seats only marks leaves as stale, and the next search recomputes them. It
-// takes 17 bytes for each word, from the first to the last word in which a group can begin.
+// ranking keeps the best group for some criteria up to date. It is a tournament tree with a leaf for each word of 64 seats, which
+// holds the rank of the best group that begins there. A change only marks leaves as stale, and the next search recomputes them.
+// It takes 17 bytes a leaf.
 type ranking struct {
 	criteria
 	from     int     // leaf i stands for word from+i of the plan
-	stale    SeatSet // has a bit for each leaf, not for each seat; the bit is set if the leaf must be recomputed
-	possible SeatSet // has a word for each leaf, with the seats that would begin a group if all seats were free
+	stale    SeatSet // a bit for each leaf, not for each seat
+	possible SeatSet // a word for each leaf: the seats that would begin a group if all seats were free
 	tree     []rank  // the root is node 0, and node i holds the lowest rank of its children fanOut*i+1 … fanOut*i+fanOut
 	inner    int     // the number of inner nodes; leaf i is node inner+i
 
-	// The Finder keeps these two fields.
-	used        uint64 // Finder.searches at the last search, by which unused rankings are evicted
+	used        uint64 // Finder.searches at the last use
 	exhaustedAt uint64 // Finder.freed when a search last found no group at all, or 0
 }
 
@@ -36,16 +27,15 @@ const maxRankedSize = 62
 
 // criteria are the fields of a request that decide which groups qualify, and their order.
 type criteria struct {
-	among                       uint64 // a bit mask of the acceptable categories, or 0 for any
-	near                        point  // the best group is the nearest to this point
-	size, accessible, companion uint16 // the seats of a group, and how many of them are of these two kinds
-	category, section           uint16 // numbered from 1; 0 means any
+	among                       uint64
+	near                        point
+	size, accessible, companion uint16
+	category, section           uint16
 	orphans                     Orphans
-	acrossAisle                 bool // an aisle may run through a group
-	noWhole                     bool // rows that are sold only whole, such as tables, are left out
+	acrossAisle                 bool
+	noWhole                     bool
 }
 
-// criteriaOf returns the criteria of a request under a policy on orphans.
 func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
 	request := p.nearPosition(q)
 	return criteria{
@@ -54,7 +44,6 @@ func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
 	}
 }
 
-// piece returns the criteria for one piece of a party that is split up.
 func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
 	c.size = size
 	c.accessible = accessible
@@ -63,11 +52,8 @@ func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
 	return c
 }
 
-// rank packs the order of groups into one number, in which lower is better. Groups that leave no orphan come first, then the
-// distance decides, and then the first seat.
-//
-// A rank is distance*MaxSeats + first seat, with the top bit set if the group leaves an orphan. The sum never reaches that bit,
-// because a squared distance is at most 2^43.
+// rank orders groups, and lower is better. It is distance*MaxSeats + first seat, with the top bit set if the group leaves an
+// orphan. The sum never reaches that bit, because a squared distance is at most 2^43.
 type rank uint64
 
 const (
@@ -75,10 +61,9 @@ const (
 	noGroup      rank = math.MaxUint64
 )
 
-// fanOut is the number of children of a node in a ranking's tree: one cache line of ranks.
+// fanOut makes a node's children fill one cache line.
 const fanOut = 8
 
-// newRanking returns a ranking whose leaves are all stale.
 func newRanking(p *Plan, c criteria, buffers *Buffers) *ranking {
 	r := &ranking{criteria: c}
 
@@ -94,15 +79,13 @@ func newRanking(p *Plan, c criteria, buffers *Buffers) *ranking {
 	r.possible = slices.Clone(groups)
 	r.stale = fullSet(nil, uint32(len(groups)))
 
-	// A tree without inner nodes has one leaf, and each inner node makes room for fanOut−1 more. So the tree needs
-	// (leaves−1) / (fanOut−1) inner nodes, rounded up.
+	// Each inner node makes room for fanOut−1 more leaves, so the tree needs ⌈(leaves−1) / (fanOut−1)⌉ of them.
 	r.inner = (len(groups) - 1 + fanOut - 2) / (fanOut - 1)
 	r.tree = slices.Repeat([]rank{noGroup}, r.inner*fanOut+1)
 	return r
 }
 
-// possibleGroups returns the first seats of all groups in a plan whose seats are all free. It runs the first steps of an ordinary
-// search, and the result is in the memory of buffers.
+// possibleGroups returns, in the memory of buffers, the groups that there would be if all seats were free.
 func (p *Plan) possibleGroups(c criteria, buffers *Buffers) SeatSet {
 	buffers.free = fullSet(buffers.free, p.Seats())
 	finding := p.search(&Best{Category: c.category, Among: c.among, Section: c.section, AcrossAisle: c.acrossAisle}, buffers.free, c.orphans, buffers)
@@ -118,13 +101,11 @@ func (p *Plan) possibleGroups(c criteria, buffers *Buffers) SeatSet {
 	return finding.groups
 }
 
-// bytes estimates the ranking's memory.
 func (r *ranking) bytes() int { return 256 + 8*(len(r.stale)+len(r.possible)+len(r.tree)) }
 
 // invalidate marks the leaves that depend on seats first…last. A group depends on its own seats and, because of orphans, on two
 // more at each end.
 func (r *ranking) invalidate(first, last int) {
-	// The affected groups begin from size+1 seats before first to two seats after last. Convert both bounds to words, then to leaves.
 	from := (first-int(r.size)-1)>>6 - r.from
 	to := (last+2)>>6 - r.from
 	for leaf := max(from, 0); leaf <= min(to, len(r.possible)-1); leaf++ {
@@ -134,7 +115,6 @@ func (r *ranking) invalidate(first, last int) {
 
 // best returns the first seat of the best group that the orphan policy allows.
 func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
-	// Recompute the stale leaves. The root then holds the best rank.
 	for i, stale := range r.stale {
 		for ; stale != 0; stale &= stale - 1 {
 			leaf := i<<6 + bits.TrailingZeros64(stale)
@@ -150,7 +130,6 @@ func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
 	return uint32((top &^ leavesOrphan) % MaxSeats), true
 }
 
-// put sets a leaf, and updates its ancestors for as long as their lowest rank changes.
 func (r *ranking) put(leaf int, newRank rank) {
 	for node := r.inner + leaf; r.tree[node] != newRank; {
 		oldRank := r.tree[node]
@@ -160,24 +139,21 @@ func (r *ranking) put(leaf int, newRank rank) {
 		}
 		node = (node - 1) / fanOut
 		switch {
-		case newRank < r.tree[node]: // the child has become the lowest
+		case newRank < r.tree[node]:
 		case oldRank == r.tree[node]: // the child was the lowest, and another may be now
 			newRank = r.lowestChild(node)
-		default: // the parent keeps its rank
+		default:
 			return
 		}
 	}
 }
 
-// lowestChild returns the lowest rank among the children of an inner node.
 func (r *ranking) lowestChild(node int) rank {
 	c := (*[fanOut]rank)(r.tree[node*fanOut+1:])
 	return min(c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7])
 }
 
-// bestInLeaf returns the rank of the best group that begins in a leaf's word, or noGroup.
 func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
-	// Find the groups whose seats are all free.
 	w := r.from + leaf
 	n := uint32(r.size)
 	groups := r.possible[leaf] & free[w]
@@ -188,7 +164,6 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 		return noGroup
 	}
 
-	// Prefer the groups that leave no orphan.
 	orphanFlag := rank(0)
 	if r.orphans != OrphansAllow {
 		if clean := groups &^ p.leaveOrphan(free, w, n); clean != 0 {
@@ -198,14 +173,13 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 		}
 	}
 
-	// Rank the nearest of these groups. p.positions holds the seats' coordinates.
 	wordStart := w << 6
 	distance, i := nearestInWord(groups, p.positions[wordStart:], p.positions[wordStart+int(n)-1:], r.near.doubled())
 	return orphanFlag | rank(distance*MaxSeats+uint64(wordStart+i))
 }
 
-// nearestInWord returns the distance and the index of the nearest of up to 64 groups. Group i reaches from firsts[i] to lasts[i]. A
-// sale by best available spends most of its time here. Inlined, the loop would not keep its variables in registers.
+// nearestInWord returns the nearest of up to 64 groups, of which group i reaches from firsts[i] to lasts[i]. A sale by best
+// available spends most of its time here. Inlined, the loop would not keep its variables in registers.
 //
 //go:noinline
 func nearestInWord(groups uint64, firsts, lasts []point, near centre) (distance uint64, i int) {
@@ -218,13 +192,10 @@ func nearestInWord(groups uint64, firsts, lasts []point, near centre) (distance 
 	return best >> 6, int(best & 63)
 }
 
-// leaveOrphan returns the seats of word w at which a group of n would leave a new orphan: the seat before it or the seat after it
-// is free, and has no other free neighbour.
+// leaveOrphan returns the seats of word w at which a group of n would leave a new orphan.
 func (p *Plan) leaveOrphan(free SeatSet, w int, n uint32) uint64 {
-	// A seat in starts has no neighbour before it, because it follows an aisle or begins a row.
 	starts := p.stretches.starts
 
-	// On each side, there is an orphan if the group's neighbour is free, and the neighbour beyond that is not.
 	freeBefore := free.back(w, 1) &^ starts[w]
 	secondFreeBefore := free.back(w, 2) &^ starts.back(w, 1)
 	freeAfter := free.ahead(w, n) &^ starts.ahead(w, n)

@@ -7,11 +7,7 @@ import (
 	"sort"
 )
 
-// This file has the bit sets on which searches work. Seat s is bit s&63 of word s>>6. SeatSet is the general set. countedSet and
-// classSets are built once for a plan, and never change.
-
-// SeatSet is a set of seats, one bit each, in ascending order. Bits after the last seat are 0. Searches
-// process it in words of 64 seats.
+// SeatSet is a set of seats. Seat s is bit s&63 of word s>>6, and bits after the last seat are 0.
 type SeatSet []uint64
 
 // NewSeatSet returns an empty set for this number of seats.
@@ -20,7 +16,6 @@ func NewSeatSet(seats uint32) SeatSet { return make(SeatSet, wordsOf(seats)) }
 // AllSeats returns the set of the seats 0…seats-1.
 func AllSeats(seats uint32) SeatSet { return fullSet(nil, seats) }
 
-// wordsOf returns how many words a set needs for this number of seats.
 func wordsOf(seats uint32) int { return int(seats+63) >> 6 }
 
 // Sized returns a set of this many words with undefined content, in the memory of m if that is large enough.
@@ -28,12 +23,12 @@ func (m SeatSet) Sized(words int) SeatSet {
 	return slices.Grow(m[:0], words)[:words]
 }
 
-// fullSet returns the set of all seats, in the memory of buf if that is large enough.
+// fullSet reuses the memory of buf if that is large enough.
 func fullSet(buf SeatSet, seats uint32) SeatSet {
 	m := buf.Sized(wordsOf(seats))
 	for w := range m {
 		seatsInWord := min(64, seats-uint32(w)<<6)
-		m[w] = 1<<seatsInWord - 1 // for 64 seats, the shift gives 0, and the subtraction sets all bits
+		m[w] = 1<<seatsInWord - 1
 	}
 	return m
 }
@@ -54,7 +49,6 @@ func (m SeatSet) And(other SeatSet) {
 	}
 }
 
-// notEmpty reports whether the set has a seat.
 func (m SeatSet) notEmpty() bool {
 	for _, v := range m {
 		if v != 0 {
@@ -86,20 +80,19 @@ func (m SeatSet) back(w int, by uint32) uint64 {
 	return v
 }
 
-// next returns the first seat of the set with from ≤ seat < to. It returns to if there is none.
+// next returns the first seat of the set with from ≤ seat < to, or else to.
 func (m SeatSet) next(from, to uint32) uint32 {
 	for from < to {
 		if v := m[from>>6] >> (from & 63); v != 0 {
 			return min(to, from+uint32(bits.TrailingZeros64(v)))
 		}
-		from = from&^63 + 64 // the first seat of the next word
+		from = from&^63 + 64
 	}
 	return to
 }
 
-// erode keeps the seats i for which all of i…i+n−1 are in the set. It doubles the verified length of the runs in each step.
+// erode keeps the seats i for which all of i…i+n−1 are in the set.
 func (m SeatSet) erode(n uint32) {
-	// Every seat that is left begins a run of verified seats. If the seat step further on does so too, the run is step longer.
 	verified := uint32(1)
 	anyLeft := true
 	for verified < n && anyLeft {
@@ -116,8 +109,7 @@ func (m SeatSet) keepFollowed(other SeatSet, by uint32) bool {
 		return false
 	}
 
-	// Each word of m is masked with 64 bits of other, which come from two adjacent words. The shift counts are masked, so that the
-	// compiler knows that they are below 64.
+	// The shift counts are masked, so that the compiler knows that they are below 64.
 	last := len(m) - 1
 	allKept := uint64(0)
 	word := other[0]
@@ -130,12 +122,12 @@ func (m SeatSet) keepFollowed(other SeatSet, by uint32) bool {
 		word = next
 	}
 
-	// The last word is handled apart, because other may have no word after it.
+	// other may have no word after the last of m.
 	m[last] &= other.ahead(last, by)
 	return allKept|m[last] != 0
 }
 
-// dilate adds the seats i for which any of i…i+n−1 is in the set. It doubles the covered distance in each step.
+// dilate adds the seats i for which any of i…i+n−1 is in the set.
 func (m SeatSet) dilate(n uint32) {
 	for covered := uint32(1); covered < n; {
 		step := min(covered, n-covered)
@@ -152,7 +144,6 @@ type countedSet struct {
 	before []uint32 // number of seats in the words before each word
 }
 
-// counted computes the counts of a set, which must not change afterwards.
 func counted(m SeatSet) countedSet {
 	c := countedSet{m, make([]uint32, len(m))}
 	n := 0
@@ -163,30 +154,26 @@ func counted(m SeatSet) countedSet {
 	return c
 }
 
-// countBetween returns how many seats of first…last are in the set.
 func (c *countedSet) countBetween(first, last uint32) int {
 	firstBit := int(c.SeatSet[first>>6] >> (first & 63) & 1) // the subtraction removes the first seat too
 	return c.countUpTo(last) - c.countUpTo(first) + firstBit
 }
 
-// countUpTo returns how many seats of 0…seat are in the set. The shift drops the later seats of the last word.
 func (c *countedSet) countUpTo(seat uint32) int {
 	w := seat >> 6
 	return int(c.before[w]) + bits.OnesCount64(c.SeatSet[w]<<(63-(seat&63)))
 }
 
-// classSets stores the seats of each "class": each category, or each section. It stores only the words that contain seats of a
-// class, because a full SeatSet for each class would need too much memory.
+// classSets stores the seats of each category, or of each section. It omits empty words, because a full SeatSet for each class
+// would need too much memory.
 type classSets []classWord // sorted by class, then by word
 
-// classWord holds the seats of one class within one word.
 type classWord struct {
 	class uint16
-	word  uint32 // the word's index in a SeatSet
-	mask  uint64 // the seats of the word that are of the class
+	word  uint32
+	mask  uint64
 }
 
-// newClassSets builds the sets from the class of each seat.
 func newClassSets(class []uint16) classSets {
 	var s classSets
 	for from := 0; from < len(class); from += 64 {
@@ -196,7 +183,6 @@ func newClassSets(class []uint16) classSets {
 	return slices.Clip(s)
 }
 
-// addWord adds one entry for each class among the seats of a word.
 func (s classSets) addWord(class []uint16, word uint32) classSets {
 	start := len(s)
 	for i, c := range class {

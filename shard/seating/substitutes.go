@@ -2,27 +2,22 @@ package seating
 
 import "slices"
 
-// This file finds other seats for a party whose wanted seats are partly gone. Substitute takes and returns seat numbers. The
-// functions below it work on positions, the seats' indexes in the chart, in which neighbours are consecutive. A SeatSet is a bit
-// set of seats, and Buffers is the working memory of a search.
-
 // Substitute finds seats for a claim that accepts other seats if the wanted seats are not free. wanted must be ascending, without
 // duplicates, and of this plan. The result is ascending, and belongs to the caller. It returns false if no seats are found.
 //
-// If all wanted seats are free, they are the result, whatever the policy on orphans (free seats without a free neighbour).
+// If all wanted seats are free, they are the result, whatever the policy on orphans.
 //
-// Otherwise the party first keeps its free seats. For each missing seat, in ascending order, it gets the nearest free seat that is
-// next to the party without an aisle between, and has the same category, accessible and companion traits. The lowest number breaks
-// ties. This succeeds if all missing seats are replaced and no orphan is left against the policy.
+// Otherwise the party first keeps its free seats. For each missing seat, in ascending order, it gets the nearest free seat that
+// is next to the party without an aisle between, and has the same category, accessible and companion traits. The lowest number
+// breaks ties. This succeeds if all missing seats are replaced and no orphan is left against the policy.
 //
-// Otherwise the whole party moves to the best adjacent seats near the middle of the wanted seats. That requires wanted seats of one
-// category, without accessible or companion seats.
+// Otherwise the whole party moves to the best adjacent seats near the middle of the wanted seats. That requires wanted seats of
+// one category, without accessible or companion seats.
 func (p *Plan) Substitute(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	return p.substituteByPosition(wanted, p.positionSet(free), orphans, buffers)
 }
 
-// substitute first tries to replace only the missing seats, and then to move the whole party. substituteByPosition calls it, and
-// converts between numbers and positions.
+// substitute works on positions.
 func (p *Plan) substitute(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	if seats, ok := p.replaceTaken(wanted, free, orphans, buffers); ok {
 		return seats, true
@@ -34,9 +29,7 @@ func (p *Plan) substitute(wanted []uint32, free SeatSet, orphans Orphans, buffer
 	return p.findBest(&request, free, orphans, buffers)
 }
 
-// replaceTaken keeps the wanted seats that are free, and replaces the others with seats next to them.
 func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
-	// Keep the wanted seats that are free.
 	seated := party{plan: p, Buffers: buffers}
 	buffers.taken = buffers.taken[:0]
 	buffers.border = buffers.border[:0]
@@ -54,7 +47,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, orphans Orphans, buff
 		return nil, false
 	}
 
-	// A row that is sold only whole, such as a table, can neither be kept in part nor supply a replacement.
+	// A row that is sold whole can neither be kept in part nor supply a replacement.
 	inWholeRow := func(seat uint32) bool {
 		_, whole := p.wholeWith(seat)
 		return whole
@@ -64,7 +57,6 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, orphans Orphans, buff
 	}
 	p.removeWhole(buffers.free)
 
-	// Replace each missing seat by a neighbour of the party.
 	seated.findBorder()
 	for _, seat := range wanted {
 		if !free.Has(seat) && !seated.replace(seat) {
@@ -72,7 +64,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, orphans Orphans, buff
 		}
 	}
 
-	// The result must leave no orphan against the policy. The border is no longer needed, so its memory takes the orphans.
+	// The border is no longer needed, so its memory takes the orphans.
 	slices.Sort(buffers.taken)
 	buffers.border = p.newOrphans(free.Has, buffers.taken, orphans, buffers.border)
 	if len(buffers.border) > 0 {
@@ -81,7 +73,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, orphans Orphans, buff
 	return slices.Clone(buffers.taken), true
 }
 
-// requestNearby returns a request for as many seats near the middle of the wanted seats. It returns false if the party cannot move.
+// requestNearby returns false if the party cannot move.
 func (p *Plan) requestNearby(wanted []uint32) (Best, bool) {
 	if len(wanted) == 0 || len(wanted) > MaxSeatsPerHold {
 		return Best{}, false
@@ -97,26 +89,23 @@ func (p *Plan) requestNearby(wanted []uint32) (Best, bool) {
 	}
 	n := int64(len(wanted))
 	return Best{
-		Quantity: uint16(n), Category: category + 1, // a request numbers categories from 1
+		Quantity: uint16(n), Category: category + 1,
 		NearPoint: true, X: int32(sumX / n), Y: int32(sumY / n),
 	}, true
 }
 
-// party is a group of seats under construction, in three fields of its Buffers. taken lists its seats, which are no longer in the
-// set free. border lists the free seats next to them, and may list a seat twice.
+// party is a set of seats under construction. taken lists them, and border lists the free seats next to them, possibly twice.
 type party struct {
 	*Buffers
 	plan *Plan
 }
 
-// findBorder adds the free neighbours of all the party's seats to the border.
 func (d *party) findBorder() {
 	for _, seat := range d.taken {
 		d.addNeighbours(seat)
 	}
 }
 
-// addNeighbours adds the seats on both sides of a seat to the border, if they are free and no aisle or end of a row is between.
 func (d *party) addNeighbours(seat uint32) {
 	if d.plan.besidePrevious(seat) && d.free.Has(seat-1) {
 		d.border = append(d.border, seat-1)
@@ -126,7 +115,6 @@ func (d *party) addNeighbours(seat uint32) {
 	}
 }
 
-// replace takes the suitable seat of the border that is nearest to the seat gone. It returns false if there is none.
 func (d *party) replace(gone uint32) bool {
 	var best closest
 	found := false
@@ -135,7 +123,7 @@ func (d *party) replace(gone uint32) bool {
 			continue
 		}
 		away := d.plan.positions[seat].doubled().distance(d.plan.positions[gone].doubled())
-		if !found || best.mayLoseTo(away, seat) { // the nearer seat wins, and then the lower one
+		if !found || best.mayLoseTo(away, seat) {
 			best = closest{seat, away}
 			found = true
 		}
@@ -148,7 +136,6 @@ func (d *party) replace(gone uint32) bool {
 	return found
 }
 
-// canReplace reports whether seat a may replace seat b.
 func (p *Plan) canReplace(a, b uint32) bool {
 	const same = isAccessible | isCompanion
 	return p.category[a] == p.category[b] && p.traits[a]&same == p.traits[b]&same

@@ -2,15 +2,11 @@ package seating
 
 import "math/bits"
 
-// This file counts free seats. Counts are much cheaper than a search for the best seats, and often show that the search would fail.
-// The plan indexes seats by their position in the chart, so a caller's set of seat numbers is first converted by positionSet.
-
 // Tally counts free seats, so that many requests can be ruled out without a search.
 //
 // Like a request, it numbers categories from 1. Element 0 counts all categories together.
 type Tally []tallied
 
-// tallied counts the free seats of one category, by kind.
 type tallied struct {
 	plain, accessible, companion uint32
 	longest                      uint32 // an upper bound on the number of free seats that are side by side
@@ -20,10 +16,9 @@ type tallied struct {
 func (p *Plan) Tally(free SeatSet) Tally {
 	t := make(Tally, int(p.categories)+1)
 	free = p.positionSet(free)
-	run := uint32(0)    // the length of the current run of adjacent free seats
-	runEnd := uint32(0) // the seat after the last free seat
+	run := uint32(0)
+	runEnd := uint32(0)
 	for seat := free.next(0, p.Seats()); seat < p.Seats(); seat = free.next(runEnd, p.Seats()) {
-		// A run ends at a seat that is not free, at an aisle, and with its row.
 		if seat != runEnd || !p.besidePrevious(seat) {
 			run = 0
 		}
@@ -35,7 +30,6 @@ func (p *Plan) Tally(free SeatSet) Tally {
 	return t
 }
 
-// add counts a free seat with these traits. run is the number of adjacent free seats that end with this seat.
 func (t *tallied) add(traits trait, run uint32) {
 	t.longest = max(t.longest, run)
 	switch {
@@ -73,7 +67,6 @@ func (t Tally) RulesOut(request *Best) bool {
 func (p *Plan) CountByCategory(seats SeatSet) []uint32 {
 	counts := make([]uint32, p.categories)
 	seats = p.positionSet(seats)
-	// Each element of inCategory has a category (class), the index of a 64-seat word, and the category's seats in that word (mask).
 	for _, w := range p.inCategory {
 		counts[w.class] += uint32(bits.OnesCount64(seats[w.word] & w.mask))
 	}

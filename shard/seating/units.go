@@ -17,10 +17,9 @@ type Unit struct {
 	Area uint32
 }
 
-// units holds a plan's units, with two indexes. It is zero for most plans.
 type units struct {
 	list   []Unit
-	byName map[string]int // the index in list
+	byName map[string]int
 	inArea map[uint32]uint32
 }
 
@@ -48,7 +47,6 @@ func (p *Plan) UnitsIn(area uint32) uint32 {
 	return p.units.inArea[area]
 }
 
-// withUnits prefixes a plan's document with its units, if it has any.
 func withUnits(document []byte, list []Unit) []byte {
 	if len(list) == 0 {
 		return document
@@ -62,7 +60,6 @@ func withUnits(document []byte, list []Unit) []byte {
 	return append(b, document...)
 }
 
-// units reads the prefix of withUnits, if the document has one.
 func (r *planReader) units() (u units) {
 	if len(r.rest) == 0 || r.rest[0] != unitsVersion {
 		return u
@@ -89,7 +86,6 @@ func (r *planReader) units() (u units) {
 	return u
 }
 
-// checkUnits fails unless each unit is in an area, and no area with units has more places than units.
 func (r *planReader) checkUnits(p *Plan) {
 	for i, unit := range p.units.list {
 		if int(unit.Area) >= len(p.areas) || p.areas[unit.Area].Capacity > p.UnitsIn(unit.Area) {

@@ -5,12 +5,6 @@ import (
 	"sort"
 )
 
-// This file handles rows that are sold whole, such as tables and boxes: a claim must have all or none of their seats. The plan
-// lists these rows in p.whole, each as a Run of consecutive positions, and has all their seats in the bit set p.inWhole.
-//
-// A position is a seat's index in the chart. It equals the seat's number unless the event's chart has changed, in which case
-// p.numbers converts between the two.
-
 // HasWhole reports whether a row of the plan is sold whole.
 func (p *Plan) HasWhole() bool { return len(p.whole) > 0 }
 
@@ -36,7 +30,6 @@ func (p *Plan) RestOfWhole(seats, buf []uint32) []uint32 {
 	return buf
 }
 
-// restOfWhole finds the missing seats by their positions, one row at a time.
 func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
 	for len(positions) > 0 {
 		row, ok := p.wholeWith(positions[0])
@@ -45,7 +38,6 @@ func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
 			continue
 		}
 
-		// Count the claim's seats in this row. If they do not fill it, list the others.
 		rowEnd := row.First + row.Seats
 		claimed := sort.Search(len(positions), func(i int) bool { return positions[i] >= rowEnd })
 		if claimed < int(row.Seats) {
@@ -60,7 +52,6 @@ func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
 	return buf
 }
 
-// wholeWith returns the row that contains a seat. It returns false unless that row is sold whole.
 func (p *Plan) wholeWith(position uint32) (Run, bool) {
 	i := sort.Search(len(p.whole), func(i int) bool { return p.whole[i].First > position }) - 1
 	if i < 0 || position >= p.whole[i].First+p.whole[i].Seats {
@@ -69,17 +60,14 @@ func (p *Plan) wholeWith(position uint32) (Run, bool) {
 	return p.whole[i], true
 }
 
-// removeWhole removes the rows that are sold whole from free.
 func (p *Plan) removeWhole(free SeatSet) {
 	for w, seats := range p.inWhole {
 		free[w] &^= seats
 	}
 }
 
-// removeUnfilled removes the rows that are sold whole from the search's free seats, except for the rows that the party fills: rows
-// that are entirely free, and have exactly size seats.
+// removeUnfilled removes the rows that are sold whole from f.free, except those that are entirely free and have exactly size seats.
 func (f *search) removeUnfilled(size uint32) {
-	// Begin with the seats of all such rows, in temporary memory, and take out each row that the party fills.
 	unfilled := f.spare[:len(f.plan.inWhole)]
 	copy(unfilled, f.plan.inWhole)
 	for _, row := range f.plan.whole {
@@ -92,7 +80,6 @@ func (f *search) removeUnfilled(size uint32) {
 	}
 }
 
-// hasRun reports whether the set has all seats of a run. It tests a word of 64 seats at a time; at>>6 is the word of a seat.
 func (m SeatSet) hasRun(run Run) bool {
 	end := run.First + run.Seats
 	for at := run.First; at < end; at = nextWordStart(at) {
@@ -103,7 +90,6 @@ func (m SeatSet) hasRun(run Run) bool {
 	return true
 }
 
-// removeRun removes the seats of a run from the set, a word at a time.
 func (m SeatSet) removeRun(run Run) {
 	end := run.First + run.Seats
 	for at := run.First; at < end; at = nextWordStart(at) {
@@ -111,13 +97,11 @@ func (m SeatSet) removeRun(run Run) {
 	}
 }
 
-// nextWordStart returns the first seat of the word after the word of a seat.
 func nextWordStart(seat uint32) uint32 { return seat&^63 + 64 }
 
 // bitsUpTo returns a mask for the word that contains the seat from, with the bits of the seats from ≤ seat < to.
 func bitsUpTo(from, to uint32) uint64 { return (1<<(to-from) - 1) << (from & 63) }
 
-// wholeSeats returns the seats of all rows that are sold whole, or nil if there are none.
 func (p *Plan) wholeSeats() (set SeatSet) {
 	if p.HasWhole() {
 		set = NewSeatSet(p.Seats())

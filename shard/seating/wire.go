@@ -7,10 +7,6 @@ import (
 	"math"
 )
 
-// This file encodes and decodes a plan, the geometry of a seat map, as the compact document that the log stores. A seat's traits
-// are its flags, such as whether it begins a row. Numbers are present only after an event's chart has changed: they give the seats'
-// numbers in runs of consecutive values, with an opaque memo. A row that is sold whole is a table or a box.
-
 // A plan's document has these fields; numbers are varints:
 //
 //   - version (1 byte)
@@ -56,17 +52,14 @@ const (
 // ErrBadPlan is wrapped by the errors of DecodePlan, which say what is wrong and where.
 var ErrBadPlan = errors.New("usher: corrupt seating plan")
 
-// lastSeat holds the values of the last seat that was written or read.
 type lastSeat struct {
 	category, section uint16
 	x, y              int64
 	dx, dy            int64 // distance from the seat before it
 }
 
-// next returns the expected coordinates of the next seat.
 func (p *lastSeat) next() (x, y int64) { return p.x + p.dx, p.y + p.dy }
 
-// move records the coordinates of a new last seat, and the step that led there.
 func (p *lastSeat) move(x, y int64) {
 	p.dx = x - p.x
 	p.x = x
@@ -78,7 +71,6 @@ func (p *lastSeat) move(x, y int64) {
 func (s *PlanSpec) Encode() []byte {
 	b := make([]byte, 1, 64+len(s.Areas)*6+len(s.Seats)*4)
 
-	// Write the version, and the fields of the extended version.
 	b[0] = planVersion
 	whole := s.whole()
 	switch {
@@ -94,7 +86,6 @@ func (s *PlanSpec) Encode() []byte {
 		}
 	}
 
-	// Write the header, the areas and the seats.
 	for _, v := range []uint64{uint64(s.Categories), uint64(s.Sections), uint64(s.FocalX), uint64(s.FocalY), uint64(len(s.Areas)), uint64(len(s.Seats))} {
 		b = binary.AppendUvarint(b, v)
 	}
@@ -109,7 +100,6 @@ func (s *PlanSpec) Encode() []byte {
 	return withUnits(b, s.Units)
 }
 
-// whole returns the positions of the first seats of rows that are sold whole.
 func (s *PlanSpec) whole() (first []uint32) {
 	for i := range s.Seats {
 		beginsRow := s.Seats[i].Row || i == 0
@@ -120,7 +110,6 @@ func (s *PlanSpec) whole() (first []uint32) {
 	return first
 }
 
-// append encodes the numbers, which may be nil.
 func (n *Numbers) append(b []byte) []byte {
 	if n == nil {
 		return append(b, 0)
@@ -136,7 +125,6 @@ func (n *Numbers) appendMemo(b []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(n.Memo))), n.Memo...)
 }
 
-// append encodes a seat as its differences from the last seat, and makes it the last seat.
 func (p *lastSeat) append(b []byte, seat *PlanSeat, first bool) []byte {
 	flags := seat.traits()
 	if first {
@@ -146,14 +134,12 @@ func (p *lastSeat) append(b []byte, seat *PlanSeat, first bool) []byte {
 		flags &^= isAisle // the seat has no predecessor in its row
 	}
 
-	// The first byte has the traits, and a flag for each field that differs from what the decoder expects.
 	x, y := p.next()
 	dx := int64(seat.X) - x
 	dy := int64(seat.Y) - y
 	flags |= wireCategory.when(seat.Category != p.category) | wireSection.when(seat.Section != p.section) | wirePosition.when(dx != 0 || dy != 0)
 	b = append(b, byte(flags))
 
-	// Only the flagged fields follow.
 	if flags&wireCategory != 0 {
 		b = binary.AppendUvarint(b, uint64(seat.Category))
 	}
@@ -183,14 +169,13 @@ func DecodePlan(data []byte) (*Plan, error) {
 	return p.build(), nil
 }
 
-// planReader reads the fields of a plan. It keeps the first error; after an error every field reads as zero.
+// planReader keeps the first error, after which every field reads as zero.
 type planReader struct {
-	all  int    // the length of the document, for the offset in an error
-	rest []byte // the bytes that have not been read yet
+	all  int
+	rest []byte
 	err  error
 }
 
-// fail records an error, unless there is one already, and discards the rest of the document.
 func (r *planReader) fail(format string, args ...any) {
 	if r.err == nil {
 		r.err = fmt.Errorf("%w: at byte %d: %s", ErrBadPlan, r.all-len(r.rest), fmt.Sprintf(format, args...))
@@ -198,11 +183,9 @@ func (r *planReader) fail(format string, args ...any) {
 	}
 }
 
-// plan reads the whole document. The result is valid only if r.err is nil.
 func (r *planReader) plan() *Plan {
 	units := r.units()
 
-	// Read the version, and the fields of the extended version.
 	var numbers *numbering
 	var whole []Run
 	switch v := r.byte(); v {
@@ -219,7 +202,6 @@ func (r *planReader) plan() *Plan {
 		r.fail("version %d, where %d to %d are known", v, planVersion, seatlessVersion)
 	}
 
-	// Read the header, the areas and the seats.
 	p := &Plan{
 		numbers: numbers, whole: whole, units: units,
 		categories: uint16(r.number("categories", MaxPlanGroups)), sections: uint16(r.number("sections", MaxPlanGroups)),
@@ -242,7 +224,6 @@ func (r *planReader) plan() *Plan {
 		return p
 	}
 
-	// Check the extended fields against the areas and the seats.
 	r.checkUnits(p)
 	for _, row := range whole {
 		if row.First >= uint32(seats) || p.traits[row.First]&isRow == 0 {
@@ -267,7 +248,7 @@ func (r *planReader) whole() (rows []Run) {
 	return rows
 }
 
-// numbers reads the numbers of the seats. It returns nil if they are numbered by their positions.
+// numbers returns nil if the seats are numbered by their positions.
 func (r *planReader) numbers() *numbering {
 	n := &Numbers{Count: uint32(r.number("numbers", MaxSeats))}
 	if n.Count == 0 {
@@ -293,7 +274,6 @@ func (r *planReader) numbers() *numbering {
 	return m
 }
 
-// memo reads a copy of the memo, which is nil if it is empty.
 func (r *planReader) memo() []byte {
 	size := r.length("bytes of a memo", math.MaxInt32, 1)
 	memo := append([]byte(nil), r.rest[:size]...)
@@ -301,7 +281,6 @@ func (r *planReader) memo() []byte {
 	return memo
 }
 
-// seats reads n seats into the plan.
 func (r *planReader) seats(p *Plan, n int) {
 	p.positions = make([]point, n)
 	p.traits = make([]trait, n)
@@ -324,8 +303,6 @@ func (r *planReader) seats(p *Plan, n int) {
 	}
 }
 
-// class updates last, the category or the section of the last seat. If differs is set, it reads a new value, which must really
-// differ. The value must be below n, and what names it in errors.
 func (r *planReader) class(last *uint16, differs bool, n uint16, what string) {
 	v := *last
 	if differs {
@@ -340,8 +317,6 @@ func (r *planReader) class(last *uint16, differs bool, n uint16, what string) {
 	*last = v
 }
 
-// position moves at to the coordinates of the next seat. They are the expected coordinates, plus a stored distance if differs is
-// set.
 func (r *planReader) position(at *lastSeat, differs bool) {
 	x, y := at.next()
 	if differs {
@@ -368,7 +343,7 @@ func (r *planReader) byte() byte {
 	return b
 }
 
-// varint reads a number in its shortest form. The last byte of a longer form would be 0.
+// varint accepts only the shortest form. The last byte of a longer form would be 0.
 func (r *planReader) varint() uint64 {
 	v, n := binary.Uvarint(r.rest)
 	isPadded := n > 1 && r.rest[n-1] == 0
@@ -380,7 +355,6 @@ func (r *planReader) varint() uint64 {
 	return v
 }
 
-// number reads a number of at most limit. what names it in an error.
 func (r *planReader) number(what string, limit uint64) uint64 {
 	v := r.varint()
 	if v > limit {
@@ -390,7 +364,6 @@ func (r *planReader) number(what string, limit uint64) uint64 {
 	return v
 }
 
-// below reads a number that is less than n. what names it in an error.
 func (r *planReader) below(what string, n uint16) uint16 {
 	v := r.varint()
 	if v >= uint64(n) {
@@ -400,8 +373,7 @@ func (r *planReader) below(what string, n uint16) uint16 {
 	return uint16(v)
 }
 
-// length reads how many elements follow, at most limit. It verifies that the data has room for them, given that each takes at least
-// minBytes.
+// length reads a count of elements, and verifies that the data has room for them at minBytes each.
 func (r *planReader) length(what string, limit uint64, minBytes int) int {
 	n := int(r.number(what, limit))
 	if n > len(r.rest)/minBytes {

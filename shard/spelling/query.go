@@ -2,17 +2,14 @@ package spelling
 
 import "slices"
 
-// This file matches a search text against people's names. Both are compared by their terms. A term is one to three adjacent words,
-// normalized and written together, so that "van der Berg" matches "Vanderberg". Term.Text is that text, and the term covers the
-// words with the indexes From ≤ i < To.
-
 // maxWords bounds the work of a search. A name has at most 128 bytes.
 const maxWords = 64
 
-// Query is a name that somebody looks for, or some of its words, in any order.
+// Query is a name that somebody looks for, or some of its words, in any order. Names are compared by their terms, so that "van
+// der Berg" matches "Vanderberg".
 type Query struct {
-	terms []Term // all terms of the search text, ordered by From
-	words int    // the number of words in the search text
+	terms []Term
+	words int
 }
 
 // NewQuery prepares a search. A query with more words than a name can have finds nothing.
@@ -47,8 +44,7 @@ func (q Query) Matches(name string) bool {
 		inName[string(t.Text)] = true
 	}
 
-	// matched[n] says whether the query's first n words can be grouped in that way. A term that the name has extends a match that
-	// ends where the term begins. The terms are ordered by From, so one scan is enough.
+	// matched[n] says whether the query's first n words match. The terms are ordered by From, so one scan is enough.
 	matched := [maxWords + 1]bool{0: true}
 	for _, t := range q.terms {
 		if matched[t.From] && inName[string(t.Text)] {

@@ -14,9 +14,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A name is normalized in two steps. appendPlain makes it plain: small letters, no accents, and single spaces. appendLetter then
-// drops the letters that people write instead of an accent, such as the e in Mueller. The result is called folded.
-
 // Tables identifies the Unicode tables of this release.
 const Tables = unicode.Version + " " + norm.Version
 
@@ -41,13 +38,12 @@ const lastAccent = 0x6ff
 // appendPlain appends a text in small letters without accents, with one space between its words.
 func appendPlain(to []byte, text string) []byte {
 	start := len(to)
-	spaceDue := false // a space is due before the next letter
+	spaceDue := false
 
-	// NFKD splits an accented letter into its base letter and a combining mark, which can then be dropped.
 	for _, r := range norm.NFKD.String(text) {
 		r = unicode.ToLower(r)
 		switch {
-		case 'a' <= r && r <= 'z': // the common case needs none of Unicode's tables
+		case 'a' <= r && r <= 'z':
 		case separates(r):
 			spaceDue = len(to) > start
 			continue
@@ -92,7 +88,6 @@ func standsForAccent(before, c byte) bool {
 	return false
 }
 
-// appendLetter appends a byte of a plain text, unless it stands for an accent.
 func appendLetter(to []byte, c byte) []byte {
 	if len(to) > 0 && standsForAccent(to[len(to)-1], c) {
 		return to
@@ -112,10 +107,9 @@ type Term struct {
 // Terms yields the terms of a name, ordered by From. Text is valid until the next term.
 func Terms(name string) iter.Seq[Term] {
 	return func(yield func(Term) bool) {
-		rest := appendPlain(make([]byte, 0, 64), name) // loses its first word in each round
+		rest := appendPlain(make([]byte, 0, 64), name)
 		text := make([]byte, 0, 64)
 		for from := 0; len(rest) > 0; from++ {
-			// Yield the terms that begin with the first word of rest. Each round joins one more word to the term.
 			term := Term{Text: text, From: from, To: from}
 			unjoined := rest
 			for len(unjoined) > 0 && term.To-term.From < maxJoined {
@@ -134,7 +128,6 @@ func Terms(name string) iter.Seq[Term] {
 	}
 }
 
-// cutWord splits a plain text into its first word and the words after it.
 func cutWord(plain []byte) (word, rest []byte) {
 	if space := bytes.IndexByte(plain, ' '); space >= 0 {
 		return plain[:space], plain[space+1:]

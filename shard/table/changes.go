@@ -2,27 +2,24 @@ package table
 
 import "slices"
 
-// This file has a bounded list of recent changes. A cache keeps a Cursor, and asks for the changes since then. If the list no
-// longer reaches back that far, the cache must start over.
-
 // changesKept is how many of the newest changes a Changes can list, at least.
 const changesKept = 4096
 
 // Changes lists what has changed lately in a state, so that a cache can follow it. It is not replicated. The zero value is empty.
 type Changes[T any] struct {
-	recent []T    // the newest changes, oldest first
+	recent []T
 	before uint64 // how many older changes have been dropped
 }
 
 // Cursor is a position in one Changes. The zero value belongs to no Changes.
 type Cursor struct {
-	in    any    // the *Changes that issued the cursor; a restored state has a new Changes, which rejects old cursors
-	count uint64 // how many changes had been added by then
+	in    any // the *Changes that issued the cursor, so that a restored state rejects old cursors
+	count uint64
 }
 
 // Add records a change.
 func (c *Changes[T]) Add(changed T) {
-	// Drop the older half of a full list. The rest is copied, because callers of Since may still read the old memory.
+	// The newer half is copied, because callers of Since may still read the old memory.
 	if len(c.recent) == 2*changesKept {
 		c.recent = slices.Clone(c.recent[changesKept:])
 		c.before += changesKept

@@ -5,9 +5,6 @@ import (
 	"math/bits"
 )
 
-// This file has containers for data that grows with each claim: a map for keys that come nearly in sequence, such as the numbers of
-// holds, and an append for long lists.
-
 // runLen is how many consecutive keys share a run, which then fills two cache lines.
 const runLen = 28
 
@@ -16,22 +13,21 @@ const runLen = 28
 //
 // It is a hash table with chaining. Its hash has no seed, so it is only for numbers that Usher assigns.
 type DenseMap struct {
-	chains []*run // the first run of each hash chain; there are at least as many chains as runs
-	runs   int    // the number of runs
-	len    int    // the number of keys
+	chains []*run // at least as many as there are runs
+	runs   int
+	len    int
 }
 
 // run holds the values of runLen consecutive keys, beginning with no × runLen. At least one value is not 0.
 type run struct {
-	next   *run           // the next run in the same chain
-	no     uint64         // key / runLen, for each of its keys
-	values [runLen]uint32 // indexed by key % runLen; 0 means that the key is absent
+	next   *run
+	no     uint64
+	values [runLen]uint32
 }
 
-// link returns the address of the pointer to run no. If there is no such run, that is the nil pointer at the end of its chain.
-// m.chains must not be empty.
+// link returns the address of the pointer to run no, or of the nil at the end of its chain. m.chains must not be empty.
 func (m *DenseMap) link(no uint64) **run {
-	// This is Fibonacci hashing. The high half of the 128-bit product scales the hash to an index of m.chains.
+	// This is Fibonacci hashing. The high half of the product scales the hash to an index.
 	const goldenRatio = 0x9e3779b97f4a7c15
 	chain, _ := bits.Mul64(no*goldenRatio, uint64(len(m.chains)))
 	link := &m.chains[chain]
@@ -58,14 +54,12 @@ func (m *DenseMap) Set(key uint64, value uint32) {
 		m.grow()
 	}
 
-	// Find the key's run, or add it at the end of its chain.
 	link := m.link(key / runLen)
 	if *link == nil {
 		*link = &run{no: key / runLen}
 		m.runs++
 	}
 
-	// Store the value, and unlink the run if that has emptied it.
 	r := *link
 	if r.values[key%runLen] != 0 {
 		m.len--
@@ -79,7 +73,6 @@ func (m *DenseMap) Set(key uint64, value uint32) {
 	}
 }
 
-// grow doubles the number of chains, and moves each run to the end of its new chain.
 func (m *DenseMap) grow() {
 	old := m.chains
 	m.chains = make([]*run, max(4, 2*len(old)))

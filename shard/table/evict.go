@@ -6,13 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// An evicted page keeps its place in the table, with a block of the archive in place of its records. The block holds the page's
-// frame, as a snapshot has it. Reads parse the block through the archive's cache, and a write brings the page back into memory.
+// An evicted page has a block of the archive in place of its records. The block holds the page's frame, as in a snapshot. Reads
+// parse it through the archive's cache, and a write brings the page back into memory.
 
-// IsPage implements frame.Page.
 func (*recordPage[R]) IsPage() {}
 
-// readable returns the page with its records, which it loads if the page is evicted. The caller must not write to a loaded page.
+// readable loads the page if it is evicted. The caller must not write to a loaded page.
 func readable[R any, P record[R]](t *Table[R, P], page *recordPage[R]) *recordPage[R] {
 	if page.stored == nil {
 		return page

@@ -12,25 +12,20 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Copy-on-write works by generations. The owner of a table gives its current generation, gen, to every write, and raises it whenever
-// it freezes the table for a snapshot. A page of another generation may be shared, and is copied before it is written. The digest is
-// the hash by which replicas compare their states.
+// The owner of a table passes its current generation to every write, and raises it whenever it freezes the table for a snapshot.
+// A page of another generation may be shared, and is copied before it is written.
 //
-// Records are numbered from 1, and pages from 0, so record n is in page (n-1)/RecordsInPage. A snapshot is a sequence of frames,
-// which are typed records.
+// Records are numbered from 1, and pages from 0.
 
 // RecordsInPage is how many records share a page.
 const RecordsInPage = 64
 
 const (
-	// blockPages is how many pages share a block, the upper level of a pageList.
 	blockPages = 256
 
 	forever = math.MaxInt64
 )
 
-// record is the constraint for the record types of tables. Throughout this file, R is a record type, and P is *R, which has these
-// methods.
 type record[R any] interface {
 	*R
 	Sum(n uint32) uint64 // the record's share of the digest; 0 if record n was never written
@@ -54,12 +49,11 @@ type Table[R any, P record[R]] struct {
 	Decode func(f *frame.Reader, n uint32, r *R)
 }
 
-// recordPage stores up to RecordsInPage consecutive records.
 type recordPage[R any] struct {
 	gen  uint64 // the generation in which the page was created or copied
-	used uint32 // the number of records in use
-	Due  int64  // when the page may be dropped, or forever while it is not full; derived from the records
-	Recs []R    // its length is given by PageSize
+	used uint32
+	Due  int64 // when the page may be dropped, or forever while it is not full; derived from the records
+	Recs []R   // its length is given by PageSize
 
 	stored frame.Stored // set in place of Recs if the page is evicted; gen is then 0, which no owner has
 }
@@ -70,7 +64,7 @@ func PageSize(isFirst bool, used uint32) int {
 	if !isFirst {
 		return RecordsInPage
 	}
-	return 1 << bits.Len32(max(used, 1)-1) // used, rounded up to a power of two
+	return 1 << bits.Len32(max(used, 1)-1)
 }
 
 // Resized returns a copy of a page's records with room for size.
@@ -106,7 +100,6 @@ func (t *Table[R, P]) Get(n uint32) P {
 func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 	t.Last++
 
-	// Begin a new page if the last page is full.
 	if (t.Last-1)%RecordsInPage == 0 {
 		page := &recordPage[R]{gen: gen, Due: forever, Recs: make([]R, PageSize(t.Last == 1, 1))}
 		// The records are already zero, and are cleared only to make the first access a write. Put reads a record before it writes it,
@@ -115,7 +108,6 @@ func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
 
-	// Count the record in its page. Only the first page can be too small for it.
 	p := own(t, t.Last, gen)
 	p.used++
 	if int(p.used) > len(p.Recs) {
@@ -125,7 +117,6 @@ func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 	return t.Last
 }
 
-// own returns the page of record n for writing.
 func own[R any, P record[R]](t *Table[R, P], n uint32, gen uint64) *recordPage[R] {
 	pageNo := (n - 1) / RecordsInPage
 	page := t.Pages.At(pageNo)
@@ -151,11 +142,9 @@ func Put[R any, P record[R]](t *Table[R, P], n uint32, r R, gen uint64) P {
 	return stored
 }
 
-// droppableAfterPut returns when a page may be dropped, given that only record n has changed since page.Due was computed.
-//
-// The result is the latest KeptUntil of the page's records. Before the change, that was page.Due, so only record n can now be later.
-// The scan therefore begins at record n, wraps around, and stops at the first record that reaches page.Due. Records mostly change in
-// order, so it stops early.
+// droppableAfterPut is droppableAt for a page in which only record n has changed since page.Due was computed. Only that record
+// can now be later than page.Due, so the scan begins there, and stops at the first record that reaches page.Due. Records mostly
+// change in order, so it stops early.
 func droppableAfterPut[R any, P record[R]](page *recordPage[R], n uint32) int64 {
 	if page.used < RecordsInPage {
 		return forever
@@ -265,7 +254,6 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 	lastPage := -1
 	nextKind := f.Read()
 	for ; f.Err == nil && nextKind == kind; nextKind = f.Read() {
-		// The pages must ascend, and each must be full unless it has the newest record.
 		pageNo := f.U32()
 		used := f.U32()
 		if int(pageNo) <= lastPage || uint64(pageNo) >= pageCount || used != min(RecordsInPage, t.Last-pageNo*RecordsInPage) {
@@ -274,7 +262,6 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 		}
 		lastPage = int(pageNo)
 
-		// Read the records, and rebuild the digest and the due times.
 		page := &recordPage[R]{gen: gen, used: used, Recs: make([]R, PageSize(pageNo == 0, used))}
 		for i := uint32(0); i < used && f.Err == nil; i++ {
 			n := pageNo*RecordsInPage + i + 1
@@ -296,16 +283,15 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 	return nextKind
 }
 
-// pageList stores the pages of a table by their numbers from 0, in two levels. Pages that were dropped take nearly no room, so a table
-// may be in use for years, and a forged record count in a snapshot costs at most 6 MiB.
+// pageList has two levels so that dropped pages take nearly no room. A table may thus be in use for years, and a forged record
+// count in a snapshot costs at most 6 MiB.
 type pageList[R any] struct {
 	blocks []pageBlock[R] // a block is nil if none of its pages exists
 }
 
-// pageBlock holds up to blockPages pages. It ends after the last page that was set.
+// pageBlock ends after the last page that was set.
 type pageBlock[R any] []*recordPage[R]
 
-// At returns page pg, or nil if it does not exist.
 func (l *pageList[R]) At(pg uint32) *recordPage[R] {
 	if b := pg / blockPages; b < uint32(len(l.blocks)) && int(pg%blockPages) < len(l.blocks[b]) {
 		return l.blocks[b][pg%blockPages]
@@ -313,7 +299,6 @@ func (l *pageList[R]) At(pg uint32) *recordPage[R] {
 	return nil
 }
 
-// Set stores page pg, and grows both levels as far as needed.
 func (l *pageList[R]) Set(pg uint32, p *recordPage[R]) {
 	b := int(pg / blockPages)
 	if more := b + 1 - len(l.blocks); more > 0 {
@@ -334,7 +319,7 @@ func (l *pageList[R]) Drop(pg uint32) {
 	}
 }
 
-// all returns the pages that exist, in the order of their numbers. The caller may drop the current one.
+// all yields the existing pages in order. The caller may drop the current one.
 func (l *pageList[R]) all() iter.Seq2[uint32, *recordPage[R]] {
 	return func(yield func(uint32, *recordPage[R]) bool) {
 		for b, block := range l.blocks {
@@ -347,7 +332,6 @@ func (l *pageList[R]) all() iter.Seq2[uint32, *recordPage[R]] {
 	}
 }
 
-// clone returns a list of the same pages that later calls of Set and Drop do not change.
 func clone[R any](l *pageList[R]) pageList[R] {
 	c := pageList[R]{make([]pageBlock[R], len(l.blocks))}
 	for b, block := range l.blocks {
