@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores the staff list in the directory, the replicated state of group 0. Members of staff sign in to the console with
-// one-time links.
-
 // MaxStaff is how many people the staff list can have.
 const MaxStaff = 5_000
 
@@ -36,7 +33,7 @@ type Staff struct {
 	Revision uint32 // from 1
 }
 
-// Owns reports whether s is one of the person's sign-in links, or a session that began with one. Both are stored as a Session.
+// Owns reports whether s is one of the person's sign-in links, or began as one.
 func (p *Staff) Owns(s *Session) bool { return s.Link && s.Subject == p.ID }
 
 // Staff returns the staff list, in order of creation. The caller must not change it.
@@ -46,7 +43,6 @@ func (d *Directory) Staff() []*Staff { return d.staff }
 // not change the slice.
 func (d *Directory) FormerStaff() []string { return d.formerStaff }
 
-// findStaff returns the index of a member in d.staff, or -1.
 func (d *Directory) findStaff(id string) int {
 	return slices.IndexFunc(d.staff, func(p *Staff) bool { return p.ID == id })
 }
@@ -61,7 +57,7 @@ var opPutStaff = opcode.Define[PutStaff](opcode.Op{Number: 215, Since: shard.Gue
 
 func (*PutStaff) Op() *opcode.Op { return opPutStaff }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
+// Fields encodes or decodes the command.
 func (c *PutStaff) Fields(f *fields.Fields) {
 	for _, text := range []*string{&c.ID, &c.Name, &c.Role} {
 		fields.Blob(f, fields.Len8, text, MaxKeyText)
@@ -74,8 +70,7 @@ func (c *PutStaff) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply stores the member. It returns ErrConflict unless the present record has the revision c.Replaces. A retry of an applied
-// command therefore gets ErrConflict too.
+// apply returns ErrConflict unless the record has the revision c.Replaces, even for a retry.
 func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	at := d.findStaff(c.ID)
 	isNew := at < 0
@@ -83,9 +78,9 @@ func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	switch {
 	case lacksField, c.Revision <= c.Replaces:
 		out.Err = inventory.ErrBadRequest
-	case isNew && c.Replaces != 0: // there is nobody to replace
+	case isNew && c.Replaces != 0:
 		out.Err = ErrUnknownStaff
-	case isNew && slices.Contains(d.formerStaff, c.ID): // a removed member must not come back
+	case isNew && slices.Contains(d.formerStaff, c.ID):
 		out.Err = ErrUnknownStaff
 	case !isNew && d.staff[at].Revision != c.Replaces:
 		out.Err = ErrConflict
@@ -94,8 +89,8 @@ func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	case isNew && len(d.staff) >= MaxStaff:
 		out.Err = ErrTooManyStaff
 	case isNew:
-		d.staff = append(d.staff, new(c.Staff)) // appending does not touch what a snapshot in progress reads
-	default: // an existing member is replaced
+		d.staff = append(d.staff, new(c.Staff))
+	default:
 		if was := d.staff[at]; was.Email != c.Email || was.Role != c.Role || !slices.Equal(was.Venues, c.Venues) {
 			d.sessions.revoke(now, was.Owns)
 		}
@@ -113,7 +108,6 @@ func (*RemoveStaff) Op() *opcode.Op            { return opRemoveStaff }
 func (c *RemoveStaff) Fields(f *fields.Fields) { fields.Blob(f, fields.Len8, &c.ID, MaxKeyText) }
 
 func (c *RemoveStaff) apply(d *Directory, now int64, _ *shard.Result) {
-	// Remember the id, and keep only the last MaxStaff such ids.
 	if !slices.Contains(d.formerStaff, c.ID) {
 		d.formerStaff = append(d.formerStaff[max(len(d.formerStaff)-MaxStaff+1, 0):], c.ID)
 	}
@@ -127,7 +121,7 @@ func (c *RemoveStaff) apply(d *Directory, now int64, _ *shard.Result) {
 // meanwhile, ErrTooManySessions.
 type PutStaffLink struct {
 	Session  Session
-	Revision uint32 // the revision of the member for which the link was made
+	Revision uint32 // of the member, when the link was made
 }
 
 var opPutStaffLink = opcode.Define[PutStaffLink](opcode.Op{Number: 217, Since: shard.GuestVersion})
@@ -139,14 +133,13 @@ func (c *PutStaffLink) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Revision)
 }
 
-// apply adds the link. Anybody can ask for a staff link, so a new one is refused once there are MaxOwnSessions sessions. The rest
-// of the session table is reserved for the links that admins make.
+// apply stops at MaxOwnSessions, because anybody can ask for a staff link. The rest is reserved for the links that admins make.
 func (c *PutStaffLink) apply(d *Directory, now int64, out *shard.Result) {
 	if at := d.findStaff(c.Session.Subject); at < 0 || d.staff[at].Revision != c.Revision || !c.Session.Link {
 		out.Err = ErrUnknownStaff
 		return
 	}
-	d.sessions.forget(min(now, c.Session.Created)) // drops old sessions, so that they do not count
+	d.sessions.forget(min(now, c.Session.Created))
 	if len(d.sessions.all) >= MaxOwnSessions && d.Session(c.Session.ID) == nil {
 		out.Err = ErrTooManySessions
 		return

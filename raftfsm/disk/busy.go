@@ -5,14 +5,12 @@ import (
 	"time"
 )
 
-// busyFor is how long RetryBusy waits for a file, in total.
 const busyFor = 2 * time.Second
 
-// RetryBusy calls op, which opens, renames or removes a file. Windows refuses that while the file is open elsewhere, be it in a
-// reader, a virus scanner or the search indexer. There, RetryBusy repeats op for up to two seconds.
+// RetryBusy calls op, which opens, renames or removes a file. Windows refuses that while the file is open elsewhere, as in a
+// virus scanner, so there op is retried for up to two seconds.
 func RetryBusy(op func() error) error { return retry(op, isBusy) }
 
-// retry calls op, and repeats it with a growing backoff while busy accepts its error, for at most busyFor.
 func retry(op func() error, busy func(error) bool) error {
 	err := op()
 	backoff := time.Millisecond

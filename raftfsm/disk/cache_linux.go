@@ -10,7 +10,6 @@ import (
 // fadvise is a variable so that the simulator's kernel can see the call.
 var fadvise = unix.Fadvise
 
-// dropCachedFile asks the kernel to evict a file's clean pages from the page cache.
 func dropCachedFile(path string) error {
 	f, err := os.Open(path)
 	if err != nil {

@@ -9,8 +9,6 @@ import (
 	"os"
 )
 
-// This file reads and writes the small JSON files of a data directory, which carry a checksum.
-
 // A stored JSON object ends with a field that has the CRC-32C of all bytes before that field. An earlier release ignores the field,
 // and drops it when it rewrites the object, so a rollback leaves no stale checksum behind.
 const (
@@ -42,8 +40,7 @@ func EncodeJSON(v any) ([]byte, error) {
 
 // DecodeJSON verifies and decodes the result of EncodeJSON. It also decodes an earlier release's object, which has no checksum.
 func DecodeJSON(raw []byte, v any) (hasChecksum bool, err error) {
-	// Look for both the field's name and the prefix of its value, so that one flipped bit cannot make an object look like an old
-	// one.
+	// Look for both, so that one flipped bit cannot make an object look like an old one.
 	hasChecksum = bytes.Contains(raw, []byte(checksumName)) || bytes.Contains(raw, []byte(checksumPrefix))
 	end := max(len(raw)-len(checksumField(nil)), 0)
 	if hasChecksum && !bytes.Equal(raw[end:], checksumField(raw[:end])) {
@@ -62,8 +59,7 @@ func WriteJSON(path string, v any) error {
 	return ReplaceFile(path, raw, durable)
 }
 
-// ReadJSON reads, verifies and decodes a file that WriteJSON has written. The error is ErrDamaged for a corrupt file, and
-// os.ErrNotExist for a missing one.
+// ReadJSON reads what WriteJSON has written. The error is ErrDamaged for a corrupt file, and os.ErrNotExist for a missing one.
 func ReadJSON(path string, v any) (hasChecksum bool, err error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {

@@ -9,8 +9,6 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// This file creates, replaces and syncs files and directories, so that they survive a crash or a power loss.
-
 // ErrDamaged means that stored data is corrupt or partly missing.
 var ErrDamaged = errors.New("usher: stored data is corrupt")
 
@@ -33,8 +31,7 @@ func CreateAtomically(path string, create func(tmp string) error) error {
 	return SyncDir(filepath.Dir(path))
 }
 
-// MakeDir creates dir and its missing parents, with mode 0700. It also syncs each parent: a file's fsync does not save
-// the directory that the file is in.
+// MakeDir creates dir and its missing parents with mode 0700. It syncs each parent, which a file's fsync does not.
 func MakeDir(dir string) error {
 	dir = filepath.Clean(dir)
 	ok, err := Exists(dir)
@@ -53,8 +50,8 @@ func MakeDir(dir string) error {
 	return SyncDir(parent)
 }
 
-// SyncTree syncs dir, which may be missing or a symbolic link, and everything below it. What a killed process has written may be
-// only in the page cache. The next process can read such data, and must sync it before relying on it.
+// SyncTree syncs dir, which may be missing or a symbolic link, and everything below it. What a killed process wrote may be only
+// in the page cache, so the next one must sync it before relying on it.
 func SyncTree(dir string) error {
 	var syncs errgroup.Group
 	syncs.SetLimit(16)
@@ -71,9 +68,8 @@ func SyncTree(dir string) error {
 	return errors.Join(err, syncs.Wait())
 }
 
-// DropCache evicts the files below dir from the page cache, except for pages that are still to be written. After a failed fsync, Linux
-// keeps the pages but marks them as written. A later process could read and sync them without an error, although they never
-// reached the disk.
+// DropCache evicts the clean pages of the files below dir from the page cache. After a failed fsync, Linux marks the pages as
+// written, so a later process could read and sync data that never reached the disk.
 func DropCache(dir string) error {
 	return filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {

@@ -12,7 +12,7 @@ import (
 // LockFile is the file in a data directory that LockDir locks.
 const LockFile = "LOCK"
 
-// DirInUseError is the error of LockDir if another node, in this process or another one, has the data directory open.
+// DirInUseError means that another node, in any process, has the data directory open.
 type DirInUseError struct {
 	Dir string
 	PID int // 0 if that process has not written its id yet

@@ -7,32 +7,26 @@ import (
 	"strings"
 )
 
-// This file explains permission errors: which user the files belong to, and how to fix that.
-
-// deniedError is a permission error whose text names the files' owner and says what to do.
 type deniedError struct {
 	text string
-	err  error // the error that it explains
+	err  error
 }
 
 func (e *deniedError) Error() string { return e.text }
 func (e *deniedError) Unwrap() error { return e.err }
 
-// ExplainDeniedFolder explains a permission error in a data directory: who owns the offending files, and what to do. It
-// returns every other error unchanged.
+// ExplainDeniedFolder adds the files' owner and a remedy to a permission error in a data directory. It returns other errors unchanged.
 func ExplainDeniedFolder(dir string, err error) error {
 	denied := unexplainedDenial(err)
 	if denied == nil {
 		return err
 	}
-	if !within(dir, denied.Path) && !within(denied.Path, dir) { // the file is neither in the directory nor above it
+	if !within(dir, denied.Path) && !within(denied.Path, dir) {
 		return ExplainDeniedFile(err)
 	}
 	return explainDenied(dir, denied)
 }
 
-// unexplainedDenial returns the *fs.PathError in a permission error. It returns nil for any other error, and for one that has been
-// explained already.
 func unexplainedDenial(err error) *fs.PathError {
 	isExplained := errors.As(err, new(*deniedError))
 	if isExplained || !errors.Is(err, fs.ErrPermission) {
@@ -42,8 +36,8 @@ func unexplainedDenial(err error) *fs.PathError {
 	return denied
 }
 
-// CheckReadable returns an explained permission error if a directory contains a file that this process may not read. Without this
-// check, the caller would mistake such a file for a corrupt one.
+// CheckReadable returns an explained permission error if a directory has a file that this process may not read, which would
+// otherwise seem corrupt.
 func CheckReadable(dir string) error {
 	return ExplainDeniedFolder(dir, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		switch {
@@ -61,14 +55,12 @@ func CheckReadable(dir string) error {
 	}))
 }
 
-// within reports whether path is dir or something in it.
 func within(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
 	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
 }
 
-// ExplainDeniedFile adds the file's owner to a permission error on a single file. It returns every other error
-// unchanged.
+// ExplainDeniedFile is like ExplainDeniedFolder, for a single file.
 func ExplainDeniedFile(err error) error {
 	denied := unexplainedDenial(err)
 	if denied == nil {

@@ -15,17 +15,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file explains permission errors on Unix. It finds out who owns the files in question, and words an error that tells the
-// operator which command fixes the problem.
-
-// mayRead returns an error if this process's effective user may not read path.
 func mayRead(path string) error {
 	return unix.Faccessat(unix.AT_FDCWD, path, unix.R_OK, unix.AT_EACCESS)
 }
 
-// explainDenied explains an error on the data directory, or on something in it or above it.
 func explainDenied(dir string, denied *fs.PathError) error {
-	// The directory may be missing, or belong to another user who is not root.
 	if _, statErr := os.Stat(dir); statErr != nil {
 		return explainMissing(dir, denied)
 	}
@@ -33,7 +27,6 @@ func explainDenied(dir string, denied *fs.PathError) error {
 		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, but this process runs as %s: start it as %s", dir, denied, userName(uid), currentUser(), userName(uid)), denied}
 	}
 
-	// Otherwise either the permissions are wrong, or some files belong to another user.
 	count, first := foreignFiles(dir)
 	if count == 0 {
 		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, as does this process, but its permissions deny access. To fix this: chmod -R u+rwX %s", dir, denied, currentUser(), shellQuote(dir)), denied}
@@ -48,9 +41,7 @@ func explainDenied(dir string, denied *fs.PathError) error {
 		dir, denied, what, userName(uidOf(first)), currentUser(), withGroup(os.Geteuid(), os.Getegid()), shellQuote(dir)), denied}
 }
 
-// explainMissing explains why a directory cannot be created or reached.
 func explainMissing(dir string, denied *fs.PathError) error {
-	// Find the nearest ancestor that exists.
 	above := filepath.Dir(filepath.Clean(dir))
 	for uidOf(above) < 0 && above != filepath.Dir(above) {
 		above = filepath.Dir(above)
@@ -62,7 +53,6 @@ func explainMissing(dir string, denied *fs.PathError) error {
 		dir, denied, above, userName(uidOf(above)), currentUser(), currentUser(), shellQuote(dir)), denied}
 }
 
-// explainDeniedFile adds the owner of path to err, if the owner is known.
 func explainDeniedFile(err error, path string) error {
 	uid := uidOf(path)
 	if uid < 0 {
@@ -71,8 +61,7 @@ func explainDeniedFile(err error, path string) error {
 	return &deniedError{fmt.Sprintf("%v: the file belongs to user %s, but this process runs as %s", err, userName(uid), currentUser()), err}
 }
 
-// Misplaced returns a warning if this process is root and the directory belongs to another user, who cannot use what
-// root writes there. Otherwise it returns "".
+// Misplaced returns a warning if this process is root and the directory's owner could not use what it writes, and otherwise "".
 func Misplaced(dir string) string {
 	uid := uidOf(dir)
 	if os.Geteuid() != 0 || uid <= 0 {
@@ -82,7 +71,6 @@ func Misplaced(dir string) string {
 		userName(uid), userName(uid), withGroup(uid, gidOf(dir)), shellQuote(dir))
 }
 
-// foreignFiles counts the files in a directory, itself included, that belong to another user than this process's.
 func foreignFiles(dir string) (count int, first string) {
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if uid := uidOf(path); uid >= 0 && uid != os.Geteuid() && filepath.Base(path) != "lost+found" {
@@ -92,14 +80,13 @@ func foreignFiles(dir string) (count int, first string) {
 			}
 		}
 		if err != nil {
-			return fs.SkipDir // the directory cannot be read
+			return fs.SkipDir
 		}
 		return nil
 	})
 	return count, first
 }
 
-// uidOf returns the id of a file's owner, −1 if it is unknown.
 func uidOf(path string) int {
 	if s := statOf(path); s != nil {
 		return int(s.Uid)
@@ -125,7 +112,6 @@ func statOf(path string) *syscall.Stat_t {
 
 func currentUser() string { return userName(os.Geteuid()) }
 
-// withGroup returns "USER:GROUP", as chown takes it.
 func withGroup(uid, gid int) string {
 	group := strconv.Itoa(gid)
 	if g, err := user.LookupGroupId(group); err == nil {
@@ -134,7 +120,6 @@ func withGroup(uid, gid int) string {
 	return userName(uid) + ":" + group
 }
 
-// userName returns a user's name, or the user id if it has no name here, as in most containers.
 func userName(uid int) string {
 	id := strconv.Itoa(uid)
 	if u, err := user.LookupId(id); err == nil {
@@ -143,7 +128,6 @@ func userName(uid int) string {
 	return id
 }
 
-// shellQuote returns a path as a shell needs it.
 func shellQuote(path string) string {
 	const harmless = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+,:@"
 	needsQuotes := func(r rune) bool { return !strings.ContainsRune(harmless, r) }

@@ -18,7 +18,6 @@ func mayRead(path string) error {
 	return f.Close()
 }
 
-// explainDenied explains an error on the data directory, or on something in it or above it.
 func explainDenied(dir string, denied *fs.PathError) error {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: this process runs as %s, who cannot create it. Choose another directory", dir, denied, currentUser()), denied}

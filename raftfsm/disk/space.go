@@ -15,8 +15,7 @@ const (
 	// defaultReserve covers the next writes of a typical node's groups: a new log segment each, 72 MiB in total, and a
 	// snapshot each.
 	defaultReserve = 512 << 20
-	// The default reserve is at most 1/reserveShare of the file system, and so is the reserve of inodes. A small file system is
-	// therefore not short of space from the beginning.
+	// reserveShare caps the default reserve, and that of inodes, so that a small file system is not short of space from the beginning.
 	reserveShare = 10
 	// leastInodes is the reserve of inodes: each group needs one for a segment and three for a snapshot.
 	leastInodes = 256
@@ -31,35 +30,32 @@ type SpaceStatus struct {
 	Total  uint64 `json:"total_bytes"`
 	// Reserve is how much should stay free. With 0 no warning comes before a write fails.
 	Reserve uint64 `json:"reserve_bytes"`
-	// Problem says what is wrong and what to do; "" while there is space. A node with a problem hands the leadership of its Raft
-	// groups to nodes that have space, where that is possible.
+	// Problem says what is wrong and what to do, or is "". A node with a problem hands leadership to nodes that have space, if
+	// possible.
 	Problem string `json:"problem,omitempty"`
 }
 
-// Space monitors the free space of a data directory. The file system's numbers can be misleading (quotas,
-// copy-on-write), so a write that failed on a full disk counts as a problem regardless.
-//
-// Its methods are safe for concurrent use.
+// Space monitors the free space of a data directory. The file system's numbers can mislead (quotas, copy-on-write), so a write
+// that failed on a full disk counts as a problem regardless. It is safe for concurrent use.
 type Space struct {
 	folder  string
-	reserve int64 // the bytes that should stay free; 0 selects the default, and a negative number means none
+	reserve int64 // see NewSpace
 	read    func(folder string) (FileSystem, error)
 	log     *slog.Logger
 
 	mu           sync.Mutex
 	fs           FileSystem
-	shortageText string                 // why there is too little space, for SpaceStatus.Problem; "" if there is enough
-	failed       map[string]failedWrite // writes that the full disk prevented, by what was written
+	shortageText string
+	failed       map[string]failedWrite // by what was written
 	reported     spaceState
 }
 
-// failedWrite is a write that failed for a reason that WhyFull knows: a full disk, a used-up quota or a read-only file system.
 type failedWrite struct {
 	err   error
-	until time.Time // when it stops being a problem
+	until time.Time
 }
 
-// spaceState is the state that was logged last.
+// spaceState is what was logged last.
 type spaceState uint8
 
 const (
@@ -94,12 +90,11 @@ func (s *Space) Watch(ctx context.Context) {
 	}
 }
 
-// refresh reads the free space and drops failures that have expired.
 func (s *Space) refresh() {
 	now, err := s.read(s.folder)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err == nil { // otherwise keep the old numbers
+	if err == nil {
 		s.fs = now
 		s.shortageText = s.shortage()
 	}
@@ -107,14 +102,14 @@ func (s *Space) refresh() {
 	s.report()
 }
 
-// shortage returns why there is too little space, or "" if there is enough. The caller holds s.mu.
+// shortage requires s.mu.
 func (s *Space) shortage() string {
 	want := s.wanted()
 	if s.shortageText != "" {
 		want += want / 8 // hysteresis, so that the warning does not flap with every file
 	}
 	fs := &s.fs
-	checksInodes := want > 0 && fs.Inodes > 0 // the node keeps a reserve, and the file system limits the number of files
+	checksInodes := want > 0 && fs.Inodes > 0
 	switch {
 	case fs.Free < want:
 		return fmt.Sprintf("the data directory %s has %s left, but %s should be free: delete other files on its disk, or use a larger disk",
@@ -125,7 +120,7 @@ func (s *Space) shortage() string {
 	return ""
 }
 
-// wanted returns the reserve in bytes. The caller holds s.mu.
+// wanted requires s.mu.
 func (s *Space) wanted() uint64 {
 	switch {
 	case s.reserve < 0:
@@ -136,8 +131,8 @@ func (s *Space) wanted() uint64 {
 	return min(defaultReserve, s.fs.Total/reserveShare)
 }
 
-// NoteWrite records the result of a recurring write. If WhyFull knows why it failed, the failure is logged and NoteWrite returns
-// true. It remains a problem until the same write succeeds, or until validFor has passed.
+// NoteWrite records the result of a recurring write. If WhyFull knows why it failed, NoteWrite logs that and returns true. The
+// problem lasts for validFor, or until the same write succeeds.
 func (s *Space) NoteWrite(what string, err error, validFor time.Duration) (full bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,8 +146,7 @@ func (s *Space) NoteWrite(what string, err error, validFor time.Duration) (full 
 	return full
 }
 
-// report logs when space gets short, when the first write fails, and when there is space again. The caller
-// holds s.mu.
+// report logs changes of the state. It requires s.mu.
 func (s *Space) report() {
 	now := spaceFine
 	switch {
@@ -172,16 +166,15 @@ func (s *Space) report() {
 	s.log.Error("usher: " + s.problem())
 }
 
-// problem returns the text of SpaceStatus.Problem. The caller holds s.mu.
+// problem requires s.mu.
 func (s *Space) problem() string {
-	for what, f := range s.failed { // any one of the failed writes will do
+	for what, f := range s.failed {
 		return fmt.Sprintf("%s could not be written (%v): %s", what, f.err, s.remedy(WhyFull(f.err)))
 	}
 	return s.shortageText
 }
 
-// remedy returns what is wrong with the data directory and what to do. why is a result of WhyFull. The caller holds
-// s.mu.
+// remedy requires s.mu.
 func (s *Space) remedy(why string) string {
 	switch why {
 	case ReadOnly:
@@ -211,10 +204,9 @@ func (s *Space) Explain(err error) error {
 	return fmt.Errorf("%w: %s, then start the node again", err, s.remedy(why))
 }
 
-// ExplainFull adds advice to an error from opening a data directory, if WhyFull knows the reason. It returns other errors
-// unchanged.
+// ExplainFull is like Space.Explain, for an error from opening a data directory.
 func ExplainFull(folder string, err error) error {
 	s := &Space{folder: folder}
-	s.fs, _ = ReadFileSystem(folder) // if it cannot be read, the message says that 0 B are left
+	s.fs, _ = ReadFileSystem(folder)
 	return s.Explain(err)
 }

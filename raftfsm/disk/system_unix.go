@@ -52,7 +52,7 @@ func makePrivateDir(dir string) error {
 func tryLock(f *os.File) (locked bool, err error) {
 	for {
 		switch err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err {
-		case unix.EINTR: // try again
+		case unix.EINTR:
 		case unix.EWOULDBLOCK:
 			return false, nil
 		default:
@@ -63,5 +63,4 @@ func tryLock(f *os.File) (locked bool, err error) {
 
 func unlock(f *os.File) error { return unix.Flock(int(f.Fd()), unix.LOCK_UN) }
 
-// isBusy reports whether a file operation failed because the file is open elsewhere. On Unix that never happens.
 func isBusy(error) bool { return false }

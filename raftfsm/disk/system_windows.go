@@ -56,8 +56,8 @@ func CreateUnlinked(path string) (*os.File, error) {
 	return os.NewFile(uintptr(h), path), nil
 }
 
-// makePrivateDir gives a new directory the nearest thing to mode 0700: full access for this user, the system and administrators,
-// which its files inherit. An existing directory keeps its access control list, since that may name a service's account.
+// makePrivateDir gives a new directory the nearest thing to mode 0700. An existing one keeps its access control list, which may
+// name a service's account.
 func makePrivateDir(dir string) error {
 	dir = filepath.Clean(dir)
 	if ok, err := Exists(dir); ok || err != nil {
@@ -89,8 +89,7 @@ func createPrivateDir(dir string) error {
 	return windows.CreateDirectory(name, &windows.SecurityAttributes{Length: uint32(unsafe.Sizeof(windows.SecurityAttributes{})), SecurityDescriptor: access})
 }
 
-// lockedByte returns the position of the one byte that tryLock locks. On Windows, other processes cannot read a locked byte. They
-// must be able to read the process id at the start of the file, so the byte lies far beyond it.
+// lockedByte lies far beyond the process id, because other processes cannot read a locked byte on Windows.
 func lockedByte() *windows.Overlapped { return &windows.Overlapped{Offset: 1 << 30} }
 
 // tryLock takes a lock that belongs to the handle, so it also excludes a second node in this process.

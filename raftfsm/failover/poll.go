@@ -10,15 +10,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 )
 
-// This file decides which voter stands for election once a group's leader is lost. A follower that has given up on the leader
-// polls the other voters. All of them apply the same rule to the reports, so only one becomes a candidate.
-
 // Report is what a replica tells a follower that has lost the leader.
 type Report struct {
 	State  raft.RaftState   `json:"state"`
 	Term   uint64           `json:"term"`
-	Stance raftnet.Stance   `json:"stance"` // whether it still follows the leader, has given up on it, or is electing
-	Log    raftnet.Position `json:"log"`    // the last entry of its log
+	Stance raftnet.Stance   `json:"stance"`
+	Log    raftnet.Position `json:"log"`
 }
 
 // Report returns this replica's report. It does not wait for Raft's main loop.
@@ -31,14 +28,12 @@ func (w *Watcher) Report() Report {
 	return Report{Stance: stance, State: w.Raft.State(), Term: w.Raft.CurrentTerm(), Log: raftnet.LastEntry(w.Raft)}
 }
 
-// poll holds the reports of the voters on a lost leader.
 type poll struct {
-	lost    raftnet.Contact   // the lost leader's last message, with its id and term
+	lost    raftnet.Contact
 	voters  []string          // in order of preference, the same on all nodes
 	reports map[string]Report // of the voters that have responded
 }
 
-// poll asks the voters, except for the lost leader. It asks nobody if this replica does not vote.
 func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 	p := poll{lost: lost, voters: raftnet.Voters(w.Raft), reports: map[string]Report{}}
 	if !slices.Contains(p.voters, w.Node) {
@@ -49,7 +44,6 @@ func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 	first := w.Group % len(p.voters)
 	p.voters = slices.Concat(p.voters[first:], p.voters[:first])
 
-	// Ask the others at once, and add this replica's own report last.
 	ctx, cancel := context.WithTimeout(ctx, w.VoteHold/2) // another voter may be down too
 	defer cancel()
 	var mu sync.Mutex
@@ -71,14 +65,12 @@ func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 	return p
 }
 
-// elects reports whether a node should stand for election: no election has begun, a majority would vote for it, and no voter that
-// responded is a better candidate. Voters with the same reports choose the same node, so they do not split the vote.
+// elects reports whether a node should stand. Voters with the same reports choose the same node, so they do not split the vote.
 func (p poll) elects(node string) bool {
 	if p.electionHasBegun() || p.bestCandidate() != node {
 		return false
 	}
 
-	// Count the voters that would vote for it.
 	votes := 0
 	for _, report := range p.reports {
 		if report.Stance == raftnet.GaveUp && report.Log.Compare(p.reports[node].Log) <= 0 {
@@ -88,7 +80,6 @@ func (p poll) elects(node string) bool {
 	return votes > len(p.voters)/2
 }
 
-// electionHasBegun reports whether a voter is electing, or has already reached a later term than the lost leader's.
 func (p poll) electionHasBegun() bool {
 	for _, voter := range p.voters {
 		report, responded := p.reports[voter]
@@ -102,8 +93,7 @@ func (p poll) electionHasBegun() bool {
 	return false
 }
 
-// bestCandidate returns the follower with the most advanced log, or "" if no follower has responded. A tie goes to the preferred
-// voter. Only followers qualify, because a Raft candidate cannot stand again before its timeout.
+// bestCandidate considers only followers, because a Raft candidate cannot stand again before its timeout.
 func (p poll) bestCandidate() (best string) {
 	for _, voter := range p.voters {
 		report, responded := p.reports[voter]

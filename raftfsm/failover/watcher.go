@@ -13,15 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
-// This file watches a group's leader from a follower. After the leader has been silent for a short time, the vote hold, the
-// Watcher asks the leader's node directly. If the leader is gone, the replica gives up on it, which frees its vote, and the best
-// candidate stands for election without waiting for Raft's timeout.
-//
-// The Transport tracks this replica's contact, which is the leader's last message, and its stance towards that leader: Loyal while
-// it follows the leader, GaveUp once it has given up, and Electing once an election has begun.
-
-// retryEvery is the interval between polls. Voters heard the leader's last message at different times, so the first to
-// give up must wait for the others.
+// retryEvery is the interval between polls. The first voter to give up must wait for those that heard the leader later.
 const retryEvery = 10 * time.Millisecond
 
 // Cause says why a replica has given up on its leader.
@@ -35,7 +27,7 @@ const (
 
 // Watcher watches the leader of one group, for one replica. All fields must be set.
 type Watcher struct {
-	Node      string // this node's id
+	Node      string
 	Group     int
 	Raft      *raft.Raft
 	Transport *raftnet.Transport
@@ -56,21 +48,19 @@ func (w *Watcher) Run(ctx context.Context) {
 	}
 }
 
-// check replaces the leader if it is lost, and returns the time until the next check.
+// check returns the time until the next check.
 func (w *Watcher) check(ctx context.Context) (next time.Duration) {
-	// Do nothing until the leader has been silent for the vote hold.
 	last, stance := w.Transport.Contact()
 	if left := time.Until(last.At.Add(w.VoteHold)); left > 0 {
 		return left
 	}
 	if last.Leader == "" || stance == raftnet.Electing {
-		return w.VoteHold // there is no leader to watch, or an election has begun
+		return w.VoteHold
 	}
 	if last.Term != w.Raft.CurrentTerm() {
 		return w.VoteHold // that leader's term is over, and this replica may be its successor
 	}
 
-	// Ask the leader's node, and replace the leader if it is gone.
 	cause := w.probe(ctx, last.Leader)
 	if cause == "" || ctx.Err() != nil {
 		return w.VoteHold
@@ -79,10 +69,9 @@ func (w *Watcher) check(ctx context.Context) (next time.Duration) {
 	return retryEvery
 }
 
-// probe asks the leader's node whether it still leads. It returns why the leader counts as lost, or "" if it does not.
+// probe returns why the leader counts as lost, or "".
 func (w *Watcher) probe(ctx context.Context, leader string) Cause {
-	// The deadline counts from now, not from the leader's last message. The silence may be due to a stall of this process, and a
-	// healthy leader must then still get the full time to respond.
+	// The deadline counts from now, because the silence may be due to a stall of this process.
 	ctx, cancel := context.WithTimeout(ctx, w.Timeout-w.VoteHold)
 	defer cancel()
 	for {
@@ -102,8 +91,7 @@ func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 	}
 }
 
-// replace gives up on the leader, and starts an election if this replica is the best candidate. It returns when the group has a
-// leader again, or after Timeout.
+// replace returns when the group has a leader again, or after Timeout.
 func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause) {
 	w.Transport.GiveUp(last) // if this fails, the stance shows it
 	for end := time.Now().Add(w.Timeout); time.Now().Before(end); {
@@ -112,12 +100,11 @@ func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause
 			return
 		}
 		contact, stance := w.Transport.Contact()
-		if contact.Leader == last.Leader && stance == raftnet.Loyal { // the leader was heard again
+		if contact.Leader == last.Leader && stance == raftnet.Loyal {
 			return
 		}
 
-		// Stand if the other voters' reports elect this replica. Give up once more first, because the leader may have been heard
-		// during the poll.
+		// Give up once more before standing, because the leader may have been heard during the poll.
 		if stance == raftnet.GaveUp && w.poll(ctx, last).elects(w.Node) && w.Transport.GiveUp(last) {
 			w.OnStand(last.Leader, cause)
 			w.Transport.Stand()

@@ -8,12 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file checks that the Raft groups agree on their bundles. A bundle is a reservation over several events, and a part is one
-// event's hold within it. The bundle's home group decides its state and tells the other groups, the participants, which each keep
-// a record of their own parts. In a record, the group number 0 stands for the group that keeps the record.
-
-// checkBundles checks that the groups of a node agree on their bundles. It checks only clusters
-// of one voter: with several voters, the groups of one replica may be at different moments.
+// checkBundles checks only clusters of one voter. With several, the groups of one replica may be at different moments.
 func (in *inspection) checkBundles() {
 	for _, r := range in.replicas {
 		if len(r.groups) == 0 || len(r.groups[0].voters()) != 1 {
@@ -32,7 +27,7 @@ func (in *inspection) checkBundles() {
 // BundleProblems returns the contradictions between the states of all groups about their common bundles. A backup has none.
 func BundleProblems(machines []machine.Machine) []string { return bundleProblems(seatStates(machines)) }
 
-// seatStates returns the seats of each group, and nil for the directory and for groups that could not be read.
+// seatStates has nil for the directory and for groups that could not be read.
 func seatStates(machines []machine.Machine) []*shard.State {
 	states := make([]*shard.State, len(machines))
 	for i, m := range machines {
@@ -43,8 +38,6 @@ func seatStates(machines []machine.Machine) []*shard.State {
 	return states
 }
 
-// bundleProblems compares the bundles of all groups and returns the contradictions. states is
-// the result of seatStates.
 func bundleProblems(states []*shard.State) (problems []string) {
 	for group, state := range states {
 		if state == nil {
@@ -69,7 +62,6 @@ func bundleProblems(states []*shard.State) (problems []string) {
 	return problems
 }
 
-// homeProblem checks that the other groups have their holds of a held or booked bundle. It returns "" if they do.
 func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return ""
@@ -79,7 +71,7 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 			continue // this is the home's own part
 		}
 		if int(part.Group) >= len(states) || states[part.Group] == nil {
-			continue // the group could not be read
+			continue
 		}
 		joined, ok := states[part.Group].JoinedBundle(shard.Txn{Home: uint16(home), Bundle: b.Number})
 		hasHold := ok && slices.ContainsFunc(joined.Parts, func(q shard.Part) bool { return q.Event == part.Event && q.Hold == part.Hold })
@@ -90,11 +82,8 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	return ""
 }
 
-// participantProblem checks a group's record of a bundle whose home is another group. The two states must be equal, unless the home
-// has yet to tell this group, which is then in home.Pending. It returns "" if there is no problem.
-//
-// The states are ordered. A bundle is open until its home decides, and then held. It goes on to be either ended (aborted, released
-// or expired), or booked and perhaps cancelled later.
+// participantProblem checks a group's record of a bundle with another home. The two states must be equal, unless the home has yet
+// to tell this group. A bundle goes from open to held, and then either to ended, or to booked and perhaps cancelled.
 func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""
@@ -102,19 +91,18 @@ func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) s
 	home, homeHasIt := states[b.Home].Bundle(b.At) // At is the bundle's number in its home group
 	notToldYet := slices.Contains(home.Pending, uint16(group))
 	switch {
-	// A bundle that its home does not have may be open or ended here, but it cannot have been held or booked.
 	case !homeHasIt && b.State != shard.BundleOpen && b.State != shard.BundleEnded:
 		return fmt.Sprintf("it exists here, but group %d, which decides, does not have it", b.Home)
 	case !homeHasIt, b.State == home.State:
 		return ""
 	case notToldYet && b.State <= shard.BundleHeld:
-		return "" // the home has yet to tell this group its decision
+		return ""
 	case b.State == shard.BundleBooked && notToldYet && home.State == shard.BundleCancelled:
-		return "" // the home has yet to tell this group of the cancellation
+		return ""
 	case home.State == shard.BundleEnded && b.State == shard.BundleOpen:
-		return "" // this group took its seats after the home had ended the bundle: it will ask the home, and end it too
+		return "" // the seats were taken too late: this group will ask the home, and end it too
 	case home.State == shard.BundleCancelled && b.State == shard.BundleEnded:
-		return "" // in both states, the bundle has given up its seats
+		return "" // both states have given up the seats
 	}
 	return fmt.Sprintf("its state is %d here, but %d in group %d, which decides", b.State, home.State, b.Home)
 }

@@ -10,15 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file checks that the data directories of several stopped nodes agree. It also checks that every event that the directory
-// group (group 0, the cluster's metadata) lists exists in its own group.
-//
-// An inspection is one such check, and collects what is wrong as problems. Each element of in.replicas is one node's data
-// directory, which has a copy of every Raft group. A storedGroup is one such copy. Its field m is the state that a replay of its
-// log has produced, or nil if the replay failed.
-
-// compare compares the replicas of each group: entry by entry where their logs overlap,
-// and by the digest of the state at the last entry that all of them have.
+// compare compares each group's logs where they overlap, and its states at the last common entry.
 func (in *inspection) compare(ctx context.Context) error {
 	if len(in.replicas) < 2 {
 		return nil
@@ -42,7 +34,6 @@ func (in *inspection) compare(ctx context.Context) error {
 	return nil
 }
 
-// compareGroup compares the digests of one group's copies at the last entry that they share.
 func (in *inspection) compareGroup(ctx context.Context, copies []*storedGroup) error {
 	if slices.ContainsFunc(copies, func(g *storedGroup) bool { return g.m == nil }) {
 		return nil // already reported as a problem
@@ -58,7 +49,7 @@ func (in *inspection) compareGroup(ctx context.Context, copies []*storedGroup) e
 			return err
 		}
 		if state == nil {
-			return nil // this replica has only a later snapshot, so the state at index is gone
+			return nil // this replica has only a later snapshot
 		}
 		comparison.Digests = append(comparison.Digests, machine.HexDigest(state.Digest()))
 	}
@@ -69,7 +60,7 @@ func (in *inspection) compareGroup(ctx context.Context, copies []*storedGroup) e
 	return nil
 }
 
-// stateAt returns the state after the entry at index, or nil if the snapshots and the log do not go back that far.
+// stateAt returns nil if the snapshots and the log do not go back to index.
 func (g *storedGroup) stateAt(ctx context.Context, index uint64) (machine.Machine, error) {
 	if index == g.report.Applied {
 		return g.m, nil
@@ -79,10 +70,8 @@ func (g *storedGroup) stateAt(ctx context.Context, index uint64) (machine.Machin
 	return past.replay(ctx, index)
 }
 
-// lastCommon returns the index of the last entry up to which all logs are equal, or 0 if there is none.
-// The ends of logs may differ if they were never committed. Other differences are reported as a problem.
+// lastCommon returns the last index up to which all logs are equal, or 0. The ends of logs may differ if they were never committed.
 func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
-	// Find the range of entries that all logs should have, and the last entry known to be committed.
 	low := uint64(1)
 	high := copies[0].report.Last
 	committed := uint64(0)
@@ -92,8 +81,8 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 		committed = max(committed, g.report.Known)
 	}
 
-	// Go backwards to the last entry on which the logs agree. By Raft's log matching, that is one with the same term in all logs.
-	// An entry that a log lacks counts too: a snapshot has replaced it, so it was committed.
+	// By Raft's log matching, the logs agree up to an entry with the same term in all. An entry that a log lacks counts too: a
+	// snapshot has replaced it, so it was committed.
 	agreed := uint64(0)
 	for i := high; i >= low; i-- {
 		marks, inAllLogs := marksAt(copies, i)
@@ -103,7 +92,6 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 		}
 	}
 
-	// The logs must be equal up to that entry, and in all committed entries.
 	mustMatch := min(max(agreed, committed), high)
 	for i := mustMatch; i >= low; i-- {
 		marks, inAllLogs := marksAt(copies, i)
@@ -115,8 +103,6 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 	return agreed
 }
 
-// marksAt returns each copy's mark of the entry at index i. A mark is the term, type and hash of an entry. inAllLogs is false if a
-// log lacks the entry.
 func marksAt(copies []*storedGroup, i uint64) (marks []entryMark, inAllLogs bool) {
 	marks = make([]entryMark, 0, len(copies))
 	for _, g := range copies {
@@ -133,9 +119,8 @@ func haveSameTerm(marks []entryMark) bool {
 	return !slices.ContainsFunc(marks, func(m entryMark) bool { return m.term != marks[0].term })
 }
 
-// checkPlacements checks that each event that is active in the directory group exists in its own group. An event's placement is the
-// directory group's record of its creation, and names that group. The check needs the data of a majority of the voters, because on
-// a single replica the directory group may be ahead of the others.
+// checkPlacements checks that each active event exists in its group. It needs a majority of the voters, because on a single
+// replica the directory may be ahead of the other groups.
 func (in *inspection) checkPlacements() {
 	for _, replica := range in.replicas {
 		if len(replica.groups) == 0 {
@@ -157,7 +142,7 @@ func (in *inspection) checkPlacements() {
 	}
 }
 
-// voters returns the ids of the group's voters. It is never nil, because the report has it in JSON.
+// voters never returns nil, for the report's JSON.
 func (g *storedGroup) voters() []string {
 	ids := []string{}
 	for _, s := range g.config.Servers {
@@ -168,8 +153,8 @@ func (g *storedGroup) voters() []string {
 	return ids
 }
 
-// isMissing reports whether no replica has the event that was created from the placement p. An event that its group has deleted does
-// not count as missing: the directory was about to remove it too.
+// isMissing reports whether no replica has the event of p. One that its group has deleted is not missing: the directory was about
+// to remove it too.
 func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) bool {
 	for _, r := range in.replicas {
 		if int(p.Group) >= len(r.groups) {
@@ -177,7 +162,7 @@ func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) 
 		}
 		seats, ok := r.groups[p.Group].m.(*machine.Seats)
 		if !ok {
-			return false // the group could not be read, which is already reported
+			return false // already reported as a problem
 		}
 		if _, deleted := seats.State.FindDeleted(p.Create.ID, p.Nonce()); deleted {
 			return false
@@ -188,8 +173,7 @@ func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) 
 			continue
 		}
 
-		// On a replica that is behind, the id may belong to an earlier event, so check that the event comes from this placement.
-		// An event whose chart has changed is accepted without the check.
+		// On a replica that is behind, the id may belong to an earlier event. That is not checked if the chart has changed.
 		event := seats.State.Head(no)
 		if event.ChartHasChanged() {
 			return false

@@ -11,9 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file reads the state of one stopped node, so that a cluster can be recovered from it. The node's groups may have stopped at
-// different moments, so a Folder also reconciles the directory (group 0), which lists all events, with the groups that hold them.
-
 // Folder is the data directory of one stopped node, with the state of each of its groups. It is locked until Close.
 type Folder struct {
 	ReplicaReport
@@ -22,9 +19,8 @@ type Folder struct {
 	in       *inspection
 }
 
-// Replay locks one data directory, verifies its files, and replays the log of each group. Any problem in the directory is an error
-// that wraps disk.ErrDamaged. Replay also fails if the directory does not exist or is in use, or if ctx ends. If the node had
-// halted at an entry that panics, the state is the one before that entry.
+// Replay locks one data directory, verifies its files, and replays each group's log, up to any entry at which the node had halted
+// with a panic. A problem in the data is an error that wraps disk.ErrDamaged. Other errors are as for Folders.
 func Replay(ctx context.Context, dir string) (*Folder, error) {
 	in := &inspection{report: &Report{Problems: []string{}}, salvage: true}
 	folder, err := in.readFolder(ctx, dir)
@@ -58,8 +54,8 @@ func (in *inspection) readFolder(ctx context.Context, dir string) (*Folder, erro
 // Close unlocks the directory. The report and the machines stay valid.
 func (r *Folder) Close() { r.in.close() }
 
-// DropMissingEvents deactivates, in the directory group, the events that are missing in their groups. That can happen
-// because the groups of one node may be at different moments. It returns a warning for each event.
+// DropMissingEvents deactivates the events that their groups lack, because a node's groups may be at different moments. It
+// returns a warning for each.
 func (r *Folder) DropMissingEvents() (warnings []string) {
 	group0, ok := r.Machines[0].(*machine.Directory)
 	if !ok {
@@ -75,9 +71,8 @@ func (r *Folder) DropMissingEvents() (warnings []string) {
 	return warnings
 }
 
-// FinishDeletions completes the deletions that a group has missed. The directory group may have removed an event, while this node's
-// replica of the event's group stopped before it deleted the event. FinishDeletions then deletes it there too. It returns a warning
-// for each event that cannot be deleted.
+// FinishDeletions deletes the events that the directory has removed, but that their groups still have. It returns a warning for
+// each that cannot be deleted.
 func (r *Folder) FinishDeletions() (warnings []string) {
 	group0, ok := r.Machines[0].(*machine.Directory)
 	if !ok {
@@ -90,21 +85,18 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 				continue
 			}
 
-			// An event that was created after the deletion is a successor with the same id.
 			eventNo, found := seats.State.Find(deletion.EventID)
 			if !found || seats.State.Head(eventNo).CreatedAt() > deletion.At {
 				continue
 			}
 
-			// The clocks of groups differ, so the time alone does not prove that this is the deleted event. Keep the event if its
-			// secret shows that it is the one that the directory lists under the id now.
+			// The clocks of groups differ, so the time alone does not tell the deleted event from a successor with its id.
 			placement := group0.Dir.Placement(deletion.EventID)
 			isListedInGroup := placement != nil && int(placement.Group) == group
 			if isListedInGroup && group0.Dir.HasSecretOf(placement, seats.State.Head(eventNo)) {
 				continue
 			}
 
-			// Apply the deletion that the group has missed.
 			var out command.Result
 			seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: deletion.EventID, Placement: deletion.Epoch}}, &out)
 			if out.Err != nil {

@@ -16,45 +16,39 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file checks the data directories of stopped nodes, for "usher check". Each directory is called a replica, and holds the
-// snapshots and the log of every Raft group. Corrupt data does not end the check, but is collected as a list of problems.
-
-// Folders reads the data directories of some or all replicas of one cluster, without changing their data. It locks the
-// directories, verifies every entry and every snapshot, replays the logs, checks all invariants, and compares the
-// replicas. Report.Problems lists what is wrong with the data. An error means that the directories could not be read:
-// one does not exist or is in use (*disk.DirInUseError), or ctx has ended.
+// Folders locks the data directories of some or all replicas of one cluster. It verifies every entry and snapshot, replays the
+// logs, checks all invariants, and compares the replicas. Report.Problems lists what is wrong with the data. An error means that
+// a directory is missing or in use (*disk.DirInUseError), or that ctx has ended.
 func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 	in := &inspection{report: &Report{Problems: []string{}}}
 	defer in.close()
 
-	// Lock all directories, and then check each on its own.
 	for _, dir := range dirs {
 		if err := in.open(dir); err != nil {
 			return nil, err
 		}
 	}
 	for _, r := range in.replicas {
-		in.checkRecords(r) // the small JSON files
+		in.checkRecords(r)
 		if err := in.readReplica(ctx, r); err != nil {
 			return nil, err
 		}
 	}
 
-	// Check the replicas against each other, and the groups against each other.
 	if err := in.compare(ctx); err != nil {
 		return nil, err
 	}
-	in.checkPlacements() // each event that group 0 lists exists in its own group
-	in.checkBundles()    // the groups agree on reservations over several events
+	in.checkPlacements()
+	in.checkBundles()
 	return in.report, nil
 }
 
-// Report is the result of Folders for the data directories of one cluster's replicas.
+// Report is the result of Folders.
 type Report struct {
 	Replicas []ReplicaReport `json:"replicas"`
-	// Compared lists, for each group with several replicas, the digests (hashes of the state) at an entry that all of them have.
+	// Compared has an item for each group with several replicas.
 	Compared []Comparison `json:"compared,omitempty"`
-	// Problems lists every error found, with its location. It is empty if the data is intact.
+	// Problems lists every error found, with its location.
 	Problems []string `json:"problems"`
 }
 
@@ -101,46 +95,39 @@ type Comparison struct {
 
 var groupFolder = regexp.MustCompile(`^[0-9]{2}$`)
 
-// inspection is the state of one call of Folders or Replay.
 type inspection struct {
 	report   *Report
 	replicas []*storedReplica
-	// salvage is for a recovery. A group that has halted because of a panic is read up to that entry, and the invariants
-	// of evicted events (past events that are kept packed) are not checked.
+	// salvage is for a recovery. A group that has halted with a panic is read up to that entry, and evicted events are not checked.
 	salvage bool
 }
 
-// storedReplica is one data directory, locked.
 type storedReplica struct {
 	dir    string
-	label  string // the prefix of a problem's location if there are several replicas
+	label  string // prefixes problems if there are several replicas
 	lock   *disk.DirLock
 	groups []*storedGroup
 }
 
-// storedGroup is one group in the directory of a stopped node.
 type storedGroup struct {
-	no     int // the number of the group
-	groups int // how many groups the node has besides group 0
+	no     int
+	groups int // not counting group 0
 	dir    string
 
-	// What was read from the group's files.
 	stores *store.Stores
-	log    *store.SealedLog   // reads the log of stores, and verifies each entry
-	snaps  []*storedSnapshot  // valid ones, newest first
-	marks  []entryMark        // term and hash of each readable entry, from the index first on
-	first  uint64             // the index of the log's first entry
-	config raft.Configuration // the latest list of voters and non-voters
+	log    *store.SealedLog
+	snaps  []*storedSnapshot // valid ones, newest first
+	marks  []entryMark       // of each readable entry, from the index first on
+	first  uint64
+	config raft.Configuration
 
-	// The results.
 	report   GroupReport
 	m        machine.Machine // the state at report.Applied; nil if the replay has failed
 	problems []string
-	panicked error  // why the last replay ended, if that was a panic
-	warning  string // says which entries replayUpToPanic has left out
+	panicked error // why the last replay ended, if that was a panic
+	warning  string
 }
 
-// open locks a data directory, reports an unfinished restore or a quarantine, and lists its groups.
 func (in *inspection) open(dir string) error {
 	r := &storedReplica{dir: dir}
 	names, err := groupFolders(dir)
@@ -167,8 +154,7 @@ func (in *inspection) open(dir string) error {
 	return nil
 }
 
-// groupFolders returns the names of the groups' directories, ascending. Call it before disk.LockDir, which would create
-// a missing directory.
+// groupFolders must precede disk.LockDir, which would create a missing directory.
 func groupFolders(dir string) ([]string, error) {
 	list, err := os.ReadDir(filepath.Join(dir, "groups"))
 	if errors.Is(err, os.ErrNotExist) {
@@ -189,7 +175,7 @@ func groupFolders(dir string) ([]string, error) {
 	return names, nil
 }
 
-// readReplica reads all groups of one directory. It returns an error only if ctx ends.
+// readReplica fails only if ctx ends.
 func (in *inspection) readReplica(ctx context.Context, r *storedReplica) error {
 	if len(in.replicas) > 1 {
 		r.label = filepath.Base(r.dir) + ", "
@@ -223,13 +209,11 @@ func (in *inspection) close() {
 	}
 }
 
-// inspect reads, replays and checks one group. It returns an error only if ctx ends. All other
-// errors become problems.
+// inspect fails only if ctx ends.
 func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	g.report.Group = g.no
 	g.report.Voters = []string{}
 
-	// Verify the files.
 	g.readSnapshots()
 	g.openLog()
 	if err := g.readEntries(ctx); err != nil {
@@ -237,7 +221,6 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	}
 	g.checkEnds()
 
-	// Replay them into a state machine.
 	m, err := g.replay(ctx, g.report.Last)
 	if salvage && g.panicked != nil {
 		m, err = g.replayUpToPanic(ctx)
@@ -247,7 +230,6 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	}
 	g.m = m
 
-	// Check the state's invariants, and describe it in the report.
 	check := m.Check
 	if salvage {
 		check = m.CheckLive

@@ -15,19 +15,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file verifies the Raft log of one group in a stopped node's data directory. Whatever is wrong is recorded as a problem, and
-// the inspection goes on. The stable store is where Raft keeps its term and vote.
-
-// entryMark identifies an entry, to compare the logs of replicas. If two logs have the same term at an index, all their
-// entries up to it must be equal (Raft's log matching). The sum is not a CRC, because the CRC of data that ends in its
-// own CRC depends only on the length.
+// entryMark identifies an entry, to compare logs. The sum is not a CRC, because the CRC of data that ends in its own CRC depends
+// only on the length.
 type entryMark struct {
 	term uint64
 	kind raft.LogType
 	sum  uint64
 }
 
-// openLog opens the group's stores for reading. Missing stores are a problem.
 func (g *storedGroup) openLog() {
 	g.report.LogStore = store.KindOf(g.dir)
 	err := machine.CatchPanic(func() (err error) {
@@ -39,8 +34,7 @@ func (g *storedGroup) openLog() {
 		g.problem("%v", err)
 		return
 	}
-	// After a call of Started, a SealedLog would cut its replica off at a corrupt entry. Started is not called here, so Read just
-	// returns an error.
+	// Without a call of Started, a SealedLog just returns an error for a corrupt entry.
 	g.log = store.NewSealedLog(g.stores.Log, command.CheckEntry, nil)
 	g.readStable()
 }
@@ -63,10 +57,8 @@ func (g *storedGroup) readStable() {
 	}
 }
 
-// readEntries reads the log and verifies each entry. It stops at the first corrupt entry, because no later one can be
-// applied. It returns an error only if ctx ends.
+// readEntries stops at the first corrupt entry. It fails only if ctx ends.
 func (g *storedGroup) readEntries(ctx context.Context) error {
-	// Begin with what the newest snapshot says. The log may add to it.
 	if len(g.snaps) > 0 {
 		g.report.Last = g.snaps[0].Index
 		g.config = g.snaps[0].Configuration
@@ -84,7 +76,6 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 		return nil
 	}
 
-	// Read the entries in order, and record the mark of each.
 	g.first = first
 	g.report.First = first
 	for i := first; i <= last; i++ {
@@ -93,8 +84,7 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 		}
 		var entry raft.Log
 		if err := g.log.Read(i, &entry); err != nil {
-			// Some log stores allow gaps (IsMonotonic is false). A missing entry is no problem there if a snapshot covers it, and it
-			// gets an empty mark.
+			// Some log stores allow gaps, which are harmless if a snapshot covers them.
 			isInSnapshot := i <= g.report.Last // until the end of this loop, Last is the newest snapshot's last entry
 			if errors.Is(err, raft.ErrLogNotFound) && isInSnapshot && !g.log.IsMonotonic() {
 				g.marks = append(g.marks, entryMark{})
@@ -109,7 +99,6 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 	return nil
 }
 
-// addMark records the mark of an entry, and the configuration if the entry has one.
 func (g *storedGroup) addMark(l *raft.Log) {
 	if n := len(g.marks); n > 0 && l.Term < g.marks[n-1].term {
 		g.problem("entry %d is of term %d, after one of term %d", l.Index, l.Term, g.marks[n-1].term)
@@ -124,7 +113,6 @@ func (g *storedGroup) addMark(l *raft.Log) {
 	}
 }
 
-// mark returns the mark of the entry at index, and whether the log has that entry.
 func (g *storedGroup) mark(index uint64) (entryMark, bool) {
 	if g.first == 0 || index < g.first || index >= g.first+uint64(len(g.marks)) {
 		return entryMark{}, false
@@ -133,13 +121,12 @@ func (g *storedGroup) mark(index uint64) (entryMark, bool) {
 	return m, m.term != 0
 }
 
-// checkEnds compares the end of the log with the clock file and the stable store, to detect lost entries and a lost term.
+// checkEnds detects lost entries and a lost term.
 func (g *storedGroup) checkEnds() {
 	if len(g.snaps) > 0 {
 		g.report.Known = g.snaps[0].Index
 	}
 
-	// The clock file records the last applied entry, which the log must reach.
 	timeFile, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName))
 	switch {
 	case err == nil:
@@ -154,7 +141,6 @@ func (g *storedGroup) checkEnds() {
 		g.problem("%v", err)
 	}
 
-	// No entry can be of a later term than the stored one.
 	if n := len(g.marks); n > 0 && g.marks[n-1].term > g.report.Term {
 		g.problem("the log ends in term %d, but the stable store is at term %d: term and vote are lost", g.marks[n-1].term, g.report.Term)
 	}

@@ -9,13 +9,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file rebuilds the state of one group from the snapshots and the log in a stopped node's data directory. Whatever goes wrong
-// is recorded as a problem of the group, not returned as an error.
-
-// replay returns the state after entry limit. It restores the newest valid snapshot up to
-// limit and applies the log with the code that replicas run. If that does not reach limit, it
-// returns nil and records a problem, and report.Applied is the last entry that was reached. It
-// returns an error only if ctx ends.
+// replay returns the state after entry limit. If it does not get there, it returns nil and records a problem, and report.Applied
+// is the last entry reached. It fails only if ctx ends.
 func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine, error) {
 	m, from, ok := g.restoreSnapshot(limit)
 	if !ok {
@@ -36,24 +31,22 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 	return m, nil
 }
 
-// replayUpToPanic is called after a replay has panicked. It returns the state before the entry at which the node had halted, if the
-// node's store.UnappliedFile says that nothing later was applied. Otherwise it returns nil, and the problem stays.
+// replayUpToPanic returns the state before the entry at which the node had halted, or nil unless store.UnappliedFile says that
+// nothing later was applied.
 func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, error) {
 	cause := g.panicked
 
-	// record.From returns the first entry that the node never applied. record.Doubt returns a reason if the record cannot be
-	// trusted, because that entry may have been applied after all. The entries must not be left out then.
+	// If the record is in doubt, its entries may have been applied after all, and must not be left out.
 	record, err := store.OpenUnapplied(g.dir, 0, 0)
 	if err != nil || record.Doubt(record.From()) != "" {
 		return nil, nil
 	}
-	g.problems = g.problems[:len(g.problems)-1] // withdraw the problem that reports the panic
+	g.problems = g.problems[:len(g.problems)-1]
 	g.warning = fmt.Sprintf("%v. Entries %d to %d, which this node never applied, are left out. A fixed binary would recover them too", cause, record.From(), g.report.Last)
 	return g.replay(ctx, record.From()-1)
 }
 
-// restoreSnapshot restores the newest snapshot at or before limit. from is its last entry, 0 if there is none. If ok is false, it has
-// recorded a problem.
+// restoreSnapshot returns in from the snapshot's last entry, or 0. If ok is false, it has recorded a problem.
 func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uint64, ok bool) {
 	m = machine.NewOffline(g.no, g.groups)
 	for _, snapshot := range g.snaps {
@@ -69,7 +62,6 @@ func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uin
 		break
 	}
 
-	// The log, which begins at g.first, must continue where the snapshot ends.
 	g.report.Applied = from
 	needsLog := from < limit
 	if needsLog && g.first > from+1 {

@@ -11,13 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file verifies the snapshots of one Raft group in a stopped node's data directory. A bad snapshot is recorded as a problem
-// of the group, and the inspection goes on.
-
-// storedSnapshot is a snapshot whose meta.json is intact.
 type storedSnapshot struct{ *store.Snapshot }
 
-// readSnapshots verifies that all snapshots of the group can be restored, and lists the valid ones in g.snaps, newest first.
 func (g *storedGroup) readSnapshots() {
 	dirs, err := store.SnapshotDirs(g.dir)
 	if err != nil {
@@ -34,8 +29,7 @@ func (g *storedGroup) readSnapshots() {
 	}
 }
 
-// verifySnapshot checks a snapshot's checksums, and that the empty state machine m can restore it. It runs both checks and joins
-// their errors: a wrong checksum shows that the data has changed, and the failed restore shows where.
+// verifySnapshot runs both checks: a wrong checksum shows that the data has changed, and the failed restore shows where.
 func verifySnapshot(dir string, m machine.Machine) (*storedSnapshot, error) {
 	meta, err := store.ReadSnapshot(dir)
 	if err != nil {
@@ -45,7 +39,6 @@ func verifySnapshot(dir string, m machine.Machine) (*storedSnapshot, error) {
 	return s, errors.Join(s.VerifyState(), s.restore(m))
 }
 
-// restore replaces the state of m by the snapshot's.
 func (s *storedSnapshot) restore(m machine.Machine) error {
 	f, err := os.Open(s.StatePath())
 	if err != nil {

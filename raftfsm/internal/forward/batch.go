@@ -17,58 +17,50 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the formats in which a follower forwards commands to the leader of their group, and gets their results.
-//
 // Layout of a batch of commands: group (2 bytes), number of commands (4), for each command the time that its caller still waits,
 // in milliseconds (4), the commands. Integers are little-endian.
 //
-// Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
-// commands (4), and for each command, in order, 0 and its result, or 1 and its error.
+// Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of commands
+// (4), and for each command, in order, 0 and its result, or 1 and its error.
 //
-// With the bit withCauses in the group's number, the batch ends with the sender's vector clock, and the response with the leader's
-// term (8). The vector clock is the newest entry of each group that the sender knows of. A backup uses it to tell which entries the
-// commands may depend on. A node of cluster version 18 sends none while it bootstraps a cluster.
+// With the bit withCauses in the group's number, the batch ends with the sender's vector clock, and the response with the
+// leader's term (8). A node of cluster version 18 sends no vector clock while it bootstraps a cluster.
 
 const (
-	withCauses = 1 << 15 // a flag in the group's number
+	withCauses = 1 << 15
 
-	// These are sizes in bytes.
 	batchHeader     = 2 + 4
 	responseHeader  = 8 + 4
 	termSize        = 8
-	minCommandBytes = 4 + 1 // a command has at least its timeout and the number of its operation
+	minCommandBytes = 4 + 1 // a timeout and an op
 
-	// These values of the first byte say what the response to one command holds.
 	responseResult = 0
 	responseError  = 1
 
 	maxBatchCommands = 4096
-	maxForwardTime   = 30 * time.Second // the longest time that a forwarded command may take
+	maxForwardTime   = 30 * time.Second
 )
 
-// resultVariant selects among the encodings of a type in package fields. A result has only one.
 const resultVariant = 0
 
 var errBadResponse = errors.New("usher: the response to forwarded commands is corrupt")
 
-// Batch is a batch of commands that a leader has received.
 type Batch struct {
 	Group    int
 	causes   command.Vector // the sender's vector clock; nil if it sent none
 	requests []*propose.Request
-	budgets  []time.Duration // how long the caller of each request still waits
-	traces   []traced        // the commands whose callers record a trace
-	spans    []trace.Span    // one for each of traces, or none
+	budgets  []time.Duration // how long each caller still waits
+	traces   []traced
+	spans    []trace.Span // one for each of traces, or none
 }
 
-// The kinds of calls of this package, see peer.Calls. Package raftfsm defines the others.
+// These are kinds of peer.Calls. Package raftfsm defines the others.
 const (
 	CallBatch       = 1
 	CallReadIndex   = 2
 	CallTracedBatch = 3
 )
 
-// appendBatch appends the head of a batch. The caller appends the commands.
 func appendBatch(buf []byte, group int, budgets []time.Duration) []byte {
 	buf = wire.PutU32(wire.PutU16(buf, uint16(group)), uint32(len(budgets)))
 	for _, d := range budgets {
@@ -78,13 +70,12 @@ func appendBatch(buf []byte, group int, budgets []time.Duration) []byte {
 	return buf
 }
 
-// ReadBatch decodes a batch into new requests, whose byte slices point into body. Errors wrap outcome.ErrBadBatch.
+// ReadBatch returns requests whose byte slices point into body. Errors wrap outcome.ErrBadBatch.
 func ReadBatch(body []byte) (*Batch, error) {
 	if len(body) < batchHeader {
 		return nil, fmt.Errorf("%w: %d bytes", outcome.ErrBadBatch, len(body))
 	}
 
-	// Read the head, and split off the sender's vector clock.
 	b := &Batch{Group: int(binary.LittleEndian.Uint16(body))}
 	count := binary.LittleEndian.Uint32(body[2:])
 	if b.Group&withCauses != 0 {
@@ -99,7 +90,6 @@ func ReadBatch(body []byte) (*Batch, error) {
 		body = body[:batchHeader+len(commands)]
 	}
 
-	// Read each command's timeout.
 	reader := command.NewReader(body[batchHeader:], count)
 	isTooShort := uint64(len(reader.Buf)) < uint64(count)*minCommandBytes
 	if count == 0 || count > maxBatchCommands || isTooShort {
@@ -113,7 +103,6 @@ func ReadBatch(body []byte) (*Batch, error) {
 		b.budgets = append(b.budgets, timeout)
 	}
 
-	// Read the commands, and reject any that the group could not apply.
 	b.requests = make([]*propose.Request, 0, count)
 	for {
 		request := propose.NewRequest()
@@ -141,12 +130,9 @@ func (b *Batch) Free() {
 	}
 }
 
-// appendResponse appends the result or the error of one command.
 func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error) []byte {
 	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
-		// The state machine has refused the command. A result can carry only the errors that have a number (outcome.Number), and
-		// this one has none. So send it as an error in place of the result. The command did reach the log, so NotApplied would be
-		// wrong, and the outcome is Unknown.
+		// A result can carry only an error that has a number. The command did reach the log, so NotApplied would be wrong.
 		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
 	}
 	if err != nil {
@@ -156,14 +142,12 @@ func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error
 	return buf
 }
 
-// responseReader decodes the responses to a batch one by one.
 type responseReader struct {
-	index  uint64 // the leader's applied index
+	index  uint64
 	rd     wire.Reader
 	fields fields.Fields
 }
 
-// open reads the head of a response, which must answer the given number of commands.
 func (a *responseReader) open(reply []byte, commands int) error {
 	if len(reply) < responseHeader {
 		return fmt.Errorf("%w: %d bytes", errBadResponse, len(reply))
@@ -177,15 +161,14 @@ func (a *responseReader) open(reply []byte, commands int) error {
 	return nil
 }
 
-// next decodes the response to the next command: its result into out, or the error callErr. If decodeErr is not nil, neither this
-// response nor a later one can be decoded.
+// next decodes a result into out, or returns the command's error as callErr. After a decodeErr, nothing more can be decoded.
 func (a *responseReader) next(out *command.Result) (callErr, decodeErr error) {
 	rd := &a.rd
 	rd.At++ // the number of the command, for error messages
 	switch kind := rd.U8(); {
 	case rd.Err != nil:
 	case kind == responseResult:
-		// Decode needs a zero value. Only the memory for the conflicts is kept.
+		// Decode needs a zero value.
 		*out = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: out.Conflicts[:0]}}}
 		rd.Buf, decodeErr = a.fields.Decode(rd.Buf, (*result)(out), resultVariant)
 		if decodeErr != nil {
@@ -208,7 +191,6 @@ func (a *responseReader) next(out *command.Result) (callErr, decodeErr error) {
 	return callErr, nil
 }
 
-// end returns an error if bytes are left after the last result.
 func (a *responseReader) end() error {
 	if len(a.rd.Buf) != 0 {
 		return fmt.Errorf("%w: %d bytes follow the last result", errBadResponse, len(a.rd.Buf))
