@@ -6,23 +6,19 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file is the bulk path for claims (requests for seats). A caller calls Holds.Add for each claim, then ProposeHolds and
-// Holds.Await, reads the results, and calls Holds.Reset to use the memory again.
-
-// Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a result or all have the
-// same error. Only the encoded command and the result of each claim are kept: with a Request for each, a busy sale would not fit
-// into the CPU's cache.
+// Holds are claims that are proposed as one request: call Add for each, then ProposeHolds, Await and Reset. They are in one
+// entry, so either all have a result or all have the same error. With a Request for each claim, a busy sale would not fit into
+// the CPU's cache.
 //
-// The proposer does not check whether Holds have already lost, as it does for other claims: the state machine refuses the losers.
-// That is cheaper while few lose. When many do, the caller first rejects most of them with an EarlyCheck, which compares claims
-// with the leader's committed state.
+// The proposer leaves it to the state machine to refuse their losers, which is cheaper while few lose. When many do, the caller
+// first rejects most of them with an EarlyCheck.
 type Holds struct {
 	Results []command.Result // one for each claim, in order; valid when Await has returned nil
 
-	commands []byte    // the encoded claims
-	work     int       // the cost of applying the claims, in plain commands; commandsInEntry limits it
-	p        *Proposer // the proposer that has queued the claims, or nil if none has
-	request  *Request  // carries all the claims through the proposer's queue
+	commands []byte
+	work     int       // in the unit of commandsInEntry
+	p        *Proposer // nil until the claims are queued
+	request  *Request
 }
 
 // Add adds a claim, and copies everything that the claim refers to. It returns false, and adds nothing, if the Holds are full, or
@@ -39,7 +35,7 @@ func (h *Holds) Add(claim *command.Envelope) bool {
 	h.commands = commands
 	h.work += work
 
-	// Make room for the result. Reslicing keeps the result from before Reset, so that its slices are used again.
+	// Reslicing reuses the slices of the result from before Reset.
 	if count := len(h.Results); count < cap(h.Results) {
 		h.Results = h.Results[:count+1]
 	} else {
@@ -48,17 +44,15 @@ func (h *Holds) Add(claim *command.Envelope) bool {
 	return true
 }
 
-// ProposeHolds queues the claims of h, and does not wait for their results. After it has returned true, the caller must call Await.
-//
-// It returns false if the claims cannot be queued, for example because only some of them are within the limit of requests in
-// progress. Nothing has happened then, and the caller can use ProposeMany to get a result or an error for each claim.
+// ProposeHolds queues the claims of h. After true, the caller must call Await. After false, for example because some claims
+// exceed the limit, nothing has happened, and the caller can use ProposeMany to get a result or an error for each claim.
 func (p *Proposer) ProposeHolds(h *Holds) bool {
 	count := int64(len(h.Results))
 	if p.fsm.HaltedErr() != nil {
 		return false
 	}
 
-	// One request carries all the claims through the queue, but each claim counts against the limit.
+	// Each claim counts against the limit.
 	h.p = p
 	h.request = NewRequest()
 	h.request.holds = h
@@ -68,7 +62,6 @@ func (p *Proposer) ProposeHolds(h *Holds) bool {
 		return true
 	}
 
-	// The request was not queued, so undo the steps above.
 	p.outstanding.Add(-count)
 	h.request.Free()
 	h.p = nil
@@ -84,8 +77,7 @@ func (h *Holds) Await(ctx context.Context) error {
 	return err
 }
 
-// Reset removes all claims, so that others can be added. It first tells the proposer how many claims were rejected. Rejections
-// earn credit, and the proposer offers its EarlyCheck only while it has credit.
+// Reset removes all claims, so that others can be added. The rejected ones earn credit for the EarlyCheck.
 func (h *Holds) Reset() {
 	if wasProposed := h.p != nil; wasProposed {
 		lost := 0
@@ -96,7 +88,7 @@ func (h *Holds) Reset() {
 			}
 			lost++
 			if cap(result.Conflicts) > conflictsKept {
-				result.Conflicts = nil // too large to keep for the next claim
+				result.Conflicts = nil
 			}
 		}
 		if lost > 0 {

@@ -7,18 +7,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file proves that a leader is still the leader without asking the other nodes. Times are readings of the boot clock, which
-// counts the time since the machine's boot, sleep included.
-
-// lease is the leader lease, under which a leader may reject a claim from memory, without the log.
+// lease is the leader lease, under which a leader may reject a claim from memory, without the log. Its times are readings of the
+// boot clock.
 //
 // A node that hears from a leader gives no vote, not even to itself, for a fixed time, the vote hold
-// (raftnet.TransportConfig.VoteHold). An entry that was proposed at time t, and then was committed and applied here, proves that a
-// majority heard from this leader after t. So no other leader can have been elected before t plus the vote hold, and until then only
-// this replica can have committed entries.
+// (raftnet.TransportConfig.VoteHold). An entry that was proposed at time t, and then was committed and applied here, proves that
+// a majority heard from this leader after t. So no other leader can have been elected before t plus the vote hold, and until then
+// only this replica can have committed entries.
 //
-// The lease is one tenth shorter than the vote hold, as a margin for clocks that run at different speeds. On some systems the clock
-// advances in coarse steps (clock.Tick). There, the lease is one step shorter still, and the vote hold one step longer.
+// The lease is one tenth shorter than the vote hold, as a margin for clocks that run at different speeds. On some systems the
+// clock advances in coarse steps (clock.Tick). There, the lease is one step shorter still, and the vote hold one step longer.
 //
 // This reasoning is valid provided that
 //
@@ -38,20 +36,19 @@ type lease struct {
 	tick         time.Duration // how far the clock may be behind
 	provedAt     atomic.Int64  // when the newest entry that proves leadership was proposed; 0 if there is none
 	ignoreBefore atomic.Int64  // entries proposed before this do not count
-	suspensions  atomic.Int32  // suspends that have not been resumed; above 0 the lease is invalid
+	suspensions  atomic.Int32
 }
 
-// newLease returns a lease that is not valid yet. Its span leaves a tenth of the vote hold, and one tick, as a margin.
 func newLease(voteHold, tick time.Duration) *lease {
 	return &lease{span: voteHold*9/10 - tick, tick: tick}
 }
 
-// confirm extends the lease, because an entry that was proposed at the given time has been committed and applied here.
+// confirm extends the lease after an entry was committed and applied here.
 func (l *lease) confirm(proposed time.Duration) {
 	if int64(proposed) < l.ignoreBefore.Load() {
 		return
 	}
-	for { // raise provedAt, and never lower it
+	for {
 		old := l.provedAt.Load()
 		if int64(proposed) <= old || l.provedAt.CompareAndSwap(old, int64(proposed)) {
 			return
@@ -59,8 +56,7 @@ func (l *lease) confirm(proposed time.Duration) {
 	}
 }
 
-// suspend invalidates the lease until resume has been called as often as suspend. It is called before a leadership
-// transfer, and when the proposer closes or fails.
+// suspend invalidates the lease until resume has been called as often.
 func (l *lease) suspend() { l.suspensions.Add(1) }
 
 // resume ends one suspend. Only entries proposed after now renew the lease.
@@ -69,7 +65,6 @@ func (l *lease) resume(now time.Duration) {
 	l.suspensions.Add(-1)
 }
 
-// forget drops the lease that entries proposed before now have established.
 func (l *lease) forget(now time.Duration) {
 	l.ignoreBefore.Store(int64(now + l.tick))
 	l.provedAt.Store(0)
@@ -78,10 +73,9 @@ func (l *lease) forget(now time.Duration) {
 // valid reports whether state that was read before now may be used for results.
 func (l *lease) valid(now time.Duration) bool { return l.isWithin(now, l.span) }
 
-// fresh reports whether less than half of the lease's span has elapsed. After that, an entry is needed to renew the lease.
+// fresh is false once half of the span has elapsed, so that an entry should renew the lease.
 func (l *lease) fresh(now time.Duration) bool { return l.isWithin(now, l.span/2) }
 
-// isWithin reports whether the lease is not suspended, and was last confirmed less than span ago.
 func (l *lease) isWithin(now, span time.Duration) bool {
 	at := time.Duration(l.provedAt.Load())
 	return at != 0 && l.suspensions.Load() == 0 && now < at+span
@@ -92,22 +86,20 @@ type leasedState struct {
 	*machine.Seats
 	now     int64         // the group's time, in unix ms
 	boot    time.Duration // when the lease was checked, on the boot clock
-	applied uint64        // the last entry in the state. A claim may be decided only if no later entry was committed when it arrived
-	fresh   bool          // false if half of the lease has elapsed, so that an entry should renew it
+	applied uint64        // the last entry in the state
+	fresh   bool
 }
 
-// waitForLock makes lockLeased wait while an entry is being applied.
 const waitForLock = true
 
-// lockLeased read-locks the state, if this replica has a valid lease and has led without a break in the given term. If it returns
-// true, the caller must call FSM.UnlockSeats. Unless wait is set, it gives up if the state cannot be locked at once.
+// lockLeased read-locks the state if the lease is valid and this replica has led without a break in term. After true, the caller
+// must call FSM.UnlockSeats. Without wait, it gives up if the lock is taken.
 func (p *Proposer) lockLeased(term uint64, wait bool) (leasedState, bool) {
 	seats, applied := p.fsm.LockSeats(wait)
 	if seats == nil {
 		return leasedState{}, false
 	}
 
-	// Check the lease while the state is locked, so that everything that the caller reads was true at this moment.
 	boot := p.bootNow()
 	valid := p.lease.valid(boot)
 	fresh := p.lease.fresh(boot)
@@ -118,7 +110,6 @@ func (p *Proposer) lockLeased(term uint64, wait bool) (leasedState, bool) {
 	return leasedState{Seats: seats, now: max(p.clock.Now(), seats.Now()), boot: boot, applied: applied, fresh: fresh}, true
 }
 
-// stillLeadsIn reports whether this replica leads in the given term, and has applied an entry of that term.
 func (p *Proposer) stillLeadsIn(term uint64) bool {
 	return p.leads() && p.term() == term && p.fsm.AppliedTerm() == term
 }

@@ -10,12 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lets one caller propose several requests and be woken only once. Each request still has a result or an error of its
-// own, and the requests may end up in different log entries.
-//
-// A request that has no result in time is withdrawn, which means that its caller stops waiting for it. Every error carries an
-// outcome: NotApplied if the command certainly had no effect, or Unknown if it may still take effect.
-
 // ProposeMany queues the requests of a batch, and does not wait for their results. The caller must call Batch.Await.
 func (p *Proposer) ProposeMany(b *Batch) {
 	if err := p.fsm.HaltedErr(); err != nil {
@@ -23,11 +17,10 @@ func (p *Proposer) ProposeMany(b *Batch) {
 		return
 	}
 
-	// Complete at once the requests that exceed the limit, and the requests whose commands cannot be logged.
 	withinLimit := b.Enter(&p.outstanding, p.limit)
 	queue := make([]*Request, 0, len(withinLimit))
 	for _, r := range withinLimit {
-		if r.Prepare() { // validates the command, and encodes it if necessary
+		if r.Prepare() {
 			queue = append(queue, r)
 			continue
 		}
@@ -38,7 +31,6 @@ func (p *Proposer) ProposeMany(b *Batch) {
 		return
 	}
 
-	// Time a sample of the claims for the latency metric, and queue the remaining requests together.
 	now := p.bootNow()
 	for _, r := range queue {
 		if r.IsClaim() {
@@ -48,15 +40,16 @@ func (p *Proposer) ProposeMany(b *Batch) {
 	p.enqueueMany(b, queue)
 }
 
-// Batch holds requests that are proposed together. Their caller is woken once, when all are complete.
+// Batch holds requests whose caller is woken once, when all are complete. Each has its own result or error, and they may end up
+// in different entries.
 type Batch struct {
 	Requests []*Request
 	// Failed is called by Await with each error, for metrics. It may be nil.
 	Failed func(error)
 
-	remaining   atomic.Int64  // the number of requests that are neither complete nor withdrawn
-	done        chan struct{} // capacity 1; gets a value when the last remaining request completes
-	outstanding *atomic.Int64 // counts the requests until Await returns; nil if they are not counted
+	remaining   atomic.Int64 // neither complete nor withdrawn
+	done        chan struct{}
+	outstanding *atomic.Int64 // may be nil
 }
 
 // NewBatch returns a batch of requests that have not been proposed yet.
@@ -89,16 +82,15 @@ func (b *Batch) Refuse(requests []*Request, why error) {
 	b.Fail(requests, notApplied(why))
 }
 
-// Fail completes requests of the batch with err, which must already carry an outcome. The requests must be in no queue. Unlike
-// Refuse, Fail does not claim that nothing was applied, so it suits requests whose earlier attempt has failed.
+// Fail completes requests that are in no queue with err, which must carry an outcome. Unlike Refuse, it does not claim that
+// nothing was applied, so it suits requests whose earlier attempt has failed.
 func (b *Batch) Fail(requests []*Request, err error) {
 	for _, r := range requests {
 		r.finishUnqueued(err)
 	}
 }
 
-// finishUnqueued completes a request that is in no queue. Finish accepts only a request that was taken from the queue, so
-// finishUnqueued sets that state first. No other goroutine knows the request, so a plain store is enough.
+// finishUnqueued needs only a plain store, because no other goroutine knows the request.
 func (r *Request) finishUnqueued(err error) {
 	r.state.Store(requestTaken)
 	r.Finish(err)
@@ -112,7 +104,7 @@ func (b *Batch) Await(ctx context.Context, deadlines []time.Time) {
 		b.outstanding.Add(-int64(len(b.Requests)))
 	}
 
-	// Report the errors. Withdrawn requests are skipped, because the proposer may be setting their errors at this moment.
+	// Withdrawn requests are skipped, because the proposer may be setting their errors at this moment.
 	if b.Failed == nil {
 		return
 	}
@@ -123,14 +115,12 @@ func (b *Batch) Await(ctx context.Context, deadlines []time.Time) {
 	}
 }
 
-// await blocks until every request is complete or withdrawn.
 func (b *Batch) await(ctx context.Context, deadlines []time.Time) {
 	if deadlines == nil && ctx.Done() == nil {
 		<-b.done // much cheaper than a select
 		return
 	}
 
-	// Each round waits for the earliest deadline that is left, and withdraws the requests that are overdue by then.
 	var timeout <-chan time.Time
 	for {
 		if deadlines != nil {
@@ -155,8 +145,6 @@ func (b *Batch) await(ctx context.Context, deadlines []time.Time) {
 	}
 }
 
-// nextDeadline returns the earliest deadline of a request that is still waiting, or the zero time if no request is. A request is
-// over, and no longer waiting, once it is complete or withdrawn.
 func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	for i, r := range b.Requests {
 		if r.isOver() {
@@ -169,14 +157,12 @@ func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	return next
 }
 
-// withdraw stops waiting for incomplete requests, with the error why. selects gets the index of each request, and reports whether to
-// withdraw it.
 func (b *Batch) withdraw(why error, selects func(i int) bool) {
 	for i, r := range b.Requests {
 		if r.isOver() || !selects(i) {
 			continue
 		}
-		if r.abandon(why) { // false if the request has completed at the last moment, and so is already counted
+		if r.abandon(why) { // false if it has just completed, and so is already counted
 			b.remaining.Add(-1)
 		}
 	}

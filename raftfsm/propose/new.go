@@ -11,53 +11,46 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file declares the Proposer and starts it. A Proposer runs on the leader of a group, and writes its callers' commands to
-// the group's Raft log (proposer.go). It refuses claims that have already lost without the log. That is safe during the leader
-// lease, a short time after each commit in which no other node can have become the leader. The lease is measured on the boot
-// clock, which counts the time since the machine's boot.
-
 // Proposer packs the commands of many callers into few log entries of one group.
 //
 // It has two goroutines: run builds entries and submits them to raft, and awaitEntries delivers their results. The order of the
 // fields matters for speed: it keeps what callers read, what callers write and what run writes on different cache lines.
 type Proposer struct {
-	// The replica that the proposer works for. Tests replace the functions.
+	// Tests replace the functions.
 	raft      *raft.Raft
-	leads     func() bool   // reports whether raft is in the state Leader
-	term      func() uint64 // returns raft's term
-	committed func() uint64 // returns raft's commit index
+	leads     func() bool
+	term      func() uint64
+	committed func() uint64
 	fsm       *machine.FSM
-	clock     *clock.Logical       // the group's time, which stamps the entries
-	bootNow   func() time.Duration // the latest that the boot clock may be now (clock.Boot.Latest)
-	began     func() time.Duration // the earliest that the boot clock may be now (clock.Boot.Earliest)
-	lease     *lease               // the leader lease
-	causes    *command.VectorClock // gives each entry its vector clock; may be nil
-	entries   *machine.ResultTable // tells the state machine where to write the results of each entry
-	limit     int                  // how many requests may be in progress
+	clock     *clock.Logical
+	bootNow   func() time.Duration // the latest that the boot clock may be now
+	began     func() time.Duration // the earliest that it may be now
+	lease     *lease
+	causes    *command.VectorClock
+	entries   *machine.ResultTable
+	limit     int
 
-	// Measurements.
-	observer   Observer   // receives events for metrics
-	progress   progress   // counts the entries, for the detection of a stuck leader
-	latency    latencies  // samples how long claims wait
-	bottleneck bottleneck // tells whether the network is what makes commits slow
+	observer   Observer
+	progress   progress
+	latency    latencies
+	bottleneck bottleneck
 
-	// Signals to run.
-	wake   chan struct{}         // says that there may be requests to take; capacity 1
-	paused atomic.Pointer[Pause] // the pause in which a backup keeps the proposer from proposing, or nil
+	wake   chan struct{}         // tells run that there may be requests to take
+	paused atomic.Pointer[Pause] // nil unless a backup has paused the proposer
 
-	earlyChecks // the state of the checks on the callers' goroutines (early.go)
-	intake      // the requests that wait for an entry (queue.go)
-	lifecycle   // how the goroutines are stopped (close.go)
-	flight      // the entries that raft is working on (flight.go)
+	earlyChecks
+	intake
+	lifecycle
+	flight
 
 	// Only run uses the remaining fields.
-	batch       []*Request         // the requests that were taken from the queue for the next entry
-	turn        []*Request         // the claims that were taken from the backlog for the next entry
-	largeAreDue bool               // the next entry may take claims from the backlog, which has some
-	refused     []*Request         // the claims of batch that have already lost
+	batch       []*Request // taken from the queue for the next entry
+	turn        []*Request // taken from the backlog for the next entry
+	largeAreDue bool       // the next entry may take claims from the backlog, which has some
+	refused     []*Request
 	claimed     map[uint32]*claims // by event, the seats that undecided entries claim
-	spare       []*entry           // completed entries, for reuse
-	lastSpare   []*Request         // spare memory for the queue, used when waiting claims return to its front
+	spare       []*entry
+	lastSpare   []*Request // spare memory for the queue; see requeue
 }
 
 // New starts a Proposer. The caller must end it with Close and Wait.

@@ -6,17 +6,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file lets a backup stop a group's proposals for a moment. The backup calls Proposer.Pause, waits for Pause.Quiet, freezes
-// the state, and calls Pause.End. An entry is in flight until raft has completed it. run is the
-// goroutine of the Proposer that builds the entries.
-
-// Pause is a period in which a Proposer proposes nothing. Requests wait in its queue meanwhile.
+// Pause is a period in which a Proposer proposes nothing, so that a backup can freeze the state once it is Quiet. Requests wait
+// in the queue meanwhile.
 type Pause struct {
 	p           *Proposer
-	quiet       chan struct{} // closed by run when nothing is in flight
-	ended       chan struct{} // closed when the pause ends, which may be before quiet is closed
-	quietClosed bool          // whether quiet is closed; only run uses this field
-	timeout     *time.Timer   // ends the pause if its caller does not
+	quiet       chan struct{}
+	ended       chan struct{} // may be closed before quiet
+	quietClosed bool          // only run uses this field
+	timeout     *time.Timer
 }
 
 // Pause begins a pause. The pause ends by itself after timeout, because its caller may have failed. The error is
@@ -46,7 +43,6 @@ func (m *Pause) End() {
 	m.end()
 }
 
-// end lets the proposer continue, unless this pause has ended already.
 func (m *Pause) end() {
 	if m.p.paused.CompareAndSwap(m, nil) {
 		close(m.ended)
@@ -54,8 +50,6 @@ func (m *Pause) end() {
 	}
 }
 
-// signalQuiet closes the quiet channel of the current pause once no entry is in flight. No new entry follows until the pause
-// ends. Only run calls it.
 func (p *Proposer) signalQuiet() {
 	pause := p.paused.Load()
 	if pause == nil || pause.quietClosed {

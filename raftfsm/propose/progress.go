@@ -25,14 +25,12 @@ func (p *Proposer) Progress() Progress {
 	}
 }
 
-// progress holds the live counters of entries behind Progress.InFlight, Progress.Done and Progress.Refused.
 type progress struct {
 	outstanding atomic.Int64
 	done        atomic.Uint64
 	refused     atomic.Uint64
 }
 
-// answered counts an entry that raft has completed with err.
 func (p *progress) answered(err error) {
 	p.outstanding.Add(-1)
 	switch {

@@ -8,23 +8,19 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file is the queue between the callers, who add requests, and the proposer's run goroutine, which takes all of them at once
-// to build a log entry.
-
 // intake holds the requests that wait for an entry. Every caller writes to it.
 type intake struct {
 	mu      sync.Mutex // guards the next five fields
 	pending []*Request // oldest first
-	queued  int        // the number of commands in pending and backlog; a request may carry many
+	queued  int        // the commands in pending and backlog; a request may carry many
 	wakeAt  int        // run is woken when queued reaches this number
-	closed  error      // why no more requests are accepted, or nil while they are
-	backlog backlog    // the large claims, which are not in pending
+	closed  error
+	backlog backlog
 
-	outstanding atomic.Int64 // the commands whose callers are waiting, whether they are still queued or not
+	outstanding atomic.Int64 // the commands whose callers are waiting, queued or not
 	_           [64]byte     // keeps the fields that follow, which run writes, off the callers' cache line
 }
 
-// enqueue adds a request to the queue. It fails if the proposer is closed or the queue is full.
 func (p *Proposer) enqueue(r *Request) error {
 	large := r.isLarge()
 	p.mu.Lock()
@@ -75,7 +71,7 @@ func (p *Proposer) enqueueMany(b *Batch, requests []*Request) {
 	}
 }
 
-// add puts a request into pending or the backlog, and reports whether it has made the backlog worth an entry. The caller must hold mu.
+// add reports whether r has made the backlog worth an entry. The caller must hold mu.
 func (p *Proposer) add(r *Request, large bool) (fillsEntry bool) {
 	if !large {
 		p.pending = append(p.pending, r)
@@ -86,14 +82,13 @@ func (p *Proposer) add(r *Request, large bool) (fillsEntry bool) {
 	return p.backlog.fillsEntry() && !before
 }
 
-// addQueued counts commands that were queued, and reports whether run must be woken. The caller must hold mu.
+// addQueued reports whether run must be woken. The caller must hold mu.
 func (p *Proposer) addQueued(commands int) (filled bool) {
 	before := p.queued
 	p.queued += commands
 	return before < p.wakeAt && p.queued >= p.wakeAt
 }
 
-// signal wakes run. It never blocks, because one signal that is waiting already is enough.
 func (p *Proposer) signal() {
 	select {
 	case p.wake <- struct{}{}:
@@ -101,8 +96,8 @@ func (p *Proposer) signal() {
 	}
 }
 
-// takePending moves all pending requests to p.batch, if they are enough for an entry. Otherwise it returns false, and arranges
-// for run to be woken when they are enough.
+// takePending moves the pending requests to p.batch. If they are too few for an entry, it returns false, and run is woken when
+// they are enough.
 func (p *Proposer) takePending() bool {
 	needed := p.commandsForEntry()
 	roomForLarge := p.hasRoomForLarge()
@@ -128,14 +123,12 @@ func (p *Proposer) takePending() bool {
 	return true
 }
 
-// requeue puts requests back at the front of the queue, so that they keep their turn. It is for claims that have waited for the
-// outcome of an earlier entry, which wanted the same seats. Large claims return to the backlog. It skips nil elements.
+// requeue puts requests back at the front of the queue, so that they keep their turn. It skips nil elements.
 func (p *Proposer) requeue(requests []*Request) {
 	if len(requests) == 0 {
 		return
 	}
 
-	// Build the new queue in spare memory: first the returning requests, then the requests that arrived meanwhile.
 	p.mu.Lock()
 	queue := p.lastSpare[:0]
 	for _, r := range requests {
@@ -151,7 +144,6 @@ func (p *Proposer) requeue(requests []*Request) {
 	}
 	queue = append(queue, p.pending...)
 
-	// The old queue becomes the spare memory for the next call.
 	clear(p.pending)
 	p.lastSpare = p.pending[:0]
 	p.pending = queue

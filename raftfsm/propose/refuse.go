@@ -5,23 +5,13 @@ import (
 	"slices"
 )
 
-// This file keeps claims (requests for seats) out of the next log entry if they have already lost. The leader refuses them from its
-// committed state. That is safe during the leader lease, a short time after each commit in which no other node can have become the
-// leader.
-//
-// A claim may also be parked: it then waits outside the log until an entry in flight, one that raft is still working on, completes.
-//
-// Most losers are refused earlier, on their callers' goroutines (early.go). The losers here came from other nodes, skipped that
-// early check, or have returned from parking.
-
-// refuseLost completes the claims of a batch that committed state has already decided. It parks a lost claim if the state is not
-// yet recent enough to refuse it. In both cases it sets the claim's element of batch to nil.
+// refuseLost completes the claims that committed state has already decided, or parks them if the state lags, and sets their
+// elements of batch to nil. Most losers never get here: these came from other nodes, skipped the early check, or were parked.
 func (p *Proposer) refuseLost(batch []*Request) {
 	if !slices.ContainsFunc(batch, (*Request).mayHaveLost) {
 		return
 	}
 
-	// Find the losers while the state is locked. Without a valid lease, every claim goes through the log.
 	term := p.term()
 	committed := p.committed()
 	state, leased := p.lockLeased(term, waitForLock)
@@ -34,47 +24,43 @@ func (p *Proposer) refuseLost(batch []*Request) {
 		return
 	}
 
-	// Wake their callers, now that the lock is released.
 	for _, r := range p.refused {
-		if r.Take() { // false if the caller has stopped waiting
+		if r.Take() {
 			p.latency.record(r.arrivedAt, state.boot)
 			r.Finish(nil)
 		}
 	}
 
-	// Count the refusals. They also earn credit, which keeps the early check turned on.
 	p.observer.Refused(len(p.refused))
 	p.addCredit(len(p.refused))
 	clear(p.refused)
 	p.refused = p.refused[:0]
 }
 
-// findLost writes the result of each lost claim into its request, and moves the request from batch to p.refused, or parks it.
-// committed is raft's commit index from before the state was locked.
+// findLost moves the lost claims from batch to p.refused, or parks them. committed must be read before the state is locked.
 func (p *Proposer) findLost(batch []*Request, state *leasedState, committed uint64) {
 	defer leaveToLog()
-	mustRenewLease := !state.fresh // half of the lease has elapsed, and only a commit renews it
+	mustRenewLease := !state.fresh
 	for i, r := range batch {
 		if !r.mayHaveLost() {
 			continue
 		}
 
-		// The caller may have seen on a follower every entry that was committed when the claim arrived. So the claim may be refused
-		// only from a state that includes those entries. r.commitIndex records the last of them at the claim's first check, and
-		// stays the same when the claim returns from parking.
+		// The caller may have seen on a follower every entry that was committed when the claim arrived, so the state must include
+		// those. The index stays the same when the claim returns from parking.
 		r.commitIndex = cmp.Or(r.commitIndex, committed)
 
 		switch {
 		case p.isClaimed(&r.Envelope):
-			continue // an undecided entry claims its seat, so it is parked later, when the entry is built
+			continue // pack parks it
 		case !state.Decided(state.now, &r.Envelope, &r.Result.Result):
 			continue // it may win
 		case mustRenewLease:
 			mustRenewLease = false
 			continue // one lost claim goes through the log, which renews the lease before it expires
-		case r.commitIndex <= state.applied: // the claim has lost, and the state is recent enough to say so
+		case r.commitIndex <= state.applied:
 			p.refused = append(p.refused, r)
-		case len(p.inFlight) > 0: // the state lags, so try again after the oldest entry in flight
+		case len(p.inFlight) > 0: // the state lags
 			oldest := p.inFlight[0]
 			oldest.parked = append(oldest.parked, r)
 		default:
@@ -84,6 +70,6 @@ func (p *Proposer) findLost(batch []*Request, state *leasedState, committed uint
 	}
 }
 
-// leaveToLog is deferred while claims are compared with committed state. If a claim causes a panic, that claim and the remaining
-// claims go through the log, where a panic halts only the group and not the process.
+// leaveToLog is deferred while claims are compared with committed state. After a panic, the remaining claims go through the log,
+// where a panic halts only the group and not the process.
 func leaveToLog() { _ = recover() }

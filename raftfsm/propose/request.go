@@ -14,8 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the Request, which carries one command from its caller to the proposer and the result back. The two sides run on
-// different goroutines, and the caller may stop waiting at any moment. They agree on what has happened through the request's state:
+// The caller and the proposer run on different goroutines, and the caller may stop waiting at any moment. They agree through the
+// request's state:
+//
 //
 //	queued --Take--> taken --Finish--> done
 //	   |               |
@@ -23,46 +24,43 @@ import (
 
 // Request is a command to be proposed, and then its result. Get one from NewRequest, and call Free when the result has been read.
 type Request struct {
-	state atomic.Uint32 // one of the states below
-	// The method fetch reads the request just to load it into the CPU's cache. It updates fetched from what it has read, so that the
-	// compiler cannot remove these reads. The value means nothing.
+	state atomic.Uint32
+	// fetched only keeps the compiler from removing the reads of fetch.
 	fetched      uint8
-	mayBeApplied bool // an earlier proposal of the request may have been applied; see Again
+	mayBeApplied bool // an earlier proposal may have been applied; see Again
 	NeedsLog     bool // the claim goes through the log even if it has lost, so the proposer need not check it
 
-	batch *Batch        // the batch that the caller waits for, or nil if the caller waits for this request alone
-	holds *Holds        // if not nil, this set of claims is proposed instead of the Buffer's command
-	done  chan struct{} // wakes the caller; capacity 1; unused in a batch
+	batch *Batch        // nil if the caller waits for this request alone
+	holds *Holds        // if not nil, proposed instead of the Buffer's command
+	done  chan struct{} // unused in a batch
 
 	err       error // valid in the state requestDone
 	withdrawn error // the caller's own error, valid in the state requestAbandoned
 
-	arrivedAt   time.Duration // when the claim arrived, as time since boot, if its latency is sampled; otherwise notTimed
-	commitIndex uint64        // raft's commit index when the proposer first checked whether this claim has lost, or 0 before that
+	arrivedAt   time.Duration // on the boot clock, or notTimed
+	commitIndex uint64        // raft's commit index when findLost first checked the claim, or 0
 
-	// This memory keeps the seats and the holder of a hold next to the request; see OwnHold.
-	seats       []uint32 // begins as a slice of fewSeats
+	// See OwnHold.
+	seats       []uint32
 	fewSeats    [4]uint32
 	shortHolder [40]byte
 
 	Result command.Result // valid when Propose has returned nil
-	// The Buffer holds the command. It is last, because claims use only its first fields.
+	// The Buffer is last, because claims use only its first fields.
 	command.Buffer
 }
 
-// The states of a request.
 const (
-	requestQueued    = 0 // the request is certainly not in the log
-	requestTaken     = 1 // the request may be in the log
-	requestDone      = 2 // the request has its result or its error
+	requestQueued    = 0 // certainly not in the log
+	requestTaken     = 1 // may be in the log
+	requestDone      = 2
 	requestAbandoned = 3 // its caller has stopped waiting
 )
 
-// conflictsKept is the largest capacity at which a slice of seats or of conflicts (the seats that a claim could not get) is
-// reused. Larger slices are freed.
+// conflictsKept is the largest capacity at which a slice of seats or conflicts is reused.
 const conflictsKept = 64
 
-// requestPool holds freed requests, so that a claim allocates nothing.
+// requestPool keeps a claim from allocating.
 var requestPool = reuse.Pool{Pool: sync.Pool{New: func() any {
 	r := &Request{done: make(chan struct{}, 1)}
 	r.seats = r.fewSeats[:0]
@@ -105,9 +103,8 @@ func (r *Request) Err() error {
 		return err
 	}
 
-	// An earlier proposal may have been applied, so no failure of this proposal can promise that nothing has happened. A rejection
-	// for a revoked API key counts as such a failure: it says only that the retry was not allowed, and nothing about what became of
-	// the earlier proposal.
+	// An earlier proposal may have been applied, so no failure can promise that nothing has happened. That includes a revoked API
+	// key, which says only that the retry was not allowed.
 	if err == nil && r.Result.Err == apikey.ErrRevoked {
 		err = r.Result.Err
 	}
@@ -117,13 +114,10 @@ func (r *Request) Err() error {
 	return nil
 }
 
-// mayHaveLost reports whether the request is a claim that could be rejected without the log.
 func (r *Request) mayHaveLost() bool { return !r.NeedsLog && r.IsClaim() }
 
-// isLarge reports whether the request waits in the backlog. Holds have no large claims.
 func (r *Request) isLarge() bool { return r.holds == nil && IsLarge(&r.Envelope) }
 
-// commands returns how many commands the request has.
 func (r *Request) commands() int {
 	if r.holds != nil {
 		return len(r.holds.Results)
@@ -150,7 +144,7 @@ func (r *Request) OwnHold() {
 // Read decodes the next command of reader into the request. It returns what command.Reader.Next returns: false if no command
 // was read.
 func (r *Request) Read(reader *command.Reader) bool {
-	// Most commands are holds, so lend the request's memory for their seats, and keep that memory if it has grown.
+	// Most commands are holds, so lend the request's memory for their seats.
 	hold := r.SetHold()
 	hold.Seats = r.seats
 	ok := reader.Next(&r.Buffer)
@@ -165,7 +159,6 @@ func (r *Request) Free() {
 		return
 	}
 
-	// Keep the slices for the next use, unless they have grown large.
 	conflicts := r.Result.Conflicts[:0]
 	if cap(conflicts) > conflictsKept {
 		conflicts = nil
@@ -180,8 +173,7 @@ func (r *Request) Free() {
 	requestPool.Put(r)
 }
 
-// Await waits until the request is complete, and returns its error. If ctx ends first, Await abandons the request. fetch returns
-// r.err, after it has loaded the request into the CPU's cache.
+// Await waits until the request is complete, and returns its error. If ctx ends first, Await abandons the request.
 func (r *Request) Await(ctx context.Context) error {
 	if ctx.Done() == nil {
 		<-r.done // much cheaper than a select
@@ -199,8 +191,7 @@ func (r *Request) Await(ctx context.Context) error {
 	return r.withdrawn
 }
 
-// abandon ends the wait for a request. It returns false if the request has already completed. A request that has not been taken
-// yet never will be, so its outcome is NotApplied. The outcome of a taken request is Unknown.
+// abandon returns false if the request has already completed. A request that has not been taken yet never will be.
 func (r *Request) abandon(why error) bool {
 	withdrawn := &outcome.Error{Outcome: outcome.NotApplied, Err: why}
 	if !r.state.CompareAndSwap(requestQueued, requestAbandoned) {
@@ -221,7 +212,7 @@ func (r *Request) Finish(err error) {
 	r.err = err
 	batch := r.batch // read now: once it is complete, a caller who leaves a batch may free the request
 	if !r.state.CompareAndSwap(requestTaken, requestDone) {
-		return // its caller has left
+		return
 	}
 	if batch == nil {
 		r.done <- struct{}{}
@@ -230,5 +221,4 @@ func (r *Request) Finish(err error) {
 	}
 }
 
-// isOver reports whether the request is done or abandoned.
 func (r *Request) isOver() bool { return r.state.Load() >= requestDone }

@@ -11,24 +11,22 @@ type Watchdog struct {
 	Limit time.Duration // how long a leader may commit nothing
 	Step  time.Duration // the time between two calls of Advise
 
-	// Advise maintains the remaining fields.
 	Stuck time.Duration // how long nothing has been committed although there were requests
 
-	done            uint64 // the count of committed entries at the last call
-	refused         uint64 // the count of entries that raft had refused at the last call
-	transferAdvised bool   // Advise has returned GiveLeadAway since the last commit
-	transferFailed  bool   // TransferFailed was called since the last commit
+	done            uint64
+	refused         uint64
+	transferAdvised bool
+	transferFailed  bool
 }
 
 // Advise returns what to do now, given whether this replica leads and its proposer's counts. It must be called once every Step.
 func (w *Watchdog) Advise(leads bool, now Progress) Advice {
-	// Compare the counts with those of the previous call.
 	hasRequests := now.InFlight > 0 || now.Refused != w.refused
 	committed := now.Done != w.done
 	w.done = now.Done
 	w.refused = now.Refused
 
-	// A follower is not stuck, nor is a leader that commits. An idle leader proves nothing either way, so Stuck keeps its value.
+	// An idle leader proves nothing either way, so Stuck keeps its value.
 	if !leads || committed {
 		w.Stuck = 0
 		w.transferAdvised = false
@@ -39,7 +37,6 @@ func (w *Watchdog) Advise(leads bool, now Progress) Advice {
 		return DoNothing
 	}
 
-	// The leader has work but commits nothing. At the limit, first try to transfer leadership, and stop the node if that is no help.
 	w.Stuck += w.Step
 	transferDeadline := w.Limit + w.Limit/2
 	switch {

@@ -6,27 +6,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// AheadLog lets a leader send its commands to the other replicas while its own disk still writes them, as in section
-// 10.2.1 of Ongaro's thesis "Consensus: Bridging Theory and Practice". A claim therefore waits for two disk writes in
-// parallel instead of in sequence.
+// AheadLog lets a leader send its commands to the other replicas while its own disk still writes them, as in section 10.2.1 of
+// Ongaro's thesis "Consensus: Bridging Theory and Practice". At most one write is in flight.
 //
-// Raft counts an entry as stored here as soon as StoreLogs returns. It could then commit an entry that this disk still lacks. To
-// prevent that, the transport calls Storing, and holds back the other replicas' acknowledgements until the write has ended. Then
-// nothing is committed that is not on the disks of a majority.
-//
-// At most one write is in flight. Meanwhile, commands accumulate for the next entry.
+// Raft counts an entry as stored as soon as StoreLogs returns, and could commit one that this disk still lacks. So the transport
+// calls Storing, and holds back the other replicas' acknowledgements until the write has ended.
 type AheadLog struct {
 	raft.LogStore
-	canWait func() bool                // reports whether a commit needs another voter, whose response can be held back
+	canWait func() bool
 	last    atomic.Pointer[aheadWrite] // the latest write that Raft did not wait for, or nil
 }
 
-// aheadWrite is a write that Raft did not wait for.
 type aheadWrite struct {
 	first uint64 // index of its first entry
 	logs  []*raft.Log
-	ended chan struct{} // closed when the write has ended
-	err   error         // set before ended is closed
+	ended chan struct{}
+	err   error // set before ended is closed
 }
 
 var _ raft.MonotonicLogStore = (*AheadLog)(nil)
@@ -43,9 +38,8 @@ func NewAheadLog(inner raft.LogStore, canWait func() bool) *AheadLog {
 // IsMonotonic reports whether the wrapped store allows no gaps.
 func (a *AheadLog) IsMonotonic() bool { return isMonotonic(a.LogStore) }
 
-// Storing tells the transport whether the entry with this index is on the disk. If it is, both results are nil. While the entry is
-// being written, Storing returns a channel that is closed at the end of the write, after which the caller must ask again. If the
-// write failed, Storing returns the error.
+// Storing returns nil and nil if the entry is on the disk, and the error if its write failed. During the write it returns a
+// channel that is closed at the end, after which the caller must ask again.
 func (a *AheadLog) Storing(index uint64) (<-chan struct{}, error) {
 	w := a.last.Load()
 	if w == nil || index < w.first {
@@ -71,12 +65,11 @@ func (a *AheadLog) StoreLogs(logs []*raft.Log) error {
 		return a.LogStore.StoreLogs(logs)
 	}
 
-	// Give each entry its seal, a checksum, now: other goroutines may read the entry as soon as this call returns.
+	// Seal the entries now: other goroutines may read them as soon as this call returns.
 	for _, l := range logs {
 		l.Extensions = Seal(l)
 	}
 
-	// Write in the background.
 	w := &aheadWrite{first: logs[0].Index, logs: logs, ended: make(chan struct{})}
 	a.last.Store(w)
 	go func() {
@@ -86,9 +79,8 @@ func (a *AheadLog) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// areNewCommands reports whether the entries are commands that this leader has just made, and so have no checksum in Extensions
-// yet. It is false for a change of the configuration: a smaller group may commit without other replicas, so every earlier entry
-// must be on the disk by then.
+// areNewCommands reports whether this leader has just made the entries, which then have no seal yet. It is false for a change of
+// the configuration: a smaller group may commit without other replicas, so every earlier entry must be on the disk by then.
 func (a *AheadLog) areNewCommands(logs []*raft.Log) bool {
 	for _, l := range logs {
 		if l.Type != raft.LogCommand || len(l.Extensions) > 0 {

@@ -11,11 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file is one of the two stores for a Raft log: a bbolt file, log.db, through the library raft-boltdb. The wrapper adds
-// checks for corruption, and a lock, so that Purge (purge.go) can replace the file by a copy without the bytes of deleted entries.
-
-// logSchema lists the buckets of log.db, each with a function that verifies its keys. The bucket conf must be empty, and the keys
-// of logs are entries' indexes. SealedLog verifies the values.
+// logSchema verifies only the keys of log.db. SealedLog verifies the values.
 var logSchema = boltSchema{"conf": noKeys, "logs": func(key, _ []byte) error {
 	if len(key) != 8 || isZero(key) {
 		return fmt.Errorf("key %x is not an index", key)
@@ -23,18 +19,15 @@ var logSchema = boltSchema{"conf": noKeys, "logs": func(key, _ []byte) error {
 	return nil
 }}
 
-// boltLog is a log in a bbolt file that Purge can replace.
 type boltLog struct {
 	path string
 	mu   sync.RWMutex // write-locked while db is replaced
 	db   *raftboltdb.BoltStore
 
-	changing sync.Mutex // held during a write transaction
-	failed   firstError // the first failed write, after which all writes fail
+	changing sync.Mutex
+	failed   firstError
 }
 
-// openBoltLog verifies and opens the file at path, and makes it the log of s. catchDecoder turns a panic on a corrupt page into
-// an error.
 func (s *Stores) openBoltLog(path string, readOnly bool) error {
 	db, err := openBolt(path, logSchema, readOnly)
 	if err != nil {
@@ -49,9 +42,8 @@ func (s *Stores) openBoltLog(path string, readOnly bool) error {
 	return nil
 }
 
-// checkLastKey compares the last key with the index stored in its entry. A flipped bit that makes any other key much larger breaks
-// the order of the keys, which openBolt verifies. The last key has no successor to reveal that. The log would seem to end at a huge
-// index, and a scan up to that index could take years.
+// checkLastKey compares the last key with the index in its entry. A flipped bit that enlarges any other key breaks their order,
+// which openBolt verifies. With a huge last key, a scan of the log could take years.
 func (l *boltLog) checkLastKey() error {
 	last, err := l.LastIndex()
 	if err != nil || last == 0 {
@@ -64,7 +56,7 @@ func (l *boltLog) checkLastKey() error {
 	return nil
 }
 
-// change runs a write transaction, unless an earlier one has failed: it would then build on pages that the disk may lack.
+// change refuses a transaction after a failed one, because it would build on pages that the disk may lack.
 func (l *boltLog) change(transaction func() error) error {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -74,8 +66,7 @@ func (l *boltLog) change(transaction func() error) error {
 		return err
 	}
 
-	// bbolt's two meta pages record its last transactions. A new transaction would overwrite a corrupt meta page and hide the loss,
-	// so verify them first. onlyCorruption ignores other errors, such as a lack of file descriptors.
+	// A new transaction would overwrite a corrupt meta page and hide the loss.
 	if err := onlyCorruption(verifyBoltMeta(l.path)); err != nil {
 		return err
 	}

@@ -14,12 +14,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file verifies the structure of a bbolt file before bbolt maps it. A flipped bit in a page can hide a key, bring back an old
-// page, or crash the process, also in bbolt's own Tx.Check. Pages have no checksum, but their ids, offsets and lengths are
-// redundant, so they can be checked against each other.
+// A bbolt file is verified before bbolt maps it. A flipped bit in a page can hide a key, bring back an old page, or crash the
+// process, also in bbolt's own Tx.Check. Pages have no checksum, but their ids, offsets and lengths are redundant, so they can be
+// checked against each other.
 //
-// A bbolt file begins with two meta pages, which point to the list of free pages and to a B+ tree of buckets. Each bucket is a
-// B+ tree of keys and values. An element is the fixed-size record of one key in a page.
+// A bbolt file begins with two meta pages, which point to the list of free pages and to a B+ tree of buckets. Each bucket is a B+
+// tree of keys and values. An element is the fixed-size record of one key in a page.
 
 // The layout of bbolt's format 2, from its package internal/common.
 const (
@@ -38,36 +38,31 @@ const (
 
 var littleEndian = binary.LittleEndian
 
-// boltSchema maps each bucket of a file to the function that verifies its keys and values.
 type boltSchema map[string]func(key, value []byte) error
 
-// noKeys verifies a bucket that is not used.
 func noKeys(key, _ []byte) error { return fmt.Errorf("key %q is unknown", key) }
 
-// boltHeader is the beginning of every page. Count is the number of its elements, and Overflow that of the pages that continue
-// it.
+// boltHeader begins every page. Overflow counts the pages that continue it.
 type boltHeader struct {
 	ID          uint64
 	Kind, Count uint16
 	Overflow    uint32
 }
 
-// boltMeta is the content of a meta page. Root and Freelist are ids of pages, Pages is their number, Txn is the transaction that
-// wrote the meta page, and Sum is its checksum.
+// boltMeta is a meta page. Root and Freelist are ids of pages, and Pages is their number.
 type boltMeta struct {
 	Header                                    boltHeader
 	Magic, Version, PageSize, Flags           uint32
 	Root, Sequence, Freelist, Pages, Txn, Sum uint64
 }
 
-// boltFile is a file that is being verified.
 type boltFile struct {
 	io.ReaderAt
 	meta boltMeta // of the last transaction
 	seen []bool   // by page: it is in a tree or in the freelist
 }
 
-// verifyBolt returns disk.ErrDamaged if a bbolt file is corrupt. Nothing may write the file meanwhile.
+// verifyBolt returns disk.ErrDamaged for a corrupt file. Nothing may write the file meanwhile.
 func verifyBolt(path string, schema boltSchema) error {
 	return readBolt(path, func(f *boltFile) error {
 		f.seen = make([]bool, f.meta.Pages)
@@ -83,12 +78,10 @@ func verifyBolt(path string, schema boltSchema) error {
 	})
 }
 
-// verifyBoltMeta returns disk.ErrDamaged if one of the two meta pages of a bbolt file is corrupt.
 func verifyBoltMeta(path string) error { return readBolt(path, func(*boltFile) error { return nil }) }
 
-// onlyCorruption returns err if it reports corruption, and otherwise nil. It is for verifying a database that is in use. Verifying
-// opens the file a second time, which fails if the process is briefly out of file descriptors. That is no reason to stop writing to
-// the database, which is still open.
+// onlyCorruption is for verifying a database that is in use. Verifying opens the file a second time, which fails if the process
+// is briefly out of file descriptors. That is no reason to stop writing.
 func onlyCorruption(err error) error {
 	if errors.Is(err, disk.ErrDamaged) {
 		return err
@@ -96,7 +89,6 @@ func onlyCorruption(err error) error {
 	return nil
 }
 
-// readBolt opens a bbolt file, reads its meta pages and calls verify. Any error after opening wraps disk.ErrDamaged.
 func readBolt(path string, verify func(*boltFile) error) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -124,7 +116,7 @@ func (f *boltFile) readMeta() error {
 		if _, err := f.ReadAt(raw, int64(id)*int64(f.meta.PageSize)); err != nil {
 			return err
 		}
-		_, _ = binary.Decode(raw, littleEndian, &m) // raw has the right size
+		_, _ = binary.Decode(raw, littleEndian, &m)
 		sum := fnv.New64a()
 		sum.Write(raw[boltPageHeader : len(raw)-sum.Size()])
 		if m.Sum != sum.Sum64() || m.Header != (boltHeader{ID: id, Kind: boltMetaKind}) {
@@ -137,7 +129,6 @@ func (f *boltFile) readMeta() error {
 	return nil
 }
 
-// claim checks that a page exists and was not seen before, and marks it as seen.
 func (f *boltFile) claim(id uint64) error {
 	if id < boltMetaPages || id >= f.meta.Pages || f.seen[id] {
 		return fmt.Errorf("page %d does not exist, or is used twice", id)
@@ -146,13 +137,12 @@ func (f *boltFile) claim(id uint64) error {
 	return nil
 }
 
-// splitPage returns a page's header and the bytes after it. page must have at least boltPageHeader bytes.
+// splitPage needs at least boltPageHeader bytes.
 func splitPage(page []byte) (h boltHeader, body []byte) {
 	h = boltHeader{littleEndian.Uint64(page), littleEndian.Uint16(page[8:]), littleEndian.Uint16(page[10:]), littleEndian.Uint32(page[12:])}
 	return h, page[boltPageHeader:]
 }
 
-// readPage claims and reads a page, with the pages that continue it.
 func (f *boltFile) readPage(id uint64) ([]byte, error) {
 	size := int64(f.meta.PageSize)
 	start := make([]byte, boltPageHeader)
@@ -174,7 +164,6 @@ func (f *boltFile) readPage(id uint64) ([]byte, error) {
 	return page, err
 }
 
-// verifyFreelist claims every page that is listed as free.
 func (f *boltFile) verifyFreelist() error {
 	page, err := f.readPage(f.meta.Freelist)
 	if err != nil {
@@ -197,26 +186,24 @@ func (f *boltFile) verifyFreelist() error {
 	return nil
 }
 
-// verifyBuckets walks the root tree, whose values are buckets, and the tree of each bucket.
 func (f *boltFile) verifyBuckets(schema boltSchema) error {
 	verify := func(name, value []byte) error { return f.verifyBucket(schema, name, value) }
 	buckets := boltTree{file: f, flags: boltIsBucket, verify: verify}
 	return buckets.walk(f.meta.Root)
 }
 
-// verifyBucket walks the tree of one bucket, given the bucket's name and its value in the root tree.
 func (f *boltFile) verifyBucket(schema boltSchema, name, value []byte) error {
 	tree := boltTree{file: f, verify: schema[string(name)]}
 	if tree.verify == nil {
 		return fmt.Errorf("bucket %q is unknown", name)
 	}
 
-	// A large bucket has pages of its own. Its value is only a header, which begins with the id of its root page.
+	// A large bucket has pages of its own, and its value is only a header.
 	if len(value) == boltBucketHeader {
 		return tree.walk(littleEndian.Uint64(value))
 	}
 
-	// A small bucket is stored inline: its only page follows the header. The header and the id of that page must be all zeros.
+	// A small bucket is stored inline. The header and the id of its only page must be all zeros.
 	const pageIDBytes = 8
 	hasPage := len(value) >= boltBucketHeader+boltPageHeader
 	if hasPage && isZero(value[:boltBucketHeader+pageIDBytes]) {
@@ -225,16 +212,14 @@ func (f *boltFile) verifyBucket(schema boltSchema, name, value []byte) error {
 	return fmt.Errorf("bucket %q is not valid", name)
 }
 
-// boltTree is a walk through a B+ tree, in the order of its keys.
 type boltTree struct {
 	file   *boltFile
 	flags  uint32 // of every element of its leaves
 	verify func(key, value []byte) error
 
-	leafKey, branchKey []byte // the latest key of a leaf, and of a branch, that the walk has passed
+	leafKey, branchKey []byte // the latest that the walk has passed
 }
 
-// walk verifies the page with this id, and the pages below it.
 func (t *boltTree) walk(id uint64) error {
 	page, err := t.file.readPage(id)
 	if err != nil {
@@ -243,19 +228,17 @@ func (t *boltTree) walk(id uint64) error {
 	return t.walkPage(page)
 }
 
-// walkPage verifies a page, and the pages below it. It relies on how bbolt writes a page: into zeroed memory, first the elements,
-// and then their keys and values without gaps.
+// walkPage relies on how bbolt writes a page: into zeroed memory, first the elements, and then their keys and values without gaps.
 func (t *boltTree) walkPage(page []byte) error {
 	h, body := splitPage(page)
 	next := uint64(h.Count) * boltElement // where the next key must begin
 	hasKnownKind := h.Kind == boltLeaf || h.Kind == boltBranch
 	elementsFit := next <= uint64(len(body))
-	hasStrayData := h.Count == 0 && !isZero(body) // a page without elements must be all zeros
+	hasStrayData := h.Count == 0 && !isZero(body)
 	if !hasKnownKind || !elementsFit || hasStrayData {
 		return fmt.Errorf("the header of page %d is not valid", h.ID)
 	}
 	for i := range uint64(h.Count) {
-		// The element must point at the next free byte, and its key must keep the order.
 		e := decodeBoltEntry(h.Kind, body[i*boltElement:])
 		keyEnd := next + uint64(e.keyLen)
 		valueEnd := keyEnd + uint64(e.valueLen)
@@ -269,7 +252,6 @@ func (t *boltTree) walkPage(page []byte) error {
 			return fmt.Errorf("key %d of page %d is out of order", i, h.ID)
 		}
 
-		// Verify a leaf's value, or descend into a branch's child.
 		var err error
 		if h.Kind == boltLeaf {
 			t.leafKey = key
@@ -286,7 +268,6 @@ func (t *boltTree) walkPage(page []byte) error {
 	return nil
 }
 
-// boltEntry is an element of a leaf or of a branch.
 type boltEntry struct {
 	flags, offset, keyLen, valueLen uint32
 	child                           uint64

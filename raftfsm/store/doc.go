@@ -1,5 +1,4 @@
-// Package store keeps what raft must not forget: the log, the term and vote, and the snapshots. A node runs several Raft groups, and
-// each group has these files in a directory of its own.
+// Package store keeps what raft must not forget: the log, the term and vote, and the snapshots. Each group has a directory of its own.
 //
 // Open returns a group's log and its stable store, which holds the term and vote. Raft gets the log through these wrappers:
 //
@@ -11,5 +10,5 @@
 //
 // Neither library verifies its own files, so Open does that first: see wal_verify.go and bolt_verify.go.
 //
-// Begin reading in store.go.
+// Begin reading at Open.
 package store

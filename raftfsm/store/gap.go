@@ -2,10 +2,9 @@ package store
 
 import "github.com/hashicorp/raft"
 
-// GapLog wraps a log store that requires consecutive indexes, and repairs it after one kind of crash. A follower that is far behind
-// gets a snapshot from the leader, and raft deletes the follower's old entries only after it has stored and restored that snapshot.
-// If the process ends in between, the old entries stay. The next entry follows the snapshot and not the old entries, so the store
-// would reject every later append because of the gap.
+// GapLog repairs a log store that requires consecutive indexes. Raft deletes a follower's old entries only after it has stored
+// and restored a snapshot from the leader. After a crash in between the old entries stay, and the store would reject every later
+// append because of the gap.
 type GapLog struct {
 	raft.LogStore
 	newestSnapshot func() (index uint64, err error)
@@ -34,21 +33,20 @@ func (g GapLog) StoreLogs(logs []*raft.Log) error {
 	return g.LogStore.StoreLogs(logs)
 }
 
-// deleteBeforeGap deletes the whole log if the entry next does not continue it, and a snapshot covers what lies between.
 func (g GapLog) deleteBeforeGap(next uint64) error {
 	last, err := g.LastIndex()
 	if err != nil {
 		return err
 	}
 	if last == 0 || next <= last+1 {
-		return nil // the log is empty, or there is no gap
+		return nil
 	}
 	snapshot, err := g.newestSnapshot()
 	if err != nil {
 		return err
 	}
 	if snapshot+1 < next {
-		return nil // no snapshot covers the gap, so the log stays and the store will reject the append
+		return nil // no snapshot covers the gap, so the store will reject the append
 	}
 	first, err := g.FirstIndex()
 	if err != nil {

@@ -14,12 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file protects each entry of a Raft log against corruption on the disk or on the network.
-//
-// An entry's seal is a checksum in raft.Log.Extensions: sealVersion, and then the xxHash64 of index, term, type and data,
-// little-endian. The data of a command already has a checksum from the proposer. The seal also covers what is known only when the
-// leader appends the entry: a flipped bit in a term makes a log look newer than it is, and one in a configuration can change who
-// votes.
+// An entry's seal protects it on the disk and on the network. It is a checksum in raft.Log.Extensions: sealVersion, and then the
+// xxHash64 of index, term, type and data, little-endian. The data of a command already has a checksum from the proposer. The seal
+// also covers what is known only when the leader appends the entry: a flipped bit in a term makes a log look newer than it is,
+// and one in a configuration can change who votes.
 const (
 	sealVersion = 1
 	sealLen     = 9
@@ -32,11 +30,11 @@ var errSealMissing = errors.New("entry has no seal")
 // and GetLog also from the replication goroutines, at the same time.
 type SealedLog struct {
 	inner raft.LogStore
-	check func(data []byte) error // verifies the data of a command; may be nil
-	fence func(error)             // cuts the replica off
+	check func(data []byte) error
+	fence func(error)
 
-	started atomic.Bool           // Started was called
-	once    sync.Once             // calls fence
+	started atomic.Bool
+	once    sync.Once
 	broken  atomic.Pointer[error] // why writes are refused, or nil
 }
 
@@ -103,8 +101,7 @@ func (v *SealedLog) Read(index uint64, log *raft.Log) error {
 	return nil
 }
 
-// catchDecoder calls read, and turns a panic of the store's decoder into an error. A flipped bit can make a length in
-// raft-wal negative, and bbolt panics on corrupt pages.
+// catchDecoder turns a panic into an error. A flipped bit can make a length in raft-wal negative, and bbolt panics on corrupt pages.
 func catchDecoder(read func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -176,7 +173,6 @@ func (v *SealedLog) VerifyAll(ctx context.Context) error {
 	return nil
 }
 
-// verify checks an entry's seal if it has one, and the data of a command.
 func (v *SealedLog) verify(l *raft.Log) error {
 	if len(l.Extensions) > 0 {
 		if err := CheckSeal(l); err != nil {
@@ -193,7 +189,7 @@ func (v *SealedLog) verify(l *raft.Log) error {
 // replica is cut off for a fault outside this log.
 func (v *SealedLog) Refuse(err error) { v.broken.CompareAndSwap(nil, &err) }
 
-// raise refuses further writes and calls fence. Every caller returns only after fence has returned.
+// raise returns, for every caller, only after fence has returned.
 func (v *SealedLog) raise(err error) {
 	v.once.Do(func() {
 		v.Refuse(err)
@@ -237,7 +233,7 @@ func entrySum(l *raft.Log) uint64 {
 	binary.LittleEndian.PutUint64(head[8:], l.Term)
 	head[16] = byte(l.Type)
 	d := xxhash.New()
-	_, _ = d.Write(head[:]) // a hash does not fail
+	_, _ = d.Write(head[:])
 	_, _ = d.Write(l.Data)
 	return d.Sum64()
 }

@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file reads and verifies snapshots without changing anything, for both a node and `usher check`. A snapshot is a
-// directory with two files: state.bin holds a group's state, and meta.json describes it.
-
 // The file names are those of raft's FileSnapshotStore, which earlier releases use.
 const (
 	snapshotsDirName   = "snapshots"
@@ -30,7 +27,7 @@ const (
 
 var snapshotCRC = crc64.MakeTable(crc64.ECMA)
 
-// Snapshot is the content of a snapshot's meta.json.
+// Snapshot is the content of meta.json, which describes the state.bin in the same directory.
 type Snapshot struct {
 	raft.SnapshotMeta
 	CRC []byte // of state.bin
@@ -39,7 +36,6 @@ type Snapshot struct {
 	hasChecksum bool // false if an earlier release wrote meta.json
 }
 
-// snapshotPosition returns the last entry of a snapshot, as the name of its directory has it.
 func snapshotPosition(dir string) (term, index uint64, ok bool) {
 	_, err := fmt.Sscanf(filepath.Base(dir), snapshotIDFormat, &term, &index, new(int64))
 	return term, index, err == nil
@@ -84,8 +80,7 @@ func (s *Snapshot) metaPath() string { return filepath.Join(s.dir, snapshotMetaN
 // StatePath returns the path of the file with the state.
 func (s *Snapshot) StatePath() string { return filepath.Join(s.dir, snapshotDataName) }
 
-// checkFields checks meta.json for consistency. For example, its term and index must match the name of the snapshot's directory.
-// Earlier releases wrote meta.json without a checksum, so these checks are the only way to detect corruption in their files.
+// checkFields is the only way to detect corruption in a meta.json of an earlier release, which has no checksum.
 func (s *Snapshot) checkFields() error {
 	term, index, _ := snapshotPosition(s.dir)
 	switch {
@@ -101,8 +96,7 @@ func (s *Snapshot) checkFields() error {
 	return nil
 }
 
-// isInvalidMember reports whether a member of a configuration cannot be one of this cluster, in which a member's address is its
-// id.
+// isInvalidMember relies on a member's address being its id.
 func isInvalidMember(m raft.Server) bool {
 	hasKnownSuffrage := m.Suffrage == raft.Voter || m.Suffrage == raft.Nonvoter
 	return m.ID == "" || string(m.Address) != string(m.ID) || !hasKnownSuffrage

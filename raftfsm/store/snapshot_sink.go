@@ -16,19 +16,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// syncEvery is how many bytes of a snapshot are synced at a time. The Raft log is on the same disk, and its next fsync waits for the
-// snapshot's unsynced bytes. Small steps keep that wait short.
+// syncEvery is small because the Raft log is on the same disk, and its next fsync waits for a snapshot's unsynced bytes.
 const syncEvery = 512 << 10
 
-// snapshotSink is a snapshot that is being written. Its directory gets its final name only when everything in it is on the disk, so
-// no later process finds a snapshot whose write or fsync has failed.
+// snapshotSink gives its directory the final name only when everything is on the disk, so no later process finds a snapshot whose
+// write or fsync has failed.
 type snapshotSink struct {
 	store    *SnapshotStore
 	snapshot Snapshot
 	file     *os.File
 	buffer   *bufio.Writer // it keeps the first error of a write
-	sum      hash.Hash64   // the checksum of the state that has been written
-	ended    bool          // makes a second Close or Cancel do nothing; the state machine and raft both call them
+	sum      hash.Hash64
+	ended    bool // the state machine and raft both call Close or Cancel
 }
 
 // Create begins a snapshot that ends with the entry at index. c is the configuration of the group, and configIndex the entry that
@@ -46,7 +45,6 @@ func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raf
 	return sink, nil
 }
 
-// open creates the temporary directory, and the file for the state in it.
 func (s *snapshotSink) open() error {
 	if err := os.Mkdir(s.snapshot.dir, 0o700); err != nil {
 		return err
@@ -60,10 +58,9 @@ func (s *snapshotSink) open() error {
 	return nil
 }
 
-// ID returns the name that the snapshot's directory will have.
 func (s *snapshotSink) ID() string { return s.snapshot.ID }
 
-// Write appends to the snapshot. After an error the snapshot can only be cancelled.
+// Write appends to the snapshot. After an error it can only be cancelled.
 func (s *snapshotSink) Write(b []byte) (int, error) {
 	n, err := s.buffer.Write(b)
 	s.sum.Write(b[:n])
@@ -74,7 +71,6 @@ func (s *snapshotSink) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Close makes the snapshot durable, or removes it if that fails.
 func (s *snapshotSink) Close() error {
 	if s.ended {
 		return nil
@@ -90,7 +86,6 @@ func (s *snapshotSink) Close() error {
 	return err
 }
 
-// commit syncs the state, writes meta.json, and gives the directory its final name.
 func (s *snapshotSink) commit() error {
 	if err := errors.Join(s.buffer.Flush(), s.file.Sync(), s.file.Close()); err != nil {
 		return err
@@ -105,17 +100,15 @@ func (s *snapshotSink) commit() error {
 	return disk.SyncDir(s.store.dir) // raft next deletes the entries that the snapshot covers
 }
 
-// Cancel removes the unfinished snapshot.
 func (s *snapshotSink) Cancel() error {
 	if s.ended {
 		return nil
 	}
 	s.ended = true
-	_ = s.file.Close() // its content is discarded
+	_ = s.file.Close()
 	return os.RemoveAll(s.snapshot.dir)
 }
 
-// syncingWriter syncs a file whenever syncEvery more bytes have been written.
 type syncingWriter struct {
 	file interface {
 		io.Writer

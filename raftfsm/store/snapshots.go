@@ -21,7 +21,7 @@ const SnapshotsKept = 2
 // meta.json without a checksum, even to choose the snapshots that it deletes. It also leaves unfinished snapshots on a full disk,
 // and does not sync the directories that it creates.
 type SnapshotStore struct {
-	dir      string // the directory of the snapshots
+	dir      string
 	onResult func(error)
 	verified atomic.Pointer[string] // the directory that OpenSnapshots has verified, until the first Open
 }
@@ -41,7 +41,6 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 		return nil, err
 	}
 
-	// The newest snapshot must be intact. A fault in an older one is only logged.
 	for i, dir := range dirs {
 		isNewest := i == 0
 		err := adoptSnapshot(dir, isNewest)
@@ -62,10 +61,8 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	return s, nil
 }
 
-// adoptSnapshot verifies a snapshot, and upgrades a snapshot of an earlier release, whose meta.json has no checksum.
-//
-// It always reads meta.json. It verifies the much larger state file in only two cases: for the newest snapshot, from which the node
-// starts, and before it rewrites a meta.json to add the checksum.
+// adoptSnapshot verifies a snapshot, and adds the checksum to a meta.json of an earlier release. It reads the large state file
+// only before that upgrade, and for the newest snapshot, from which the node starts.
 func adoptSnapshot(dir string, isNewest bool) error {
 	snapshot, err := ReadSnapshot(dir)
 	if err != nil {
@@ -80,10 +77,9 @@ func adoptSnapshot(dir string, isNewest bool) error {
 	if !needsUpgrade {
 		return nil
 	}
-	return disk.WriteJSON(snapshot.metaPath(), snapshot) // adds the checksum
+	return disk.WriteJSON(snapshot.metaPath(), snapshot)
 }
 
-// finished returns the directories of the complete snapshots, newest first.
 func (s *SnapshotStore) finished() ([]string, error) { return SnapshotDirs(filepath.Dir(s.dir)) }
 
 // List returns the snapshots, newest first. It fails if the newest one cannot be read, and leaves out an older one that cannot.
@@ -124,7 +120,6 @@ func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		return nil, nil, err
 	}
 
-	// Verify the state, unless OpenSnapshots has just done so.
 	if verified := s.verified.Swap(nil); verified == nil || *verified != snapshot.dir {
 		if err := snapshot.VerifyState(); err != nil {
 			return nil, nil, errors.Join(err, f.Close())
@@ -161,8 +156,7 @@ func (s *SnapshotStore) removeIf(matches func(name string) bool) error {
 	return err
 }
 
-// removeStale removes all but the newest snapshots. It ignores errors, because Windows removes no file that is being sent or backed
-// up, and the next snapshot tries again.
+// removeStale ignores errors, because Windows removes no file that is being sent or backed up, and the next snapshot tries again.
 func (s *SnapshotStore) removeStale() {
 	dirs, _ := s.finished()
 	for _, dir := range dirs[min(len(dirs), SnapshotsKept):] {

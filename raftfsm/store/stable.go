@@ -12,26 +12,20 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file protects the stable store, a small bbolt file in which Raft keeps its current term and its vote. A node that forgets
-// either could vote twice in one term. Three wrappers guard it: stableFile verifies the file's structure, sealedStable adds a
-// checksum to each value, and fencedStable handles a failed write.
-
 var crcTable = crc32.MakeTable(crc32.Castagnoli)
 
 // ErrNotFound is the stable store's error for a missing key. Raft compares its text, so the text must not
 // change.
 var ErrNotFound = errors.New("not found")
 
-// stableSchema lists the buckets of stable.db, each with a function that verifies its keys and values. The bucket logs must be
-// empty. All values in conf are verified, whichever one Raft asks for. Otherwise a flipped bit in a key would go unnoticed: Raft
-// would look up the correct key, find nothing, and conclude that it had never stored a term or vote.
+// stableSchema verifies all values in conf, whichever one Raft asks for. Otherwise, after a flipped bit in a key, Raft would find
+// nothing and conclude that it had never stored a term or vote.
 var stableSchema = boltSchema{"logs": noKeys, "conf": func(key, value []byte) error {
 	_, err := unsealStable(key, value)
 	return err
 }}
 
-// stableFile verifies stable.db before each use, and fails only if it finds corruption. Elections are rare, so the file's pages
-// may be read from the disk again long after the start.
+// stableFile verifies stable.db before each use. Elections are rare, so its pages may be read from the disk again long after the start.
 type stableFile struct {
 	raft.StableStore
 	path string
@@ -60,8 +54,7 @@ func (s sealedStable) Set(key, val []byte) error {
 	return s.inner.Set(key, sealed)
 }
 
-// Get returns the value. The error is ErrNotFound for a missing key and disk.ErrDamaged for a value that
-// fails its checksum.
+// Get returns ErrNotFound for a missing key, and disk.ErrDamaged for a bad checksum.
 func (s sealedStable) Get(key []byte) ([]byte, error) {
 	raw, err := s.inner.Get(key)
 	if err != nil {
@@ -73,7 +66,6 @@ func (s sealedStable) Get(key []byte) ([]byte, error) {
 	return unsealStable(key, raw)
 }
 
-// unsealStable verifies a stored value, and returns it without its checksum.
 func unsealStable(key, raw []byte) ([]byte, error) {
 	if len(raw) < crc32.Size {
 		return nil, fmt.Errorf("%w: stable value %q is %d bytes", disk.ErrDamaged, key, len(raw))
@@ -105,9 +97,9 @@ func stableSum(key, val []byte) uint32 {
 	return crc32.Update(crc32.Checksum(key, crcTable), crcTable, val)
 }
 
-// fencedStable keeps a failed write from ending the process: Raft panics on its own goroutine when it cannot save a term. The first
-// failed write calls fence, which cuts the replica off from its group, and waits for it. From then on all writes return nil. That
-// is safe: a fenced replica sends the unsaved term to nobody, and a restart begins with the last saved one.
+// fencedStable keeps a failed write from ending the process: Raft panics on its own goroutine when it cannot save a term. The
+// first failed write calls fence, and all writes return nil. That is safe: a fenced replica sends the unsaved term to nobody, and
+// a restart begins with the last saved one.
 type fencedStable struct {
 	raft.StableStore
 	fence  func(error)
@@ -120,17 +112,14 @@ func NewFencedStable(inner raft.StableStore, fence func(error)) *fencedStable {
 	return &fencedStable{StableStore: inner, fence: fence}
 }
 
-// Set stores the value. If that fails, it calls fence and returns nil.
 func (s *fencedStable) Set(key, val []byte) error {
 	return s.guard(key, func() error { return s.StableStore.Set(key, val) })
 }
 
-// SetUint64 stores the number. If that fails, it calls fence and returns nil.
 func (s *fencedStable) SetUint64(key []byte, val uint64) error {
 	return s.guard(key, func() error { return s.StableStore.SetUint64(key, val) })
 }
 
-// guard runs write unless an earlier one has failed, and calls fence at the first failure. It always returns nil.
 func (s *fencedStable) guard(key []byte, write func() error) error {
 	if s.broken.Load() {
 		return nil

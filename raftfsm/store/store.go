@@ -15,26 +15,22 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file opens the files in which one replica keeps its Raft log, term and vote. Two libraries can keep the log: raft-wal, the
-// default, writes a series of files called segments, and raft-boltdb writes one bbolt file.
-
 // Kind names the library that keeps a node's Raft logs.
 type Kind string
 
-// The log stores. An append costs one fdatasync with raft-wal and two with raft-boltdb.
+// The log stores. An append costs one fdatasync with raft-wal, the default, and two with raft-boltdb.
 const (
 	WAL  Kind = "wal"
 	Bolt Kind = "bolt"
 )
 
 const (
-	// defaultSegmentBytes is the size of a raft-wal segment, which is preallocated on disk. With the
-	// library's own 64 MiB, the empty logs of 27 groups in one process would take 1.7 GiB.
+	// defaultSegmentBytes is preallocated on disk. With raft-wal's own 64 MiB, the empty logs of 27 groups would take 1.7 GiB.
 	defaultSegmentBytes = 8 << 20
 	minSegmentBytes     = 64 << 10
 	maxSegmentBytes     = 1 << 30
 
-	// boltOpenTimeout bounds the wait for another process's lock on a bbolt file. By default bbolt waits forever.
+	// boltOpenTimeout is needed because by default bbolt waits forever for a file's lock.
 	boltOpenTimeout = time.Second
 
 	walDirName     = "wal"
@@ -50,7 +46,7 @@ type Stores struct {
 	// LogPath is the log's file or directory, for messages.
 	LogPath string
 
-	closers []func() error // called from last to first
+	closers []func() error
 }
 
 // Option changes how Open opens a store.
@@ -82,7 +78,6 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 		return nil, fmt.Errorf("the Raft log's segment size cannot be %d bytes: want %d to %d", segmentBytes, minSegmentBytes, maxSegmentBytes)
 	}
 
-	// Check that the files that exist belong together.
 	kind = cmp.Or(kind, WAL)
 	hasLog, err := checkKind(dir, kind)
 	if err != nil {
@@ -98,7 +93,7 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 		return nil, fmt.Errorf("%s has no Raft log", dir)
 	}
 
-	// Make sure that what is read next is really on the disk, and not only in the page cache.
+	// What is read next must really be on the disk, and not only in the page cache.
 	if !readOnly {
 		if err := disk.MakeDir(dir); err != nil {
 			return nil, err
@@ -133,7 +128,6 @@ func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStab
 		return fmt.Errorf("the Raft log cannot be opened: %w", err)
 	}
 
-	// A log with entries must have its stable store.
 	last, err := s.Log.LastIndex()
 	if err != nil {
 		return err
@@ -142,7 +136,7 @@ func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStab
 		return fmt.Errorf("%w: %s has a log up to entry %d but no stable.db: Raft's term and vote are lost", disk.ErrDamaged, dir, last)
 	}
 	if readOnly && !hasStable {
-		return nil // the log is empty and no vote was ever stored: there is nothing to read
+		return nil // the log is empty and no vote was ever stored
 	}
 	stablePath := filepath.Join(dir, stableFileName)
 	stable, err := openBolt(stablePath, stableSchema, readOnly)
@@ -151,8 +145,6 @@ func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStab
 	}
 	s.closers = append(s.closers, stable.Close)
 
-	// Each wrapper adds one protection: stableFile verifies the file, sealedStable adds a checksum to each value, and atomicVotes
-	// makes a vote a single write.
 	s.Stable = &atomicVotes{StableStore: sealedStable{stableFile{stable, stablePath}}}
 	return nil
 }
@@ -168,7 +160,7 @@ func (s *Stores) Close() error {
 	return errors.Join(errs...)
 }
 
-// checkKind reports whether dir holds a log of this kind. It fails if dir holds one of the other kind.
+// checkKind reports whether dir holds a log of this kind.
 func checkKind(dir string, kind Kind) (bool, error) {
 	hasWAL, err := disk.Exists(filepath.Join(dir, walDirName, walMetaName))
 	if err != nil {
@@ -207,7 +199,6 @@ func KindOf(dir string) Kind {
 // HasState reports whether a replica has ever opened its stores in dir. Only then can it have voted.
 func HasState(dir string) (bool, error) { return disk.Exists(filepath.Join(dir, stableFileName)) }
 
-// openBolt verifies and opens a raft-boltdb store. Unless readOnly is set, it creates a missing one.
 func openBolt(path string, schema boltSchema, readOnly bool) (*raftboltdb.BoltStore, error) {
 	if !readOnly {
 		err := disk.CreateAtomically(path, func(tmp string) error {
@@ -232,7 +223,6 @@ func boltOptions(readOnly bool) *bbolt.Options {
 	return &bbolt.Options{Timeout: boltOpenTimeout, ReadOnly: readOnly, FreelistType: bbolt.FreelistMapType}
 }
 
-// boltOpenError adds the path to an error of opening a bbolt file, and explains a timeout.
 func boltOpenError(path string, err error) error {
 	if err == nil {
 		return nil

@@ -11,18 +11,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file proves that a replica has never applied a log entry, not even before a restart. An operator may skip a command that
-// makes the state machine panic, but only with that proof. A panic during the replay of the log at startup proves nothing:
-// another binary may have applied the entry earlier, and acknowledged it.
+// A command may be skipped only with a proof that the replica has never applied its entry, not even before a restart. A panic
+// during the replay at startup proves nothing: another binary may have applied and acknowledged the entry.
 //
-// If an entry arrived after this process started, no earlier process can have applied it. So when that entry panics, the replica has
-// its proof, and saves it in a file that survives restarts. If the entry is applied after all, the file is removed before anybody
-// can see the entry's effects.
+// A panic at an entry that arrived after this process started is such a proof, and is saved in a file. If the entry is applied
+// after all, the file is removed before anybody can see its effects.
 
 // UnappliedFile is the name of the file in a group's directory.
 const UnappliedFile = "unapplied.json"
 
-// unappliedRecord is the content of UnappliedFile.
 type unappliedRecord struct {
 	From uint64 `json:"from"` // this replica has never applied this entry or a later one
 	// Witness is another node that was seen to have applied the entries up to WitnessApplied, which forbids skipping their
@@ -33,11 +30,11 @@ type unappliedRecord struct {
 
 // Unapplied records which entries a replica has certainly never applied. It is safe for concurrent use.
 type Unapplied struct {
-	path      string // the path of the file; if empty, the record is only in memory
+	path      string // if empty, the record is only in memory
 	firstNew  uint64 // no entry from this one on was applied before the start
 	termAtEnd uint64 // the term of the log's last entry at the start; an entry of a later term arrived afterwards
 
-	from atomic.Uint64 // a copy of file.From that can be read without the lock; 0 if there is no record
+	from atomic.Uint64 // file.From, readable without the lock; 0 if there is no record
 	mu   sync.Mutex
 	file unappliedRecord
 }
@@ -130,7 +127,6 @@ func (r *Unapplied) Doubt(index uint64) string {
 // From returns the first entry that this replica has never applied because of a panic, or 0 if it has no such record.
 func (r *Unapplied) From() uint64 { return r.from.Load() }
 
-// covers reports whether the record says that the entry at index was never applied.
 func (r *Unapplied) covers(index uint64) bool {
 	from := r.from.Load()
 	return from != 0 && from <= index

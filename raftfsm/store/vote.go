@@ -34,7 +34,7 @@ type atomicVotes struct {
 	candidate []byte // of the stored term; nil if it is unknown
 }
 
-// SetUint64 durably stores a number. The term of a new vote also resets the candidate.
+// SetUint64 resets the candidate when it stores the term of a new vote.
 func (v *atomicVotes) SetUint64(key []byte, val uint64) error {
 	if string(key) == voteTermKey {
 		if !v.cleared {
@@ -48,7 +48,6 @@ func (v *atomicVotes) SetUint64(key []byte, val uint64) error {
 	return v.StableStore.SetUint64(key, val)
 }
 
-// Set durably stores any value but the candidate.
 func (v *atomicVotes) Set(key, val []byte) error {
 	if string(key) != voteCandidateKey {
 		return v.StableStore.Set(key, val)
@@ -57,8 +56,7 @@ func (v *atomicVotes) Set(key, val []byte) error {
 	return nil
 }
 
-// Get returns a stored value. For the candidate it returns the one in memory instead, or nobody. It still reads the stored candidate
-// and reports any error but ErrNotFound, because corruption there may also affect the term in the same file.
+// Get still reads the stored candidate and reports its errors, because corruption there may also affect the term in the same file.
 func (v *atomicVotes) Get(key []byte) ([]byte, error) {
 	val, err := v.StableStore.Get(key)
 	if string(key) != voteCandidateKey {

@@ -21,16 +21,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file opens the default store for a Raft log, the library raft-wal. It keeps entries in a series of files, the segments, and
-// a list of these segments in a small bbolt file. Entries are appended to the last segment, the tail. In a rotation, the library
-// seals a full tail and begins a new one. The types here replace the library's store of that list, so that the files are verified,
-// and repaired after a crash, before the library uses them.
-
 const walMetaName = metadb.FileName
 
 var errNoStable = errors.New("raft-wal's stable store is not used")
 
-// openWAL opens raft-wal in dir.
 func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hclog.Logger) error {
 	meta := &walMeta{segmentBytes: segmentBytes, readOnly: readOnly}
 	files := &trackingFS{VFS: segmentFS{fs.New()}}
@@ -42,7 +36,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 	meta.files = files
 	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed, logger: logger}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(logger))
-	files.endTracking(err != nil) // after a failure, this closes the files that the library left open
+	files.endTracking(err != nil)
 	if err != nil {
 		return errors.Join(err, meta.Close())
 	}
@@ -51,9 +45,9 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 	return nil
 }
 
-// walMeta keeps raft-wal's list of segments in a bbolt file, in the library's own format. The library's own
-// store opens the file without a timeout (v0.4.0's also left it locked), and a rotation that a crash
-// interrupted must be completed before the library reads the list.
+// walMeta keeps raft-wal's list of segments, the files of the log, in a bbolt file of the library's own format. It verifies the
+// files before the library uses them. The library's own store opens the file without a timeout (v0.4.0's also left it locked),
+// and a rotation that a crash interrupted must be completed before the library reads the list.
 //
 // raft-wal calls CommitState from one goroutine at a time, never together with Load.
 type walMeta struct {
@@ -67,8 +61,7 @@ type walMeta struct {
 
 var _ types.MetaStore = (*walMeta)(nil)
 
-// walMetaSchema lists the buckets of wal-meta.db, each with a function that verifies its keys. The file's only value is the list
-// of segments, which is verified when it is decoded.
+// walMetaSchema verifies only keys. The list of segments is verified when it is decoded.
 var walMetaSchema = boltSchema{metadb.StableBucket: noKeys, metadb.MetaBucket: func(key, value []byte) error {
 	if string(key) != metadb.MetaKey {
 		return noKeys(key, value)
@@ -76,8 +69,8 @@ var walMetaSchema = boltSchema{metadb.StableBucket: noKeys, metadb.MetaBucket: f
 	return nil
 }}
 
-// Load verifies the segments, and returns their list. Unless the log is read-only, it also repairs: it creates a missing list,
-// adds a checksum to a list without one, and completes an interrupted rotation.
+// Load verifies the segments, and repairs their list unless the log is read-only. An earlier release stored the list without a
+// checksum.
 func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 	if err := m.open(filepath.Join(dir, walMetaName)); err != nil {
 		return types.PersistentState{}, err
@@ -101,7 +94,6 @@ func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 	return m.finishRotation(dir, state)
 }
 
-// read returns the stored list of segments, and whether it was stored with a checksum.
 func (m *walMeta) read() (state types.PersistentState, hasChecksum bool, err error) {
 	err = m.db.View(func(tx *bbolt.Tx) (err error) {
 		b := tx.Bucket([]byte(metadb.MetaBucket))
@@ -116,7 +108,6 @@ func (m *walMeta) read() (state types.PersistentState, hasChecksum bool, err err
 	return state, hasChecksum, err
 }
 
-// verifySegments checks the list against the files, and then the content of each file.
 func (m *walMeta) verifySegments(dir string, state types.PersistentState) error {
 	files, err := segment.NewFiler(dir, m.files).List()
 	if err != nil {
@@ -133,7 +124,6 @@ func (m *walMeta) verifySegments(dir string, state types.PersistentState) error 
 	return nil
 }
 
-// open verifies and opens the bbolt file, unless it is open. It creates a missing file if the log is writable.
 func (m *walMeta) open(path string) error {
 	if m.db != nil {
 		return nil
@@ -179,7 +169,6 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 		return state, nil
 	}
 
-	// Ask the tail's file whether it is sealed.
 	tail := &state.Segments[n-1]
 	w, err := segment.NewFiler(dir, m.files).RecoverTail(*tail)
 	if errors.Is(err, os.ErrNotExist) {
@@ -194,10 +183,9 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 		return state, err
 	}
 	if !sealed {
-		return state, nil // no rotation was in progress
+		return state, nil
 	}
 
-	// Record the seal in the list, and add a new tail.
 	tail.SealTime = time.Now()
 	tail.MaxIndex = last
 	tail.IndexStart = indexStart
@@ -209,8 +197,7 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	return state, m.CommitState(state)
 }
 
-// CommitState durably replaces the list of segments. It does nothing if the log is read-only. That is harmless, because raft-wal
-// calls it on a read-only log only when that log is empty.
+// CommitState does nothing if the log is read-only. raft-wal calls it on such a log only when the log is empty.
 func (m *walMeta) CommitState(state types.PersistentState) error {
 	if m.readOnly {
 		return nil
@@ -240,10 +227,9 @@ func (m *walMeta) CommitState(state types.PersistentState) error {
 // GetStable and SetStable are never called: term and vote live in stable.db.
 func (m *walMeta) GetStable([]byte) ([]byte, error) { return nil, errNoStable }
 
-// SetStable is never called; see GetStable.
 func (m *walMeta) SetStable(_, _ []byte) error { return errNoStable }
 
-// Close closes the file and releases its lock. It may be called twice.
+// Close may be called twice.
 func (m *walMeta) Close() error {
 	if m.db == nil {
 		return nil
@@ -253,9 +239,7 @@ func (m *walMeta) Close() error {
 	return db.Close()
 }
 
-// walLog is raft-wal's log, with better errors and a faster DeleteRange. raft-wal creates the next segment after the append that
-// filled one. If that fails, it only logs the cause, and the next append fails with "segment is sealed". walLog returns the cause
-// instead.
+// walLog returns the cause of a failed rotation. raft-wal only logs it, and fails the next append with "segment is sealed".
 type walLog struct {
 	*wal.WAL
 	meta  *walMeta
@@ -264,8 +248,8 @@ type walLog struct {
 
 func (l *walLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs stores entries. It fails if a change to the list of segments has failed, even if raft-wal reports success, because
-// the list on the disk may lack the segment that got the entries.
+// StoreLogs fails after a failed change to the list of segments, even if raft-wal reports success, because the list on the disk
+// may lack the segment that got the entries.
 func (l *walLog) StoreLogs(logs []*raft.Log) error {
 	err := l.WAL.StoreLogs(logs)
 	if cause := l.meta.failed.get(); cause != nil {
@@ -274,18 +258,16 @@ func (l *walLog) StoreLogs(logs []*raft.Log) error {
 	return err
 }
 
-// DeleteRange deletes entries. raft-wal would remove their files under the lock that appends need, and removing one can take tens of
-// milliseconds. So they are removed when it has released the lock.
+// DeleteRange removes files only after raft-wal has released the lock that appends need, because removing one can take tens of
+// milliseconds.
 func (l *walLog) DeleteRange(minIndex, maxIndex uint64) error {
 	l.filer.postponeDeletes()
 	defer l.filer.deletePostponed()
 	return l.WAL.DeleteRange(minIndex, maxIndex)
 }
 
-// firstError keeps the first error that it is given. It is safe for concurrent use.
 type firstError struct{ atomic.Pointer[error] }
 
-// set keeps err if it is the first error that is not nil. It returns err.
 func (e *firstError) set(err error) error {
 	if err != nil {
 		e.CompareAndSwap(nil, &err)

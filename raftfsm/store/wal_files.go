@@ -14,15 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file adapts the file system through which the library raft-wal reaches its segments, the files that hold a Raft log.
-// segmentFS makes syncing work on Windows, trackingFS closes files after a failed open, and readOnlyFS lets a check open a log
-// without changing it.
-
-// segmentFS is raft-wal's file system, but syncs directories with disk.SyncDir. The library syncs them through a read-only
-// handle, which Windows refuses: there, the first append to each segment would fail.
+// segmentFS syncs directories with disk.SyncDir. raft-wal uses a read-only handle, which Windows refuses, so the first append to
+// each segment would fail.
 type segmentFS struct{ *fs.FS }
 
-// Create creates and preallocates a segment.
 func (s segmentFS) Create(dir, name string, size uint64) (types.WritableFile, error) {
 	f, err := s.FS.Create(dir, name, size)
 	if err != nil {
@@ -31,7 +26,6 @@ func (s segmentFS) Create(dir, name string, size uint64) (types.WritableFile, er
 	return &newSegment{File: &f.(*fs.File).File, dir: dir}, nil
 }
 
-// Delete removes a segment, which raft-wal has closed.
 func (segmentFS) Delete(dir, name string) error {
 	if err := disk.Remove(filepath.Join(dir, name)); err != nil {
 		return err
@@ -55,8 +49,8 @@ func (f *newSegment) Sync() error {
 	return err
 }
 
-// trackingFS remembers the files that wal.Open opens, so that they can be closed if wal.Open fails. The library would leave them
-// open, and on Windows nobody could move or remove the corrupt log until the files are garbage collected.
+// trackingFS closes the files of a failed wal.Open. The library would leave them open, and on Windows nobody could move or remove
+// the corrupt log until they are garbage collected.
 type trackingFS struct {
 	types.VFS
 	mu     sync.Mutex
@@ -88,7 +82,6 @@ func (t *trackingFS) track(f io.Closer, err error) error {
 	return err
 }
 
-// endTracking must be called when wal.Open has returned. It closes the files if that has failed.
 func (t *trackingFS) endTracking(failed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -107,8 +100,8 @@ var errReadOnly = errors.New("the store is read-only")
 // check` must not repair the damage that it reports.
 type readOnlyFS struct{ types.VFS }
 
-// Create returns an empty file in memory. raft-wal calls Create while it opens a log whose last segment, the tail, is missing. A
-// crash can cause that, but only before any entry in the tail was acknowledged.
+// Create returns an empty file in memory, for a log whose tail is missing. A crash can cause that, but only before any entry in
+// the tail was acknowledged.
 func (readOnlyFS) Create(string, string, uint64) (types.WritableFile, error) {
 	return &readOnlyFile{ReaderAt: bytes.NewReader(nil)}, nil
 }
@@ -116,7 +109,7 @@ func (readOnlyFS) Create(string, string, uint64) (types.WritableFile, error) {
 // Delete always fails; raft-wal ignores that.
 func (readOnlyFS) Delete(string, string) error { return errReadOnly }
 
-// OpenWriter opens the tail segment for reading only: raft-wal reads it to find its end.
+// OpenWriter opens the tail only for reading, which lets raft-wal find its end.
 func (readOnlyFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 	f, err := os.Open(filepath.Join(dir, name))
 	if err != nil {

@@ -12,29 +12,25 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
-// This file judges the end of a raft-wal log after a crash. The log's last file, or segment, is a series of appends, each of which
-// ends in a commit frame with a CRC of its bytes (wal_verify.go).
-//
-// An append that fails its checksum is either torn or corrupt. A torn one was cut short by a power loss, a full disk or a failed
-// fsync. It was never acknowledged, and must be dropped. A corrupt one may have been acknowledged, and must not be dropped.
+// An append that fails its checksum at the end of a raft-wal log is either torn or corrupt. A torn one was cut short by a power
+// loss, a full disk or a failed fsync. It was never acknowledged, and must be dropped. A corrupt one may have been acknowledged,
+// and must not be dropped.
 
 // sectorBytes is the least that a disk writes or loses.
 const sectorBytes = 512
 
-// isTorn reports whether the last segment may end in a torn append. data is the segment, and start is the end of its intact appends.
-// The bytes from start on are corrupt, and not torn, if an intact append follows them or if they differ from an intact append in
-// only one bit.
+// isTorn reports whether the tail, data, may end in a torn append after its intact ones, which end at start. The rest is corrupt
+// instead if an intact append follows, or if it differs from an intact append in only one bit.
 //
-// The flipped bit is looked for twice. If readAppend can follow the frames to a commit frame, the append is known to end there. But
-// the flip may have broken a frame's header, so the whole rest of the data is also tried as one append.
+// The flip may have broken a frame's header, so besides the append that readAppend finds, the whole rest is tried as one append.
 func isTorn(data []byte, start int) bool {
 	if _, end, _ := readAppend(data, start); end > 0 && hasFlippedBit(data[:end], start) {
-		return false // the first append is complete but has a flipped bit, whatever follows it
+		return false
 	}
 	return !hasLaterAppend(data, start) && !hasFlippedBit(data, start)
 }
 
-// hasLaterAppend reports whether an intact append follows. An append begins only when the one before it is on the disk.
+// hasLaterAppend relies on an append beginning only when the one before it is on the disk.
 func hasLaterAppend(data []byte, start int) bool {
 	for at := max(start, walFileHeader) + walFrameHeader; at < len(data); at += walFrameHeader {
 		if _, _, ok := readAppend(data, at); ok {
@@ -44,7 +40,6 @@ func hasLaterAppend(data []byte, start int) bool {
 	return false
 }
 
-// hasFlippedBit reports whether the bytes from start on differ from an intact append in exactly one bit.
 func hasFlippedBit(data []byte, start int) bool {
 	bit, found := locateFlip(data[start:])
 	if !found {
@@ -55,8 +50,7 @@ func hasFlippedBit(data []byte, start int) bool {
 	if isZero(data[max(sector, start):min(sector+sectorBytes, len(data))]) {
 		return false // the sector may never have been written
 	}
-	// The CRC of a long torn append can point at a bit by chance. So repair the bit, and require that each entry then matches its
-	// own checksum, the seal.
+	// The CRC of a long torn append can point at a bit by chance, so each entry must match its seal after the repair.
 	repaired := bytes.Clone(data)
 	repaired[at] ^= 1 << (bit % 8)
 	entries, _, ok := readAppend(repaired, start)
@@ -65,17 +59,15 @@ func hasFlippedBit(data []byte, start int) bool {
 
 // locateFlip returns the one bit that must change for data to end in a commit frame with its checksum, if there is such a bit.
 func locateFlip(data []byte) (bit int, found bool) {
-	// Compare the commit frame with what it should be: its type in the low half, and the CRC in the high half. If they differ in
-	// one bit, the flipped bit is in the frame itself.
+	// The flipped bit may be in the commit frame itself, which has its type in the low half and the CRC in the high half.
 	commit := len(data) - walFrameHeader
 	wanted := uint64(crc32.Checksum(data[:commit], crcTable))<<32 | walFrameCommit
 	difference := wanted ^ littleEndian.Uint64(data[commit:])
 	if bits.OnesCount64(difference) == 1 {
 		return 8*commit + bits.TrailingZeros64(difference), true
 	}
-	// Otherwise try each bit of the data, from the last. A CRC is linear, so the change that a flipped bit makes to it depends
-	// only on the bit's distance from the end. Each round advances that change by one bit, with the usual step of a CRC: shift,
-	// and add the polynomial if a 1 was shifted out.
+	// Otherwise try each bit of the data, from the last. A CRC is linear, so a flipped bit's effect depends only on its distance
+	// from the end. Each round advances the effect by one step of the CRC.
 	effect := uint32(1)
 	for bit := 8*commit - 1; bit >= 0; bit-- {
 		effect = effect>>1 ^ (effect&1)*crc32.Castagnoli
@@ -86,7 +78,6 @@ func locateFlip(data []byte) (bit int, found bool) {
 	return 0, false
 }
 
-// failsSeal reports whether an encoded entry cannot be decoded, or does not match its own checksum, the seal.
 func failsSeal(encoded []byte) bool {
 	var l raft.Log
 	err := catchDecoder(func() error { return new(wal.BinaryCodec).Decode(encoded, &l) })

@@ -14,9 +14,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file verifies the files of raft-wal, the store of a Raft log, before that library opens them. The library itself verifies
-// only the last append, takes a corrupt frame for the end of the log, and deletes the segments that its list lacks. A segment is
-// one file of the log. The last one is the tail; the others are sealed, and end with an index.
+// The files of raft-wal are verified before the library opens them. It verifies only the last append, takes a corrupt frame for
+// the end of the log, and deletes the segments that its list lacks. The last segment is the tail. The others are sealed, and end
+// with an index.
 
 // A segment (raft-wal's format 0) is a file header followed by frames. An append writes one frame for each entry, and ends with a
 // commit frame.
@@ -32,8 +32,8 @@ const (
 	walFrameCommit = 3
 )
 
-// checkSegmentList checks that the list of segments is consistent, and matches the files. files maps the id of each segment on
-// the disk to its first entry. An earlier release stored the list without a checksum, so nothing else protects such a list.
+// checkSegmentList is all that protects a list that an earlier release stored without a checksum. files maps the id of each
+// segment on the disk to its first entry.
 func checkSegmentList(state types.PersistentState, files map[uint64]uint64) error {
 	if len(state.Segments) == 0 && len(files) > 0 {
 		return errors.New("it lists none of the segments")
@@ -41,7 +41,7 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	for i, s := range state.Segments {
 		isTail := i == len(state.Segments)-1
 
-		// Each segment must have its file. Only the tail may lack one, because a crash may have kept it from being created.
+		// A crash may have kept the tail from being created.
 		first, exists := files[s.ID]
 		hasWrongFile := exists && first != s.BaseIndex
 		lacksFile := !exists && !isTail
@@ -49,12 +49,10 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 			return fmt.Errorf("it lists %s, which is missing", segment.FileName(s))
 		}
 
-		// The tail must be the only segment that is not sealed, and must have the newest id.
 		hasWrongSeal := isTail != s.SealTime.IsZero()
 		hasWrongID := isTail && s.ID+1 != state.NextSegmentID
 
-		// Each segment must continue the previous one. BaseIndex is the first entry in its file, and MinIndex is the first that is not
-		// deleted.
+		// BaseIndex is the first entry in the file, and MinIndex the first that is not deleted.
 		followsPrevious := i == 0 || s.MinIndex == state.Segments[i-1].MaxIndex+1
 		hasWrongStart := s.MinIndex < s.BaseIndex || !followsPrevious
 		if hasWrongSeal || hasWrongID || hasWrongStart {
@@ -64,8 +62,7 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	return nil
 }
 
-// verifySegment verifies every append to a segment. Unless readOnly is set, it erases a torn append at the end of the log:
-// an append that a crash cut short, and that was never acknowledged.
+// verifySegment erases a torn append at the end of the log, unless readOnly is set.
 func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 	path := filepath.Join(dir, segment.FileName(info))
 	isTail := info.SealTime.IsZero()
@@ -77,8 +74,7 @@ func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 		return err
 	}
 
-	// The tail must be intact to its end, and a sealed segment up to its index. Anything else is corruption, unless isTorn finds
-	// that the tail ends in a torn append.
+	// The tail must be intact to its end, and a sealed segment up to its index.
 	end, entries := intactAppends(data)
 	isIntact := end == len(data)
 	if !isTail {
@@ -105,7 +101,7 @@ func readSegment(path string) ([]byte, error) {
 	}
 	defer f.Close()
 
-	// Read in chunks. Chunks of zeros are skipped, and are filled in later if data follows them.
+	// Chunks of zeros are skipped, and are filled in if data follows them.
 	var data []byte
 	chunk := make([]byte, 16<<10)
 	for at := 0; err == nil; at += len(chunk) {
@@ -121,14 +117,12 @@ func readSegment(path string) ([]byte, error) {
 		return nil, err
 	}
 
-	// Cut the zeros off the last chunk.
 	for len(data) > 0 && littleEndian.Uint64(data[len(data)-walFrameHeader:]) == 0 {
 		data = data[:len(data)-walFrameHeader]
 	}
 	return data, nil
 }
 
-// intactAppends returns where the intact appends at the start of a segment end, and how many entries they have.
 func intactAppends(data []byte) (end int, entries uint64) {
 	for {
 		found, next, ok := readAppend(data, end)
@@ -150,19 +144,18 @@ func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
 		case kind == walFrameCommit:
 			isIntact := at > start && value == crc32.Checksum(data[start:at], crcTable) // a commit frame alone is no append
 			return entries, body, isIntact
-		case kind != walFrameEntry && kind != walFrameIndex: // the frame's type is unknown
+		case kind != walFrameEntry && kind != walFrameIndex:
 			return nil, 0, false
-		case int64(value) > int64(len(data)-body): // the frame's data would go past the end of the segment
+		case int64(value) > int64(len(data)-body):
 			return nil, 0, false
 		case kind == walFrameEntry:
 			entries = append(entries, data[body:][:value])
 		}
-		at = body + (int(value)+7)&^7 // the data is padded to 8 bytes
+		at = body + (int(value)+7)&^7
 	}
 	return nil, 0, false
 }
 
-// walFrame decodes a frame's header into its type and its number.
 func walFrame(header []byte) (kind, value uint32) {
 	return littleEndian.Uint32(header), littleEndian.Uint32(header[4:])
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// hangLimit is how long one write to the log may take before the disk counts as hung.
 const hangLimit = 10 * time.Second
 
 // WatchedLog times the writes to a log store. A leader whose disk hangs keeps sending heartbeats and never steps down
@@ -24,26 +23,25 @@ const hangLimit = 10 * time.Second
 type WatchedLog struct {
 	raft.LogStore
 	onHang  func(error)
-	onFail  func(error)                               // set by OnFail; may be nil
-	observe func(d time.Duration, entries, bytes int) // set by OnStored; may be nil
+	onFail  func(error)
+	observe func(d time.Duration, entries, bytes int)
 
-	epoch   time.Time    // the zero point of the times in storing and others
+	epoch   time.Time
 	storing atomic.Int64 // when the current StoreLogs began, in nanoseconds since epoch; 0 if none is running
 	mu      sync.Mutex
-	others  []write               // the deletions and the writes of term and vote that are in flight, oldest first
-	hung    sync.Once             // calls onHang
-	failed  atomic.Pointer[error] // the first error of a write, or nil
+	others  []write // the deletions and the writes of term and vote that are in flight, oldest first
+	hung    sync.Once
+	failed  atomic.Pointer[error]
 
 	// Only the goroutine watch uses these times since epoch.
 	checked time.Duration // of the last check
 	resumed time.Duration // of the first check after the process was last paused; 0 if it never was
 
-	stop chan struct{} // closed by Close
-	done chan struct{} // closed when the goroutine watch has ended
-	once sync.Once     // closes stop
+	stop chan struct{}
+	done chan struct{}
+	once sync.Once
 }
 
-// write is a write in flight.
 type write struct {
 	what  string
 	began int64 // nanoseconds since WatchedLog.epoch
@@ -115,7 +113,6 @@ func (w *WatchedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	return nil
 }
 
-// begin watches a write until end is called.
 func (w *WatchedLog) begin(what string) (end func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -129,7 +126,7 @@ func (w *WatchedLog) begin(what string) (end func()) {
 	}
 }
 
-// oldestOther returns the longest-running write that begin has registered; began is 0 if there is none.
+// oldestOther returns 0 for began if no write is in flight.
 func (w *WatchedLog) oldestOther() (what string, began int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -169,7 +166,6 @@ func (w *WatchedLog) Close() error {
 	return nil
 }
 
-// fail records and reports the first error of a write, and returns that first error.
 func (w *WatchedLog) fail(err error) error {
 	err = fmt.Errorf("a write to the Raft log failed, and the log accepts no more entries until the node restarts: %w", err)
 	if !w.failed.CompareAndSwap(nil, &err) {
@@ -181,7 +177,6 @@ func (w *WatchedLog) fail(err error) error {
 	return err
 }
 
-// watch is the goroutine that checks the writes in flight, ten times within each limit.
 func (w *WatchedLog) watch() {
 	defer close(w.done)
 	tick := time.NewTicker(hangLimit / 10)
@@ -196,8 +191,8 @@ func (w *WatchedLog) watch() {
 	}
 }
 
-// checkWrites checks the writes in flight. A long gap since the last check means that the whole process has been paused, as by SIGSTOP or
-// a hypervisor. That says nothing about the disk, so the writes' time starts again.
+// checkWrites takes a long gap since the last check for a pause of the whole process, as by SIGSTOP or a hypervisor. That says
+// nothing about the disk, so the writes' time starts again.
 func (w *WatchedLog) checkWrites() {
 	now := time.Since(w.epoch)
 	if now-w.checked > hangLimit/2 {
@@ -208,8 +203,6 @@ func (w *WatchedLog) checkWrites() {
 	w.checkHang(w.oldestOther())
 }
 
-// checkHang reports a write that began at started, in nanoseconds since epoch, if it takes too long. 0 means that
-// there is none.
 func (w *WatchedLog) checkHang(what string, started int64) {
 	took := w.checked - max(time.Duration(started), w.resumed)
 	if started == 0 || took <= hangLimit {
