@@ -42,8 +42,7 @@ type Config struct {
 	MustExist bool
 	// Listener accepts the connections of the other nodes; nil when there are none. The node closes it.
 	Listener net.Listener
-	// Resolve returns the present address of a node.
-	Resolve func(nodeID string) (addr string, err error)
+	Resolve  func(nodeID string) (addr string, err error)
 
 	// OnSeatsChanged is called with the events that applied entries touched, or with nil, meaning all, after a snapshot was
 	// installed. It runs on the state machine's goroutine and must not block.
@@ -61,7 +60,6 @@ type Config struct {
 	// nothing may be served from memory.
 	OnSuspend func()
 
-	// MaxPending limits the requests that wait in a group.
 	MaxPending int
 	Logger     *slog.Logger
 	Clock      clock.Clock
@@ -115,8 +113,7 @@ type Tuning struct {
 	SnapshotInterval              time.Duration
 	// ArchiveInterval is how often a replica looks for ended events to evict; 0 means archiveEvery.
 	ArchiveInterval time.Duration
-	// SegmentBytes is the size of a segment of the log: see store.Open.
-	SegmentBytes int
+	SegmentBytes    int
 	// FileSystem returns the free space; nil asks the real file system.
 	FileSystem func(dir string) (disk.FileSystem, error)
 	// OnApplied is called after each entry, under the rules of machine.FSMConfig.OnApplied.
@@ -216,7 +213,6 @@ func (c *Config) fillHeartbeat() {
 	}
 }
 
-// isAlone reports whether no other node can ever vote or lead.
 func (c *Config) isAlone() bool { return len(c.Voters) == 1 && c.Cluster == nil }
 
 // voteHold returns how long a replica refuses to vote after each message from a leader. No other leader can be elected in that

@@ -84,9 +84,8 @@ func (g *Group) halt(err error) bool {
 	return true
 }
 
-// quarantine follows halt. If a majority has another digest, it marks the node's data directory, so that the node
-// cannot start on it again, and stops the node. Without a majority, a node of a cluster goes on with its other groups,
-// and a node with a fixed list of voters stops.
+// quarantine follows halt. If a majority has another digest, it bars the data directory from further starts and stops the node.
+// Without a majority, only a node with a fixed list of voters stops.
 func (g *Group) quarantine(index uint64, own machine.Digest, majority *machine.Digest) error {
 	haltErr := g.fsm.HaltedErr()
 	if majority == nil {

@@ -1,7 +1,7 @@
 // Package raftfsm runs a node of a cluster on hashicorp/raft: a Node has one replica (Group) of every group. It is internal:
 // users see package engine.
 //
-// # Where to find what
+// # Packages
 //
 // A command passes through packages command, propose, store and machine: see the flow below. Package directory is the state of
 // group 0, and the traffic between nodes is under internal.

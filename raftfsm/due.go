@@ -27,8 +27,8 @@ type dueTimer struct {
 	step func(*machine.Seats) command.Command // builds a command that does a limited amount of the due work
 }
 
-// timers exist because state machines have no clock: the leader proposes a command when holds expire, waiting rooms draw and
-// admit, or offers of the box office end.
+// timers lists the work that the leader proposes when it is due, because state machines have no clock: holds expire, waiting
+// rooms draw and admit, and offers of the box office end.
 var timers = []dueTimer{
 	{
 		at: func(t shard.DueTimes) int64 { return t.Seats },

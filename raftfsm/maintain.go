@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// maintainEvery is also the backoff after a failed attempt to become ready.
+	// maintainEvery is the interval of the housekeeping, and the backoff after a failed attempt to become ready.
 	maintainEvery = 250 * time.Millisecond
 	snapshotRetry = 30 * time.Second
 

@@ -21,7 +21,7 @@ import (
 
 const (
 	superviseEvery = time.Second
-	// A rebuild is retried because a snapshot in progress may compact the log meanwhile.
+	// rebuildTries allows for a snapshot in progress, which may compact the log during a rebuild.
 	rebuildTries = 3
 )
 

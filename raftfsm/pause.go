@@ -284,7 +284,7 @@ func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
 	return frozen, nil
 }
 
-// After resumeTimeout, the pause is left to end with its lease.
+// resumeTimeout may be short, because a pause also ends with its lease.
 const resumeTimeout = 2 * time.Second
 
 func (c *remoteGroup) Resume() {

@@ -105,7 +105,6 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 		// The replica is still at the old panic, so the skip was void: it has lost its leadership since the barrier, and regained it.
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	case err != nil && !panicked:
-		// The skip is in the log, but this replica has failed for another reason.
 		return nil, &outcome.Error{Outcome: outcome.Applied, Err: err}
 	}
 	return &Skipped{Panic: *halt, Next: next}, nil
@@ -149,7 +148,7 @@ func (g *Group) checkSkip(ctx context.Context, r SkipRequest) error {
 	return nil
 }
 
-// objection returns why a replica does not let the command be skipped, or "". s is nil if the replica has not responded.
+// objection returns why a replica refuses the skip, or "". s is nil if the replica has not responded.
 func (r SkipRequest) objection(s *Status) string {
 	switch {
 	case s == nil:

@@ -15,7 +15,7 @@ import (
 // LeadSpread is the result of SpreadLeads.
 type LeadSpread struct {
 	Moved    []LeadMove
-	NotMoved []LeadMove // with their problems
+	NotMoved []LeadMove
 	// LeftOut are the nodes that lead no group, or fewer than their share, and why.
 	LeftOut []LeftOut
 	// Leads is how many groups each voting node leads at the end.
@@ -39,7 +39,7 @@ type LeftOut struct {
 const (
 	// spreadInterval lets the writes delayed by one move finish before the next.
 	spreadInterval = 250 * time.Millisecond
-	// A transfer is retried because an election may interfere.
+	// spreadTries allows for an election that interferes with a transfer.
 	spreadTries = 3
 	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that cannot lead yet.
 	spreadTimeout = 5 * time.Second

@@ -44,16 +44,17 @@ type Gateway struct {
 
 // Status is the status of one replica of a group.
 type Status struct {
-	Group   int          `json:"group"`
-	State   string       `json:"state"` // Leader, Follower, Candidate, Shutdown
-	Leader  string       `json:"leader"`
-	Term    uint64       `json:"term"`
-	Commit  uint64       `json:"commit"`
-	Applied uint64       `json:"applied"` // raft's applied index, which includes entries still being applied
-	Last    uint64       `json:"last"`
-	Ready   bool         `json:"ready"`
-	Problem string       `json:"problem,omitempty"`
-	Panic   *PanicStatus `json:"panic,omitempty"`
+	Group   int    `json:"group"`
+	State   string `json:"state"` // Leader, Follower, Candidate, Shutdown
+	Leader  string `json:"leader"`
+	Term    uint64 `json:"term"`
+	Commit  uint64 `json:"commit"`
+	Applied uint64 `json:"applied"` // raft's applied index, which includes entries still being applied
+	Last    uint64 `json:"last"`
+	Ready   bool   `json:"ready"`
+	Problem string `json:"problem,omitempty"`
+	// Panic is nil unless the replica is halted by a panic.
+	Panic *PanicStatus `json:"panic,omitempty"`
 	// Contact is how long ago the replica heard from the leader, in milliseconds; 0 for the leader, −1 for never.
 	Contact int64 `json:"contact_ms"`
 	// Voters and Others, the non-voters, are as this replica knows them.
@@ -120,8 +121,8 @@ func (n *Node) SetGateways(gateways []Gateway) {
 	n.added.gateways = gateways
 }
 
-// SetWarning adds a problem that the application around the node knows of to Warnings, or replaces the earlier one
-// about the same thing. The text "" removes it.
+// SetWarning adds a problem that the application knows of to Warnings, replacing any earlier one about the same thing. The text
+// "" removes it.
 func (n *Node) SetWarning(about, text string) {
 	n.added.mu.Lock()
 	defer n.added.mu.Unlock()
@@ -185,7 +186,7 @@ func (g *Group) ClaimLatency() time.Duration { return g.proposer.ClaimLatency() 
 const lagEvery = time.Second
 
 type leaderChanges struct {
-	last          string // "" if there is no leader
+	last          string
 	known         bool
 	lagMeasuredAt time.Time
 }

@@ -95,7 +95,7 @@ func (l *otherClusters) problem() string {
 	return ""
 }
 
-// suspend survives a restart, and never overwrites a permanent suspension.
+// suspend records the suspension so that it survives a restart. A permanent one is never overwritten.
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()

@@ -40,7 +40,7 @@ func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 const (
 	// PauseLimit is the longest time for which a backup may pause the groups. It normally takes a few milliseconds.
 	PauseLimit = 5 * time.Second
-	// An attempt fails, for example, if a group loses its leader meanwhile.
+	// cutTries allows for failures such as a group that loses its leader meanwhile.
 	cutTries   = 5
 	cutBackoff = 500 * time.Millisecond
 )

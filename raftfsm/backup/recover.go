@@ -62,7 +62,7 @@ type RecoverReport struct {
 	LogStore store.Kind
 	Voters   []string // of group 0, according to the data directory
 	Groups   []RecoverGroup
-	// Warnings lists what may be lost, and the multi-event reservations (bundles) on whose state the groups disagree.
+	// Warnings lists what may be lost, and the bundles on whose state the groups disagree.
 	Warnings []string
 }
 

@@ -52,7 +52,7 @@ func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, er
 	}
 	in := &ctxReader{ctx, file}
 
-	// Verify the whole backup (except for evicted events), and that each state can begin its new era, before anything is written.
+	// Before anything is written, verify the backup (except for evicted events) and that each state can begin its new era.
 	if err := rewind(file); err != nil {
 		return nil, err
 	}

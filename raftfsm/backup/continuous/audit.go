@@ -147,7 +147,7 @@ func (a *auditor) auditLatest(ctx context.Context, checkpoints []checkpointName,
 		a.openGap(reach.until, cmp.Or(reach.fault, errLogEnds))
 	}
 
-	// A repair is also needed if the restore gets to the end only from an earlier checkpoint.
+	// A restore that gets to the end only from an earlier checkpoint needs a repair too.
 	if endsEarly || reach.bypassed {
 		a.needsRepair = true
 		a.metrics.repairs.Inc()

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup"
 )
 
-// This file encodes and verifies the objects of the continuous backup. Everything in the store has this one format, whether it is
-// a piece of the log (a segment), a chunk of a snapshot, or a description of snapshots.
-
 // Layout of every object: magic, version (1 byte), flags (1), length of the header (4), the header in JSON, the payload, and
 // the xxHash64 of the object's name and all these bytes (8). Integers are little-endian.
 //
@@ -27,7 +24,7 @@ const (
 	objectHead    = len(magic) + 1 + 1 + 4
 	objectTrailer = 8
 
-	flagCompressed = 1 // an S2 block, such as Snappy's: several times as fast as zstd, and the shipper shares its CPUs with the sale
+	flagCompressed = 1 // an S2 block: several times as fast as zstd, and the shipper shares its CPUs with the sale
 	flagEncrypted  = 2 // after compression
 
 	// payloadBytes is the size at which a segment or a chunk of a snapshot ends. One more entry may follow.
@@ -37,24 +34,22 @@ const (
 // ErrEncrypted is wrapped by the error for an object that cannot be decrypted.
 var ErrEncrypted = errors.New("usher: the backup is encrypted")
 
-// badObject is the error for an object that is corrupt or missing.
 type badObject struct{ name, why string }
 
 func (e *badObject) Error() string { return fmt.Sprintf("%v: %s", backup.ErrBadBackup, e.what()) }
 func (e *badObject) Unwrap() error { return backup.ErrBadBackup }
 func (e *badObject) what() string  { return fmt.Sprintf("object %s: %s", e.name, e.why) }
 
-// isBad reports whether err is about a corrupt or missing object, as opposed to a failure of the store.
+// isBad tells a corrupt or missing object from a failure of the store.
 func isBad(err error) bool { return errors.Is(err, backup.ErrBadBackup) }
 
-// object is a stored object whose checksum is right.
 type object struct {
 	name            string
 	flags           byte
 	header, payload []byte
 }
 
-// checksum hashes an object's name and bytes, so that an object under a wrong name counts as corrupt too.
+// checksum includes the name, so that an object under a wrong name counts as corrupt.
 func checksum(name string, data []byte) uint64 {
 	h := xxhash.New()
 	_, _ = h.WriteString(name) // a hash never returns an error
@@ -62,7 +57,7 @@ func checksum(name string, data []byte) uint64 {
 	return h.Sum64()
 }
 
-// encode returns the object's bytes, in the memory of buf.
+// encode reuses the memory of buf.
 func (o *object) encode(buf []byte) []byte {
 	buf = append(buf[:0], magic...)
 	buf = append(buf, formatVersion, o.flags)
@@ -72,7 +67,7 @@ func (o *object) encode(buf []byte) []byte {
 	return binary.LittleEndian.AppendUint64(buf, checksum(o.name, buf))
 }
 
-// decodeObject verifies and splits the bytes of an object. The result points into data.
+// decodeObject verifies an object. The result points into data.
 func decodeObject(name string, data []byte) (*object, error) {
 	end := len(data) - objectTrailer
 	if end < objectHead || binary.LittleEndian.Uint64(data[end:]) != checksum(name, data[:end]) {
@@ -96,7 +91,6 @@ func (o *object) readHeader(into any) error {
 	return nil
 }
 
-// open decrypts and decompresses the payload, as its flags require. decrypt may be nil if the backup is not encrypted.
 func (o *object) open(decrypt func([]byte) ([]byte, error)) (data []byte, err error) {
 	data = o.payload
 	if o.flags&flagEncrypted != 0 {

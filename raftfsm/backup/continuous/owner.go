@@ -13,18 +13,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file keeps two clusters from writing to the same backup location. A cluster claims a location by writing an empty object,
-// named after its backup ID, into ownerDir.
+// claim makes the location this cluster's by writing its backup ID into ownerDir, or returns an ErrConflict. With hadBackup, an
+// empty location is suspicious.
 //
-// The location is the object store that holds the backup. A session is one period in which this node uploads, and s.cluster is the
-// backup ID. A checkpoint is a snapshot of every group; its manifest names the cluster that wrote it.
-
-// claim makes sure that the location belongs to this cluster, and returns an error that wraps ErrConflict if it belongs to
-// another. end.latest is the location's newest intact manifest, or nil. hadBackup says that the cluster has data and had a backup
-// before, so an empty location is suspicious.
-//
-// claim needs no conditional write. Each of two clusters that claim an empty location writes its name and then lists the names, so
-// at least one sees the other, and withdraws.
+// claim needs no conditional write. Each of two competing clusters writes its name and then lists the names, so at least one sees
+// the other, and withdraws.
 func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error {
 	if end.latest != nil && end.latest.Cluster != s.cluster {
 		return s.conflictWith(end.latest.Cluster)
@@ -35,7 +28,6 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		return err
 	}
 
-	// If the location has no owner, write this cluster's name, and list the owners again.
 	ownerObject := ownerDir + s.cluster
 	if len(owners) == 0 {
 		if hadBackup {
@@ -52,13 +44,11 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		}
 	}
 
-	// If there is a manifest, the check at the top has shown that this cluster wrote it. This cluster then owns the location, even
-	// if another cluster's name is among the owners.
+	// The cluster that wrote the manifest owns the location, even if another's name is there too.
 	if end.latest != nil {
 		return nil
 	}
 
-	// If another cluster's name is there too, withdraw: delete this cluster's name, and report the conflict.
 	other := slices.IndexFunc(owners, func(name string) bool { return name != ownerObject })
 	if other < 0 {
 		return nil
@@ -69,8 +59,8 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 	return errors.Join(s.conflictWith(strings.TrimPrefix(owners[other], ownerDir)), err)
 }
 
-// refuseCopy returns an error that wraps ErrConflict in a provisionally isolated copy. Such a copy is often started with the original's
-// settings, and must not take the location that is meant for the original or its replacement.
+// refuseCopy returns an ErrConflict in a provisionally isolated copy, which is often started with the original's settings, and
+// must not take the location of the original or its replacement.
 func (s *Shipper) refuseCopy() error {
 	var provisional bool
 	if err := s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { provisional = d.IsProvisional() }); err != nil {
@@ -82,15 +72,12 @@ func (s *Shipper) refuseCopy() error {
 	return nil
 }
 
-// checkVanished looks into a location that has no owner, although the cluster had a backup. It returns an error if another node
-// still finds the backup, because this node then looks at the wrong location.
+// checkVanished fails if another node still finds the backup, because this node then looks at the wrong location.
 func (s *session) checkVanished(ctx context.Context, end storeEnd) error {
-	// findSuccessor returns a node other than the given one that finds the backup, or "".
 	if other := s.findSuccessor(ctx, s.cfg.Node.ID(), hasBackup); other != "" {
 		return fmt.Errorf("the location is empty on node %s, but node %s finds the backup there: check the mount and the URL", s.cfg.Node.ID(), other)
 	}
-	// The location may have been lost, for example with its mount. If all nodes have restarted since, none remembers what it held,
-	// so this warning is the only sign of the loss.
+	// If the location was lost and all nodes have restarted since, this warning is the only sign.
 	if end.latest == nil {
 		s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
 	}
@@ -101,12 +88,10 @@ func (s *session) conflictWith(other string) error {
 	return fmt.Errorf("%w: it has backup ID %s, and this cluster has %s. A new or restored cluster needs an empty location", ErrConflict, other, s.cluster)
 }
 
-// historyTimeout limits the read-index requests of checkHistory.
 const historyTimeout = 500 * time.Millisecond
 
-// checkHistory returns an error that wraps ErrConflict if the uploaded log is not this cluster's. stored holds, by group, the
-// index and the checksum of the last uploaded command. The backup ID alone does not prove ownership: a data directory that was
-// copied or rolled back has the same ID, but another log. Entries that this node cannot check count as equal.
+// checkHistory returns an ErrConflict if the uploaded log is not this cluster's. A data directory that was copied or rolled back
+// has the same backup ID, but another log. Entries that this node cannot check count as equal.
 func (s *session) checkHistory(ctx context.Context, stored []position) error {
 	if len(stored) != len(s.logs) {
 		return fmt.Errorf("%w: it has %d groups, and this cluster has %d", ErrConflict, len(stored)-1, len(s.logs)-1)
@@ -122,10 +107,8 @@ func (s *session) checkHistory(ctx context.Context, stored []position) error {
 	return nil
 }
 
-// contradicts reports whether a group's log is known to lack the last uploaded command, whose index is last.Command.
 func (s *session) contradicts(ctx context.Context, group int, last position) bool {
-	// If this replica has not applied that index yet, ask the group's leader how far the log is committed. A log that ends earlier
-	// cannot be the uploaded one.
+	// A committed log that ends earlier cannot be the uploaded one.
 	log := s.logs[group]
 	if last.Command > log.Applied() {
 		const linearizable = true
@@ -133,10 +116,9 @@ func (s *session) contradicts(ctx context.Context, group int, last position) boo
 		return err == nil && committed < last.Command
 	}
 
-	// Otherwise compare the checksum of the local entry with the uploaded checksum.
 	entry := new(raft.Log)
 	if last.Command == 0 || log.ReadEntry(last.Command, entry) != nil {
-		return false // no command was uploaded, or this node cannot read the entry
+		return false
 	}
 	return entryCRC(entry) != last.CRC
 }

@@ -38,8 +38,8 @@ func (loc *location) checkPlaintext(ctx context.Context) error {
 	return ErrPlaintext
 }
 
-// refusePlaintext enforces Config.PlaintextIfPresent before a session writes. It remembers a success, so that the node can replace
-// a backup that is deleted later.
+// refusePlaintext enforces Config.PlaintextIfPresent. It remembers a success, so that the node can replace a backup that is
+// deleted later.
 func (s *Shipper) refusePlaintext(ctx context.Context) error {
 	if !s.cfg.PlaintextIfPresent || s.foundPlaintext.Load() {
 		return nil

@@ -8,10 +8,6 @@ import (
 	"sync"
 )
 
-// This file uploads records, and reads them back for a restore. A record is a decision that no restore may undo, so it is stored
-// as an object of its own, apart from the log. The cut is the moment that a restore goes back to, and a checkpoint is a snapshot
-// of every group.
-
 // Record is an erasure of personal data, or the revocation of an API key. It stays in the store beyond the retention time, and
 // every restore gets all records, so that a restore to an earlier moment does not undo them.
 type Record struct {
@@ -19,7 +15,6 @@ type Record struct {
 	Data []byte
 }
 
-// records lists the records in the store.
 func (loc *location) records(ctx context.Context) (all []listed, err error) {
 	for _, dir := range []string{ErasureDir, RecordDir} {
 		if err := loc.scan(ctx, dir, "", func(o listed) bool {
@@ -32,15 +27,14 @@ func (loc *location) records(ctx context.Context) (all []listed, err error) {
 	return all, nil
 }
 
-// recordList copies the cluster's records to the store.
 type recordList struct {
-	mu      sync.Mutex      // never held during a call of the store
-	stored  map[string]bool // by name: whether the store is known to have the record
-	applied uint64          // the applied index of group 0, which holds the records, at the last update; 0 forces an update
+	mu      sync.Mutex // never held during a call of the store
+	stored  map[string]bool
+	applied uint64 // group 0's applied index at the last update; 0 forces an update
 }
 
-// missing returns the records that still have to be uploaded, as far as this node knows. Records are made by entries of group 0, so
-// it skips the search and returns none if that group has applied nothing since the last call.
+// missing returns the records to upload. Only entries of group 0 make records, so it returns none if that group has applied
+// nothing since the last call.
 func (l *recordList) missing(s *Shipper) ([]Record, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -51,7 +45,6 @@ func (l *recordList) missing(s *Shipper) ([]Record, error) {
 	return nil, nil
 }
 
-// setStored records whether the store has a record. If not, the next update uploads it.
 func (l *recordList) setStored(name string, stored bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -61,14 +54,13 @@ func (l *recordList) setStored(name string, stored bool) {
 	}
 }
 
-// all returns a copy of the map that says which records are stored.
 func (l *recordList) all() map[string]bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return maps.Clone(l.stored)
 }
 
-// load finds out which records the store already has. It is called before this node begins to upload, and so needs no lock.
+// load runs before the uploads begin, and so needs no lock.
 func (l *recordList) load(ctx context.Context, loc *location) error {
 	all, err := loc.records(ctx)
 	l.stored = make(map[string]bool, len(all))
@@ -78,8 +70,7 @@ func (l *recordList) load(ctx context.Context, loc *location) error {
 	return err
 }
 
-// update uploads the records that the store lacks. It is called before each log segment is uploaded, so the store has a record no
-// later than the entry that made it.
+// update runs before each segment is uploaded, so the store has a record no later than the entry that made it.
 func (l *recordList) update(ctx context.Context, u *uploader) error {
 	todo, err := l.missing(u.Shipper)
 	for _, r := range todo {
@@ -102,7 +93,6 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 		return err
 	}
 
-	// Reject an empty location, and warn of a backup that does not record revocations.
 	if len(r.checkpoints) == 0 && len(records) == 0 {
 		return fmt.Errorf("%w at a location that should have erasures", ErrNoBackup)
 	}
@@ -112,7 +102,6 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 		}
 	}
 
-	// Fetch every record. A corrupt one fails the restore, unless a partial restore is allowed.
 	names := make([]string, len(records))
 	for i, o := range records {
 		names[i] = o.name

@@ -14,28 +14,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file is the core of a restore: it loads one checkpoint, a snapshot of every group, and applies the segments after it up to
-// the target time. A segment is a numbered piece of the merged log of all groups. It consists of records, each of which is a log
-// entry or a time. A run is a sequence of segments without a gap, and a cut is a consistent state of all groups at one time.
-//
-// A checkpoint's snapshots are from different moments. Its manifest names the segments, From to Through, that must be applied
-// before the groups are consistent with each other.
-
-// replay loads the checkpoint of a plan, applies its segments, and returns the resulting state. If an object is corrupt or
-// missing, it returns a *badObject together with the last cut before that object; the state is nil if there is no such cut.
+// replay loads a plan's checkpoint and applies its segments. If an object is corrupt or missing, it returns a *badObject with the
+// last cut before that object, or with nil if there is none.
 func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
-	// Add the objects of this replay to the progress total: the segments, and the chunks in which each group's state is stored.
-	// p.Groups, p.From and p.Through come from the manifest that the plan embeds.
 	names := p.needed()
 	objects := len(names)
 	for _, stored := range p.Groups {
 		objects += stored.Entries + stored.Snapshot
 	}
-	doneAtEnd := r.done + objects // r.done counts the objects that have been read
+	doneAtEnd := r.done + objects
 	r.total += objects
 	defer func() { r.total -= doneAtEnd - r.done }() // take back the objects that were not read
 
-	// Load each group's state from the checkpoint.
 	rp := &replayer{plan: p, groups: len(p.Groups)}
 	if r.onlyDirectory {
 		rp.groups = 1
@@ -46,11 +36,11 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		}
 	}
 
-	// Apply the segments. The replay may stop only after segment Through, which completes the checkpoint.
+	// The replay may stop only after segment Through, which completes the checkpoint.
 	seq := p.From
-	reached := false // the target time has been reached
+	reached := false
 	for segment := range r.fetch(ctx, names) {
-		isConsistent := seq > p.Through // the state before this segment is a cut
+		isConsistent := seq > p.Through
 		records, err := segment.records(len(p.Groups))
 		var header segmentHeader
 		if err == nil {
@@ -67,7 +57,6 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 			return nil, err
 		}
 
-		// After a whole segment, every group must be where the segment's header says.
 		ends := indexes(header.To[:min(len(header.To), rp.groups)])
 		mustBeAtEnds := !reached && seq >= p.Through // before Through, a group's snapshot may be ahead of the segments
 		if mustBeAtEnds && !slices.Equal(rp.Indexes, ends) {
@@ -77,7 +66,6 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		seq++
 	}
 
-	// If the segments ended before the target time, say why.
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -90,7 +78,6 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	return &rp.State, nil
 }
 
-// plan lists what a replay from one checkpoint reads.
 type plan struct {
 	*manifest
 	name     checkpointName
@@ -100,17 +87,15 @@ type plan struct {
 	skips    []machine.Skips // by group: the commands that an operator has skipped after a panic
 }
 
-// replayer holds the state of all groups during one replay. The embedded State is the result so far: each group's state machine
-// (Machines), its last applied entry (Indexes), and the time that the replay has reached (Cut).
 type replayer struct {
 	*plan
 	State
 	fsms   []*machine.FSM
-	groups int // how many groups are replayed, beginning with the directory
+	groups int // how many groups are replayed, from group 0
 }
 
-// errAbandoned is returned for a checkpoint that cannot be used, although nothing is corrupt. Another node took over the uploads
-// while the checkpoint was being written, so the run continues with other segments than those that the checkpoint needs.
+// errAbandoned means that another node took over while a checkpoint was being written, so the run continues with other segments
+// than the checkpoint needs. Nothing is corrupt.
 var errAbandoned = errors.New("the checkpoint was abandoned")
 
 // badEntry is the error for an entry that is intact, but cannot be applied.
@@ -119,7 +104,7 @@ type badEntry struct {
 	at time.Time // of its cut; zero for an entry of a checkpoint
 }
 
-// newPlan reads a checkpoint's manifest, and lists the segments that follow it without a break, up to the number upTo.
+// newPlan lists the segments that follow a checkpoint without a break, up to the number upTo.
 func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo uint64) (*plan, error) {
 	m, err := loc.manifest(ctx, checkpoint)
 	if err != nil {
@@ -134,8 +119,6 @@ func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo
 		p.skips = append(p.skips, machine.Skips{})
 	}
 
-	// Follow the segments from the oldest, as long as each continues the one before it. A segment's name says which uploading
-	// session wrote it (writer), and which one wrote its predecessor (previous).
 	missing := func(seq uint64) *badObject {
 		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
 	}
@@ -158,7 +141,6 @@ func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo
 		next++
 	}
 
-	// The checkpoint's states are consistent only from segment Through on.
 	if next <= m.Through {
 		return nil, missing(next)
 	}
@@ -167,7 +149,6 @@ func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo
 
 func (p *plan) isAfterTarget(t time.Time) bool { return !p.until.IsZero() && t.After(p.until) }
 
-// needed returns the names of the segments that may have entries up to p.until.
 func (p *plan) needed() (names []string) {
 	for _, s := range p.segments {
 		names = append(names, s.String())
@@ -178,9 +159,8 @@ func (p *plan) needed() (names []string) {
 	return names
 }
 
-// noteComplete warns if the restored state may lack changes from before its time, rp.Cut. That happens if the uploading node knew of
-// committed entries that it had not received yet. complete, from a segment's header, is the time up to which nothing was missing.
-// Each call replaces the warning of the previous segment.
+// noteComplete warns if the cut may lack changes from before its time. complete is segmentHeader.Complete. Each call replaces the
+// previous segment's warning.
 func (rp *replayer) noteComplete(complete time.Time) {
 	rp.Warnings = nil
 	if complete.UnixMilli() > 0 && rp.Cut.Sub(complete) > incompleteAfter {
@@ -188,18 +168,17 @@ func (rp *replayer) noteComplete(complete time.Time) {
 	}
 }
 
-// noteGap warns if the replay has reached the end of a run, and the target time is before the next run.
 func (r *restorer) noteGap(rp *replayer) {
 	if i := slices.Index(r.checkpoints, rp.name); i+1 < len(r.checkpoints) && r.isAfterTarget(r.checkpoints[i+1].at) {
 		rp.Warnings = append(rp.Warnings, fmt.Sprintf("the backup has a gap: it has no moment between %s and %s", stamp(rp.Cut), stamp(r.checkpoints[i+1].at)))
 	}
 }
 
-// apply applies records to the groups' states. object names their source, for errors. If mayStop is true, apply stops at the first
-// time record after the target time, and returns true.
+// apply applies the records of the named object. With mayStop, it stops at the first time record after the target time, and
+// returns true.
 func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
-	// If a command panicked in the cluster, an operator may have skipped it, which a later entry records. This binary may have
-	// applied that command without a panic. The state then differs from the cluster's, and the replay must fail.
+	// This binary may have applied, without a panic, a command that an operator later skipped. The state then differs from the
+	// cluster's.
 	if rp.noteSkips(records, rp.Indexes) {
 		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
 	}
@@ -207,13 +186,13 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 	for i := range records {
 		rec := &records[i]
 		switch entry := &rec.entry; {
-		case !rec.at.IsZero(): // a time record
+		case !rec.at.IsZero():
 			if mayStop && rp.isAfterTarget(rec.at) {
 				return true, nil
 			}
 			at = rec.at
 			rp.Cut = later(rp.Cut, at)
-		case rec.group >= rp.groups: // this group is not replayed
+		case rec.group >= rp.groups:
 		case rec.group >= len(rp.Indexes) || entry.Index > rp.Indexes[rec.group]+1:
 			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, entry.Index)}
 		case entry.Index > rp.Indexes[rec.group]: // an earlier entry is already in the group's snapshot
@@ -228,12 +207,12 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 	return false, nil
 }
 
-// noteSkips notes the records in which an operator skips a command. applied holds, by group, the last entry that the replay has
-// applied. It reports whether a new skip comes too late, because its command has already been applied.
+// noteSkips notes the commands that an operator has skipped, and reports whether a new one is at or before its group's index in
+// applied.
 func (p *plan) noteSkips(records []record, applied []uint64) (late bool) {
 	for i := range records {
 		group := records[i].group
-		skipped := p.skips[group].Note(&records[i].entry) // the index of the skipped entry, or 0 if this is no new skip
+		skipped := p.skips[group].Note(&records[i].entry) // 0 if this is no new skip
 		if skipped != 0 && group < len(applied) && skipped <= applied[group] {
 			late = true
 		}
@@ -258,9 +237,7 @@ func (r *restorer) findSkips(ctx context.Context, p *plan) error {
 	return ctx.Err()
 }
 
-// loadBase loads a group's state from the checkpoint, and appends it to rp. Groups must be loaded in order. The state is stored in
-// numbered chunks: first Entries chunks of log entries, which follow the snapshot, and then Snapshot chunks of the snapshot
-// itself.
+// loadBase appends a group's state from the checkpoint to rp. Groups must be loaded in order.
 func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error {
 	stored := rp.Groups[group]
 	var names []string
@@ -273,7 +250,6 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	rp.fsms = append(rp.fsms, fsm)
 	rp.Indexes = append(rp.Indexes, stored.Index)
 
-	// Restore the snapshot, if the group has one.
 	if stored.Snapshot > 0 {
 		next, stop := iter.Pull(r.fetch(ctx, names[stored.Entries:]))
 		defer stop()
@@ -289,7 +265,6 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 		}
 	}
 
-	// Apply the entries that the checkpoint stores after the snapshot.
 	var entries []record
 	for f := range r.fetch(ctx, names[:stored.Entries]) {
 		records, err := f.records(len(rp.Groups))

@@ -13,15 +13,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file chooses where a restore begins, and verifies its result. A location is where a backup is stored. It holds checkpoints,
-// each a snapshot of every group, and segments of the log between them. A restore loads the latest checkpoint before the target
-// time, and replays the segments after it (replay.go).
-//
-// A cut is a consistent state of all groups at one moment. A run is a sequence of segments without a gap.
-
 // Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum, and the
-// invariants of all events but the evicted ones, which are past events that the state keeps only as packed blocks. Errors:
-// ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
+// invariants of all events but the evicted ones. Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
 func Load(ctx context.Context, src Source) (*State, error) {
 	r, err := newRestorer(ctx, src)
 	if err != nil {
@@ -31,7 +24,6 @@ func Load(ctx context.Context, src Source) (*State, error) {
 		return nil, fmt.Errorf("%w at this location, or its first snapshots were never completed", ErrNoBackup)
 	}
 
-	// Load the state, from the location or from the file.
 	load := r.loadCut
 	if src.File != nil {
 		load = r.loadFile
@@ -41,7 +33,7 @@ func Load(ctx context.Context, src Source) (*State, error) {
 		return nil, err
 	}
 
-	// Verify the state. Groups that disagree about a reservation over several events only cause a warning.
+	// Groups that disagree about a bundle only cause a warning.
 	if err := state.checkEach(machine.Machine.CheckLive); err != nil {
 		return nil, err
 	}
@@ -62,8 +54,7 @@ const (
 	// A restore tries each call for about half a minute.
 	restoreAttempts = 12
 	restoreBackoff  = 4 * time.Second
-	// incompleteAfter is the threshold for a warning. The uploading node may have lacked some committed entries, so a restored state
-	// can be complete only up to an earlier time than its cut. The restore warns if the two times differ by more than this.
+	// incompleteAfter is how far before its cut a restored state may cease to be complete without a warning.
 	incompleteAfter = 2 * time.Second
 )
 
@@ -79,8 +70,8 @@ type Source struct {
 
 // State is the state of all groups at a cut: a point at which no group depends on an entry that another lacks.
 type State struct {
-	Machines []machine.Machine // by group
-	Indexes  []uint64          // by group: the last entry in its state
+	Machines []machine.Machine
+	Indexes  []uint64 // by group: the last entry in its state
 	// Cut is a time by which all these entries were committed. Oldest and Newest are the first and the last cut in the location.
 	Cut, Oldest, Newest time.Time
 	// Partial says that the location should have a later cut, which cannot be read.
@@ -89,14 +80,13 @@ type State struct {
 	Warnings []string
 }
 
-// restorer is one call of Load.
 type restorer struct {
 	Source
 	location    location
 	checkpoints []checkpointName
-	done, total int // the progress, counted in objects
+	done, total int
 
-	onlyDirectory bool // the other groups are left out: see LoadDirectory
+	onlyDirectory bool
 }
 
 func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {
@@ -107,7 +97,6 @@ func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {
 
 func (r *restorer) isAfterTarget(t time.Time) bool { return !r.At.IsZero() && t.After(r.At) }
 
-// loadFile reads a backup file, which is a cut too.
 func (r *restorer) loadFile(ctx context.Context) (*State, error) {
 	m, machines, err := backup.Load(ctx, r.File)
 	if err != nil {
@@ -120,25 +109,23 @@ func (r *restorer) loadFile(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// loadCut returns the state at the target time, r.At. It begins with the latest checkpoint before that time. If that checkpoint is
-// corrupt, it tries earlier ones, since an earlier checkpoint of the same run leads to the same cut.
+// loadCut returns the state at r.At. If the latest checkpoint before that time is corrupt, it tries earlier ones, since those of
+// the same run lead to the same cut.
 func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	var faults []*badObject
-	var newestFailedAt time.Time // the time of the newest unusable checkpoint; a cut before it has lost data
+	var newestFailedAt time.Time
 
-	// Try the checkpoints from the newest back, and collect the distinct faults on the way. A fault is a *badObject, the error for
-	// an object that is corrupt or missing. The first checkpoint that yields a state ends the search. That state is partial if a
-	// fault has stopped its replay early, or if it ends before a newer checkpoint that was unusable.
+	// The state is partial if a fault has stopped its replay, or if it ends before a newer checkpoint that was unusable.
 	for _, checkpoint := range slices.Backward(r.checkpoints) {
 		if r.isAfterTarget(checkpoint.at) {
 			continue
 		}
 		state, err := r.loadFrom(ctx, checkpoint)
-		if errors.Is(err, errAbandoned) { // nobody continued its segments, which is no fault
+		if errors.Is(err, errAbandoned) { // this is no fault
 			continue
 		}
 		fault, isFault := errors.AsType[*badObject](err)
-		if err != nil && !isFault { // for example, the store has failed
+		if err != nil && !isFault {
 			return nil, err
 		}
 		if isFault && !slices.ContainsFunc(faults, func(known *badObject) bool { return *known == *fault }) {
@@ -158,7 +145,6 @@ func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	return nil, fmt.Errorf("%w of %s: the oldest moment is %s", ErrNoBackup, stamp(r.At), stamp(r.checkpoints[0].at))
 }
 
-// accept returns s with a warning for each fault, unless s is partial and the caller has not allowed that.
 func (r *restorer) accept(s *State, faults []*badObject) (*State, error) {
 	if s.Partial && !r.AllowPartial {
 		return nil, fmt.Errorf("%w; %w reaches %s", faults[len(faults)-1], ErrPartial, stamp(s.Cut))
@@ -173,8 +159,7 @@ func (r *restorer) accept(s *State, faults []*badObject) (*State, error) {
 	return s, nil
 }
 
-// loadFrom loads a checkpoint, and replays the segments after it. If an object is corrupt or missing, it returns a *badObject
-// together with the last cut before that object. The state is nil if there is no such cut.
+// loadFrom has the results of replay.
 func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*State, error) {
 	p, err := newPlan(ctx, &r.location, checkpoint, maxSeq)
 	if err != nil {
@@ -183,8 +168,7 @@ func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*St
 	p.until = r.At
 	state, err := r.replay(ctx, p)
 
-	// A *badEntry is the error for an intact log entry that cannot be applied. A later segment may say that an operator has skipped
-	// its command, so collect all such skips, and replay again.
+	// A later segment may say that an operator has skipped the failing command, so collect all skips and replay again.
 	if _, stuck := errors.AsType[*badEntry](err); stuck {
 		if err := r.findSkips(ctx, p); err != nil {
 			return nil, err
@@ -196,7 +180,7 @@ func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*St
 		return state, err
 	}
 
-	// The entry still cannot be applied, and has left the state half changed. Replay once more, and stop just before its time.
+	// The entry has left the state half changed. Replay once more, and stop just before its time.
 	p.until = entry.at.Add(-time.Millisecond)
 	if p.until.Before(checkpoint.at) {
 		return nil, &entry.badObject
@@ -208,7 +192,6 @@ func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*St
 	return state, &entry.badObject
 }
 
-// findSpan sets s.Oldest and s.Newest to the first and the last moment that the location can restore.
 func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	last := r.checkpoints[len(r.checkpoints)-1]
 	s.Oldest = r.checkpoints[0].at

@@ -10,29 +10,23 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// This file decides which node ships (uploads) the backup. The coordinator is the leader of the lowest-numbered group that has a
-// leader, so the backup needs no election of its own. The coordinator ships until it cannot reach the store, and then assigns the
-// job to a node that can. All other nodes ask the coordinator who ships, and how far that one is. Nodes may disagree for a moment,
-// which costs only duplicate uploads.
-//
-// Every node has a Shipper, whether or not it ships. A progress is a node's report on the backup, such as the newest uploaded
-// segment (piece of the log), and whether uploads are failing.
+// The coordinator decides which node ships. It is the leader of the lowest group that has a leader, so the backup needs no
+// election of its own. It ships until it cannot reach the store, and then assigns the job to a node that can. The other nodes ask
+// it who ships, and how far that one is. Nodes may disagree for a moment, which costs only duplicate uploads.
 
 // Run ships the backup, or follows the progress of the node that does, until ctx ends.
 func (s *Shipper) Run(ctx context.Context) {
 	var coordinator, shipper string
 	self := s.cfg.Node.ID()
 
-	// Two goroutines may run: one talks to the other nodes, and one ships. These functions stop them.
 	noop := func() {}
 	stopAsking := noop
 	stopShipping := noop
 	defer func() { stopAsking(); stopShipping() }()
 	for clock.Sleep(ctx, s.tick) {
-		s.sample() // note what is committed now, as a moment to restore to
-		s.warn()   // update the node's warning for operators
+		s.sample()
+		s.warn()
 
-		// When the coordinator changes, start coordinating or following.
 		if next := s.chooseCoordinator(); next != coordinator {
 			stopAsking()
 			s.setProblem("shipper", nil)
@@ -40,7 +34,7 @@ func (s *Shipper) Run(ctx context.Context) {
 			stopAsking = noop
 			s.assign(next) // the coordinator ships until it names another node
 			switch {
-			case next == "" || s.cfg.Alone: // no group has a leader, or all replicas are in this process: there is nobody to ask
+			case next == "" || s.cfg.Alone: // there is nobody to ask
 			case next == self:
 				stopAsking = start(ctx, s.coordinate)
 			default:
@@ -48,7 +42,6 @@ func (s *Shipper) Run(ctx context.Context) {
 			}
 		}
 
-		// When the shipper changes, stop or start shipping.
 		if next := s.assignee(); next != shipper {
 			stopShipping()
 			shipper = next
@@ -62,7 +55,6 @@ func (s *Shipper) Run(ctx context.Context) {
 }
 
 const (
-	// askTimeout limits a call to another node.
 	askTimeout = 2 * time.Second
 	// handOverAfter is how long the shipper may fail before another node is tried. It doubles with each handover that does not help,
 	// up to maxHandOverAfter.
@@ -70,7 +62,6 @@ const (
 	maxHandOverAfter = time.Minute
 )
 
-// chooseCoordinator returns the leader of the lowest group that has one, or "".
 func (s *Shipper) chooseCoordinator() (id string) {
 	n := s.cfg.Node
 	if s.cfg.Alone {
@@ -82,16 +73,15 @@ func (s *Shipper) chooseCoordinator() (id string) {
 	return id
 }
 
-// assign records which node should ship. Run acts on it at its next tick.
+// assign takes effect at Run's next tick.
 func (s *Shipper) assign(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.assigned = id
 }
 
-// assignee returns the node that should ship, or "". If that is this node, it returns "" until the node has caught up with its
-// cluster (CaughtUp returns nil). Before then, the node may still learn that its cluster must not serve, for example because a
-// restored cluster has replaced it.
+// assignee returns the node that should ship, or "". This node does not ship until it has caught up, because it may still learn
+// that its cluster must not serve, as when a restored cluster has replaced it.
 func (s *Shipper) assignee() string {
 	s.mu.Lock()
 	id := s.assigned
@@ -113,7 +103,6 @@ func (s *Shipper) keepAsking(ctx context.Context, ask func()) {
 	}
 }
 
-// follow takes the assignment and the progress from the coordinator.
 func (s *Shipper) follow(ctx context.Context, coordinator string) {
 	s.keepAsking(ctx, func() {
 		if theirs, ok := s.copyProgress(ctx, coordinator); ok {
@@ -122,10 +111,9 @@ func (s *Shipper) follow(ctx context.Context, coordinator string) {
 	})
 }
 
-// coordinate watches the node that ships, and replaces it if it keeps failing.
 func (s *Shipper) coordinate(ctx context.Context) {
 	shipper := s.cfg.Node.ID()
-	segment := "" // the newest segment that the shipper has reported
+	segment := ""
 	lastHealthyAt := time.Now()
 	failureLimit := handOverAfter
 	s.keepAsking(ctx, func() {
@@ -133,7 +121,7 @@ func (s *Shipper) coordinate(ctx context.Context) {
 			s.copyProgress(ctx, shipper)
 		}
 
-		// A new segment proves that the shipper works. After it has failed for failureLimit, look for a node that reaches the store.
+		// A new segment proves that the shipper works.
 		switch current := s.ownProgress(); {
 		case current.Segment != segment:
 			segment = current.Segment
@@ -166,13 +154,13 @@ const (
 	hasBackup        // the location has this cluster's backup, and the node can write to it
 )
 
-// findSuccessor returns another node that has at least some access to the store, or "". If the store is down for all, the shipper must
+// findSuccessor returns another node with the given access to the store, or "". If the store is down for all, the shipper must
 // stay: it has segments in memory that the logs may no longer have.
 func (s *Shipper) findSuccessor(ctx context.Context, shipper string, atLeast access) string {
 	for _, id := range s.cfg.Node.MemberIDs() {
 		var theirs progress
 		switch id {
-		case shipper: // it keeps noAccess, and so is never chosen
+		case shipper:
 		case s.cfg.Node.ID():
 			theirs.Access = s.probe(ctx)
 		default:
@@ -185,8 +173,7 @@ func (s *Shipper) findSuccessor(ctx context.Context, shipper string, atLeast acc
 	return ""
 }
 
-// probe tests this node's access to the store. It lists the owner objects, which name the cluster that writes to the location, and
-// writes this cluster's owner object again.
+// probe tests this node's access to the store by rewriting the cluster's owner object.
 func (s *Shipper) probe(ctx context.Context) access {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -199,7 +186,7 @@ func (s *Shipper) probe(ctx context.Context) access {
 	ownerObject := object{name: ownerDir + id.String()}
 	owners, err := loc.names(ctx, ownerDir)
 	hasNoOwner := err == nil && len(owners) == 0
-	if hasNoOwner && s.ownProgress().Stored == nil { // Stored is nil while this node knows of no backup
+	if hasNoOwner && s.ownProgress().Stored == nil {
 		return isEmpty
 	}
 	isOurs := slices.Contains(owners, ownerObject.name)
@@ -209,7 +196,6 @@ func (s *Shipper) probe(ctx context.Context) access {
 	return noAccess
 }
 
-// serveProgress responds to another node's ask.
 func (s *Shipper) serveProgress(ctx context.Context, probe bool) any {
 	p := s.ownProgress()
 	if probe {
@@ -218,13 +204,11 @@ func (s *Shipper) serveProgress(ctx context.Context, probe bool) any {
 	return p
 }
 
-// The values of ask's argument probe.
 const (
 	withProbe    = true
 	withoutProbe = false
 )
 
-// ask returns the progress of another node. With probe, that node also tests its access to the store.
 func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progress, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -232,9 +216,8 @@ func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progre
 	return theirs, err
 }
 
-// copyProgress asks another node for its progress, and returns it. It also stores that progress as this node's own, unless this node
-// is the one that ships. If the other node has not read the store yet, only its errors are stored, so that this node does not forget
-// what it knows of the backup.
+// copyProgress returns another node's progress, and adopts it unless this node ships. If the other node has not read the store
+// yet, only its errors are adopted, so that this node does not forget what it knows.
 func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress, ok bool) {
 	theirs, err := s.ask(ctx, id, withoutProbe)
 	if err != nil {
@@ -248,7 +231,7 @@ func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress,
 		if s.shipper == s.cfg.Node.ID() {
 			return
 		}
-		hasReadStore := theirs.Stored != nil || !theirs.Broken.IsZero() // it has found a backup, or a gap in it
+		hasReadStore := theirs.Stored != nil || !theirs.Broken.IsZero()
 		if hasReadStore {
 			*p = theirs
 		}

@@ -8,31 +8,26 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file records when entries were committed. The node that uploads the backup regularly samples the last committed entry of
-// each Raft group, together with the time. These times become the moments to which the backup can be restored.
-
 // maxSamples bounds the samples during an outage of the object store. At the limit, every second one is dropped.
 const maxSamples = 2048
 
-// sample is what a node knew to be committed at a moment.
+// sample is what a node knew to be committed at a moment. These moments are those to which the backup can be restored.
 type sample struct {
-	known command.Vector // the last committed entry of each group
-	wall  time.Time      // by the engine's clock; a restore compares its target time with this
-	taken time.Time      // monotonic
+	known command.Vector
+	wall  time.Time // by the engine's clock; a restore compares its target time with this
+	taken time.Time // monotonic
 }
 
-// samples lists the samples whose entries are not all uploaded yet, the oldest first. They record by when entries were committed,
-// even if the entries are uploaded much later, and so also tell how far the backup is behind.
+// samples lists the samples whose entries are not all uploaded yet, the oldest first.
 type samples []sample
 
-// add adds a sample, unless nothing has been committed since the last.
+// add ignores a sample if nothing has been committed since the last.
 func (s *samples) add(next sample) {
 	all := *s
 	if len(all) > 0 && slices.Equal(all[len(all)-1].known, next.known) {
 		return
 	}
 	if len(all) == maxSamples {
-		// Thin out the list by keeping every second sample.
 		for i := range maxSamples / 2 {
 			all[i] = all[2*i]
 		}
@@ -41,19 +36,17 @@ func (s *samples) add(next sample) {
 	*s = append(all, next)
 }
 
-// drop removes the samples whose entries have all been uploaded. stored is the last uploaded index of each group.
 func (s *samples) drop(stored []uint64) {
 	all := *s
 	firstPending := sort.Search(len(all), func(i int) bool { return !covers(stored, all[i].known) })
 	*s = slices.Delete(all, 0, firstPending)
 }
 
-// after returns a copy of the samples that were taken after t.
+// after returns a copy of the samples taken after t.
 func (s samples) after(t time.Time) samples {
 	return slices.Clone(s[sort.Search(len(s), func(i int) bool { return s[i].taken.After(t) }):])
 }
 
-// lag returns the age of the oldest sample.
 func (s samples) lag() time.Duration {
 	if len(s) == 0 {
 		return 0
@@ -61,7 +54,6 @@ func (s samples) lag() time.Duration {
 	return time.Since(s[0].taken)
 }
 
-// covers reports whether stored, the last uploaded index of each group, includes all entries of v.
 func covers(stored []uint64, v command.Vector) bool {
 	for group, p := range v {
 		if group >= len(stored) || stored[group] < p.Index {

@@ -7,19 +7,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file encodes and decodes the segments in which the continuous backup uploads the Raft logs. The shipper is the node that
-// uploads them.
-
-// A segment is one uploaded piece of the stream, the merged log of all groups. Its payload is a sequence of records:
+// A segment's payload is a sequence of records:
 //
 //   - An entry: group (1 byte), type (1), and as varints index, term and the length of the data, then the data. Only
 //     commands have data.
 //   - A time: timeRecord (1), and unix milliseconds as a varint. All entries up to the next time were committed by then.
 const timeRecord = 0xff
 
-// segmentHeader says where the stream stands at the end of a segment. A run is a sequence of segments without a gap.
+// segmentHeader says where the stream stands at the end of a segment.
 type segmentHeader struct {
-	To []position `json:"to"` // by group, after the segment
+	To []position `json:"to"`
 	// Bytes is the size of the run's payloads up to and including this one.
 	Bytes int64 `json:"bytes"`
 	// Complete is the latest time, in unix milliseconds, up to which the run has every entry that the shipper knew of.
@@ -29,14 +26,12 @@ type segmentHeader struct {
 // position is the last entry of a group in the stream.
 type position struct {
 	Index uint64 `json:"index"`
-	// Command is the index of the last entry up to Index that holds commands, or 0 if the run has none. CRC is that entry's
-	// checksum. Before a node continues a backup, it compares CRC with its own log, to be sure that the backup was made from the
-	// same log.
+	// Command is the last entry up to Index that holds commands, or 0 if the run has none. CRC is that entry's checksum: see
+	// checkHistory.
 	Command uint64 `json:"command,omitempty"`
 	CRC     uint32 `json:"crc,omitempty"`
 }
 
-// advance moves the position to l, the group's next entry.
 func (p *position) advance(l *raft.Log) {
 	p.Index = l.Index
 	if l.Type == raft.LogCommand {
@@ -53,7 +48,6 @@ func entryCRC(l *raft.Log) uint32 {
 	return binary.LittleEndian.Uint32(l.Data[len(l.Data)-4:])
 }
 
-// indexes returns the Index of each position.
 func indexes(all []position) []uint64 {
 	list := make([]uint64, len(all))
 	for g, p := range all {
@@ -62,12 +56,10 @@ func indexes(all []position) []uint64 {
 	return list
 }
 
-// appendTime appends a time record to a segment's payload.
 func appendTime(buf []byte, at time.Time) []byte {
 	return binary.AppendUvarint(append(buf, timeRecord), uint64(at.UnixMilli()))
 }
 
-// appendEntry appends the record of a log entry to a segment's payload.
 func appendEntry(buf []byte, group int, l *raft.Log) []byte {
 	var data []byte
 	if l.Type == raft.LogCommand {
@@ -87,11 +79,9 @@ type record struct {
 	entry raft.Log
 }
 
-// decodeRecords decodes the payload of the object name. groups is the number of Raft groups. The entries' data points into the
-// payload. The error is a *badObject.
+// decodeRecords returns entries whose data points into the payload. The error is a *badObject.
 func decodeRecords(name string, data []byte, groups int) (all []record, err error) {
 	malformed := false
-	// readUvarint consumes one varint from data, and sets malformed if there is none.
 	readUvarint := func() uint64 {
 		v, n := binary.Uvarint(data)
 		malformed = malformed || n <= 0

@@ -15,13 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file starts and supervises a session, one uninterrupted period in which this node uploads the backup. The backup consists
-// of checkpoints, each a snapshot of every group that a manifest describes, and of segments, which are numbered pieces of the log.
-// The location is where they are stored.
-//
-// A gap is a period that cannot be restored. The progress is what this node tells operators and other nodes about the backup. In
-// it, Gaps lists the closed gaps, and Broken is the beginning of a gap that is still open, or zero.
-
 // errSuperseded ends a session if the store does not end with what the session wrote. The next one continues whatever is there.
 var errSuperseded = errors.New("the backup was continued by another node, or changed")
 
@@ -29,11 +22,11 @@ var errSuperseded = errors.New("the backup was continued by another node, or cha
 // shipping or finds a gap.
 type session struct {
 	*Shipper
-	cluster string       // the name under which the cluster owns the location
-	writer  string       // random; identifies this session in the names of segments
-	run     checkpointID // the run's first checkpoint, which names it
+	cluster string       // the backup ID
+	writer  string       // random; names this session in segment names
+	run     checkpointID // the ID of the run's first checkpoint
 
-	records recordList // uploads the erasures and key revocations, which are stored apart from the log
+	records recordList
 
 	wantsSegment atomic.Bool // a checkpoint waits for the open segment, even if that is empty
 
@@ -52,8 +45,8 @@ type cursor struct {
 	segmentHeader
 }
 
-// runSession runs one session, and returns why it has ended. gap is the errGap that ended the previous session, or nil.
-// After a gap, the session begins a new run.
+// runSession returns why the session has ended. If gap, the errGap that ended the previous session, is not nil, the session
+// begins a new run.
 func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	if err := s.refuseCopy(); err != nil {
 		return err
@@ -62,7 +55,7 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 		return err
 	}
 
-	// Learn the cluster's backup ID. A cluster that has both an ID and data has had a backup before.
+	// A cluster with both a backup ID and data has had a backup before.
 	var hadBackup bool
 	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { // if this fails, so does Node.BackupID below
 		hadBackup = !d.BackupID().IsZero() && !d.Empty()
@@ -72,7 +65,6 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 		return err
 	}
 
-	// Find where the store ends, make sure that it belongs to this cluster, and decide where to continue.
 	sess := &session{Shipper: s, cluster: id.String(), writer: randomName()}
 	end, err := s.findEnd(ctx)
 	if err == nil {
@@ -94,8 +86,6 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	s.setProblem("Delete", nil)
 	s.setProblem("audit", nil)
 
-	// Run the session's jobs. They upload the log, upload checkpoints, delete expired objects, watch for other writers, and read
-	// the stored objects back to verify them. The first job that fails ends them all.
 	jobs, ctx := errgroup.WithContext(ctx)
 	jobs.Go(func() error { return sess.stream(ctx) })
 	jobs.Go(func() error { return sess.keepCheckpoints(ctx) })
@@ -112,11 +102,9 @@ type storeEnd struct {
 	segment     segmentName // the last segment of that manifest's run; seq is 0 if there is none
 }
 
-// time returns the time of the last segment, or that of the oldest checkpoint if no segment was found. e.checkpoints must not be
-// empty.
+// time returns the time of the last segment, or else that of the oldest checkpoint, which must exist.
 func (e storeEnd) time() time.Time { return cmp.Or(e.segment.at, e.checkpoints[0].at) }
 
-// findEnd lists the checkpoints, and finds the newest intact manifest and the last segment of its run.
 func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 	end.checkpoints, err = s.location.checkpoints(ctx)
 	if err != nil || len(end.checkpoints) == 0 {
@@ -124,7 +112,7 @@ func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 	}
 	for _, c := range slices.Backward(end.checkpoints) {
 		end.latest, err = s.location.manifest(ctx, c)
-		if !isBad(err) { // skip a corrupt manifest; the audit job reports it
+		if !isBad(err) { // the audit reports a corrupt manifest
 			break
 		}
 	}
@@ -138,7 +126,6 @@ func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 	return end, err
 }
 
-// ignoreBadObject logs and drops the error for a corrupt object.
 func (s *Shipper) ignoreBadObject(err error) error {
 	if !isBad(err) {
 		return err
@@ -147,8 +134,7 @@ func (s *Shipper) ignoreBadObject(err error) error {
 	return nil
 }
 
-// begin decides where the session starts: it continues the store's last run if it can, and otherwise prepares a new run. gap is
-// the error with which the previous session found a gap, or nil.
+// begin continues the store's last run if it can, and otherwise prepares a new run.
 func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	s.checkpoints = end.checkpoints
 	runEnd, err := s.readEnd(ctx, end)
@@ -160,8 +146,7 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 		return err
 	}
 
-	// Work out the gaps: those that are recorded, and any loss since this node last saw the store. A gap that is still open needs a
-	// new checkpoint to close it, which needsRepair asks for.
+	// Work out the gaps: those that are recorded, and any loss since this node last saw the store.
 	previous := s.ownProgress()
 	s.update(func(p *progress) {
 		p.Gaps = storedGaps
@@ -175,16 +160,15 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 		return err
 	}
 
-	// If the store has a backup that this session cannot continue, a gap begins where that backup ends.
+	// A gap begins where a backup ends that cannot be continued.
 	canContinue := runEnd != nil && gap == nil
 	if len(end.checkpoints) > 0 && !canContinue {
 		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
 	}
 
-	// Forget the old progress, except for the gaps.
 	s.update(func(p *progress) { *p = progress{Gaps: p.Gaps, Broken: p.Broken} })
 
-	// If the last run ends intact, publish what it can restore. Continue it, unless the previous session ended with a gap.
+	// If the last run ends intact, publish what it can restore.
 	if runEnd != nil {
 		s.run = end.latest.Run
 		s.latest = end.latest
@@ -196,7 +180,7 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 		return nil
 	}
 
-	// Otherwise begin a new run, at what the replicas have applied.
+	// Begin a new run, at what the replicas have applied.
 	s.run = s.nextCheckpointID()
 	s.latest = nil
 	s.open = cursor{name: segmentName{run: s.run, writer: s.writer}}
@@ -209,7 +193,7 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 
 // readEnd returns where the store's last run ends, or nil if it cannot be continued.
 func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
-	if end.latest == nil || end.segment.seq < end.latest.Through { // a checkpoint needs the segments up to Through
+	if end.latest == nil || end.segment.seq < end.latest.Through {
 		return nil, nil
 	}
 	last := &cursor{name: end.segment}
@@ -223,7 +207,7 @@ func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
 	return last, s.checkHistory(ctx, last.To)
 }
 
-// nextCheckpointID returns an ID after the latest checkpoint's. The caller holds s.state once the session runs.
+// nextCheckpointID requires s.state to be held once the session runs.
 func (s *session) nextCheckpointID() checkpointID {
 	if n := len(s.checkpoints); n > 0 {
 		return newCheckpointID(s.checkpoints[n-1].id.number() + 1)
@@ -248,13 +232,13 @@ func (s *session) report() {
 
 // watchStore ends the session if the store does not end with what the session wrote: another node has shipped too, or objects were deleted.
 func (s *session) watchStore(ctx context.Context) error {
-	var checked uint64 // the number of the last uploaded segment at the previous check
+	var checked uint64
 	for clock.Sleep(ctx, s.checkEvery()) {
 		s.state.Lock()
 		lastUploaded := s.uploaded.name
 		hasCheckpoint := s.latest != nil
 		s.state.Unlock()
-		if !hasCheckpoint || lastUploaded.seq == checked { // check only after a new upload
+		if !hasCheckpoint || lastUploaded.seq == checked {
 			continue
 		}
 		end, err := s.findEnd(ctx)
@@ -272,7 +256,7 @@ func (s *session) watchStore(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// await polls done at the interval every, with s.state locked, until done returns true or ctx ends.
+// await polls done, with s.state locked, until it returns true or ctx ends.
 func (s *session) await(ctx context.Context, every time.Duration, done func() bool) error {
 	for {
 		s.state.Lock()

@@ -15,10 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file has the Shipper, which runs the continuous backup on one node. To ship is to upload the Raft logs, in pieces called
-// segments, and now and then a checkpoint, a snapshot of every group. The node that ships does so in sessions (session.go), and
-// begins a new session after each error.
-
 // ErrConflict is wrapped if the location has the backup of another cluster.
 var ErrConflict = errors.New("usher: the backup location belongs to another cluster")
 
@@ -48,25 +44,24 @@ const (
 	samplesPerInterval = 5
 	// finishTimeout limits how long the backup delays the end of a node.
 	finishTimeout = 3 * time.Second
-	// retryAfter is the backoff after a session or a checkpoint has failed.
-	retryAfter = time.Second
+	retryAfter    = time.Second
 )
 
-// Shipper runs the continuous backup on one node. Every node has a Shipper. It either ships (uploads the logs and snapshots), or
-// follows the progress of the node that does. Its methods are safe for concurrent use.
+// Shipper runs the continuous backup on one node. Every node has one, which either ships or follows the progress of the node that
+// does. Its methods are safe for concurrent use.
 type Shipper struct {
 	cfg          Config
-	location     location   // cfg.Store, with timeouts and retries
-	logs         []groupLog // this node's log of each group
+	location     location
+	logs         []groupLog
 	metrics      metrics
 	tick         time.Duration // the interval between samples of what is committed
 	flushWaiters atomic.Int32  // callers that wait for the next segment
 
-	foundPlaintext atomic.Bool // see refusePlaintext
+	foundPlaintext atomic.Bool
 
-	mu       sync.Mutex        // guards the fields below
-	samples  samples           // when the entries that are not uploaded yet were committed
-	progress progress          // how far the backup is, as far as this node knows
+	mu       sync.Mutex // guards the fields below
+	samples  samples
+	progress progress
 	shipper  string            // the node that ships, as far as this one knows
 	assigned string            // the node that should ship; Run makes it the shipper
 	problems map[string]string // this node's current errors, by the operation that failed
@@ -80,14 +75,12 @@ func New(cfg Config) *Shipper {
 		s.logs = append(s.logs, cfg.Node.Group(no))
 	}
 	s.metrics.init()
-	cfg.Node.AnswerBackupProgress(s.serveProgress) // other nodes ask this one how far the backup is
+	cfg.Node.AnswerBackupProgress(s.serveProgress)
 
-	// A purge cuts the logs to remove erased personal data from the disk. It first gives the backup time to upload these entries.
 	cfg.Node.BeforePurge(s.Flush)
 	return s
 }
 
-// start runs f on a goroutine. stop cancels it and waits for its end.
 func start(ctx context.Context, f func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -98,8 +91,7 @@ func start(ctx context.Context, f func(context.Context)) (stop func()) {
 	}
 }
 
-// sample returns the last committed entry of each group, with the present time. Unless the store already has these entries, it
-// also remembers the sample, which becomes a moment that the backup can restore.
+// sample takes a sample, and remembers it unless the store already has its entries.
 func (s *Shipper) sample() sample {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -113,22 +105,20 @@ func (s *Shipper) sample() sample {
 	return now
 }
 
-// ship runs one session after the other.
 func (s *Shipper) ship(ctx context.Context) {
-	var gap error // the errGap that ended the previous session, if any
+	var gap error
 	for {
 		err := s.runSession(ctx, gap)
 
-		// How the session ended decides when the next one begins.
 		backoff := retryAfter
 		gap = nil
 		switch {
 		case ctx.Err() != nil:
 			return
-		case errors.Is(err, errGap): // this node's log lacks an entry that the backup needs
+		case errors.Is(err, errGap):
 			gap = err
 			backoff = s.tick
-		case errors.Is(err, errSuperseded): // another node has written to the store
+		case errors.Is(err, errSuperseded):
 			backoff = s.cfg.Interval
 		default:
 			s.update(func(p *progress) { p.Conflict = errors.Is(err, ErrConflict) })
@@ -171,7 +161,7 @@ func (s *Shipper) Finish() {
 	}
 	s.mu.Lock()
 	canUpload := s.shipper == s.cfg.Node.ID()
-	// Failures to delete old objects or to read objects back (the audit) do not keep segments from being uploaded.
+	// Failures of pruning and of the audit do not hold up the uploads.
 	for operation := range s.problems {
 		holdsUpUploads := operation != "Delete" && operation != "audit"
 		if holdsUpUploads {
@@ -189,5 +179,4 @@ func (s *Shipper) Finish() {
 	}
 }
 
-// checkEvery is how often a session looks for other writers and for objects to prune.
 func (s *Shipper) checkEvery() time.Duration { return min(20*s.cfg.Interval, s.cfg.SnapshotEvery/2) }

@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file reports how far the continuous backup is: to operators, to the other nodes, and as metrics. One node, the shipper,
-// uploads the backup. The others copy its progress. A gap is a period to which the backup cannot be restored.
-
-// warnAfter is how far the backup may be behind before the node shows a warning.
 const warnAfter = time.Minute
 
 // Status is the state of the continuous backup, for operators.
@@ -38,15 +34,14 @@ type progress struct {
 	LastSnapshot time.Time `json:"last_snapshot"`
 	Conflict     bool      `json:"conflict"`
 	Error        string    `json:"error"`
-	Segment      string    `json:"segment,omitempty"` // the name of the newest uploaded segment of the log
+	Segment      string    `json:"segment,omitempty"`
 	Gaps         gaps      `json:"gaps,omitempty"`
-	Broken       time.Time `json:"broken,omitzero"` // the beginning of an open gap, which the next snapshots will close; zero if none is open
+	Broken       time.Time `json:"broken,omitzero"` // the beginning of the open gap; zero if none is open
 	Shipper      string    `json:"shipper,omitempty"`
 	Failing      bool      `json:"failing,omitempty"` // the shipper does not reach its backup, or is not reachable itself
 	Access       access    `json:"access,omitempty"`  // only in the response to a probe
 }
 
-// has reports whether a restore would have the entries of v.
 func (p *progress) has(v command.Vector) bool { return p.Broken.IsZero() && covers(p.Stored, v) }
 
 // Status returns the state of the backup, as this node knows it.
@@ -60,7 +55,6 @@ func (s *Shipper) Status() Status {
 		Conflict: p.Conflict, Error: p.Error, Gaps: p.Gaps,
 	}
 
-	// While a gap is open, the backup ends where the gap begins.
 	if !p.Broken.IsZero() {
 		status.Restorable = false
 		status.Newest = p.Broken
@@ -79,8 +73,8 @@ func (s *Shipper) lag() time.Duration {
 	return max(s.samples.lag(), time.Millisecond)
 }
 
-// ownProgress returns a copy of the progress, combined with this node's own problems. Of several problems it reports the one whose
-// operation sorts first, so that the text is stable.
+// ownProgress returns a copy of the progress, with this node's own problems. Of several it reports the one that sorts first, so
+// that the text is stable.
 func (s *Shipper) ownProgress() progress {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -102,7 +96,7 @@ func (s *Shipper) update(change func(*progress)) {
 	s.samples.drop(s.progress.Stored)
 }
 
-// setShipper records which node uploads, and forgets the problems of this node's former role.
+// setShipper forgets the problems of this node's former role.
 func (s *Shipper) setShipper(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,8 +106,7 @@ func (s *Shipper) setShipper(id string) {
 	clear(s.problems)
 }
 
-// setProblem records the result of a recurring operation; what is a method of Store, or the name of a job. It logs when that begins
-// to fail, and when it works again.
+// setProblem records the result of what, a method of Store or a job, and logs when it begins or ceases to fail.
 func (s *Shipper) setProblem(what string, err error) {
 	s.mu.Lock()
 	_, had := s.problems[what]
@@ -131,8 +124,7 @@ func (s *Shipper) setProblem(what string, err error) {
 	}
 }
 
-// attempt runs one call of the store or of the encryption, which an embedding application may supply, and records a failure as a
-// problem.
+// attempt guards one call of the store or the encryption, which an application may supply, and records a failure as a problem.
 func (s *Shipper) attempt(ctx context.Context, method string, call func() error) error {
 	err := s.cfg.Guard(method, call)
 	if ctx.Err() != nil {
@@ -145,8 +137,7 @@ func (s *Shipper) attempt(ctx context.Context, method string, call func() error)
 	return err
 }
 
-// quietLocation returns a view of the store that tries each call attempts times, and does not record failures as problems. It is
-// for calls that uploads do not depend on.
+// quietLocation returns a view of the store that does not record failures as problems, for calls that uploads do not depend on.
 func (s *Shipper) quietLocation(attempts int) location {
 	loc := s.location
 	loc.attempts = attempts
@@ -154,7 +145,6 @@ func (s *Shipper) quietLocation(attempts int) location {
 	return loc
 }
 
-// warn keeps the node's warning about the backup up to date.
 func (s *Shipper) warn() {
 	st := s.Status()
 	text := ""

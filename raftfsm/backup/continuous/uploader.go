@@ -9,10 +9,6 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// This file compresses, encrypts and uploads one object of the continuous backup. An object has a JSON header, which stays
-// readable, and a payload. The Shipper provides the store (its location), the encryption and the metrics.
-
-// The values of put's argument compress.
 const (
 	compressed   = true
 	uncompressed = false
@@ -34,7 +30,6 @@ func (u *uploader) put(ctx context.Context, name string, header any, payload []b
 		}
 	}
 
-	// Compress the payload, and then encrypt it.
 	if compress {
 		u.compressed = s2.EncodeSnappy(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
 		o.flags = flagCompressed
