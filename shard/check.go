@@ -41,8 +41,8 @@ func (c *checker) about(event uint32, check func() error) error {
 	return nil
 }
 
-// check runs all checks. checkEvents must follow the checks that may defer work to it, and checkFeed needs the positions that
-// checkEvents collects. checkEndings verifies the records of payments that operators have ended by hand.
+// check must run checkEvents after the checks that may defer work to it, and before checkFeed, which needs the positions that it
+// collects.
 func (c *checker) check() error {
 	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed, c.indexes.check}
 	for _, step := range steps {

@@ -8,14 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file verifies the invariants of the feed, which lists a group's bookings and notifications in the order of their last change.
-// Each has a position of its own, its Seq. A subscriber, such as a webhook, stores the position up to which it has been served.
-//
-// Bookings have positions only once the feed has "begun". feed.order is an index of the positions of the bookings in memory; the
-// other bookings belong to archived events, which were evicted to disk. The error messages call a position a "place".
-
-// checkPositions verifies that every booking of an event has its own position in the feed. It collects the positions in c.positions,
-// to detect a position that is used twice.
 func (c *checker) checkPositions(e *inventory.Event) error {
 	f := &c.feed
 	for n := uint32(1); n <= e.Bookings(); n++ {
@@ -30,7 +22,6 @@ func (c *checker) checkPositions(e *inventory.Event) error {
 	return nil
 }
 
-// checkFeed verifies the feed's order, its notifications, and that no subscriber is ahead of it. It comes after checkPositions.
 func (c *checker) checkFeed() error {
 	f := &c.feed
 	hasAdvanced := f.seq != 0 || f.era != 0
@@ -51,20 +42,16 @@ func (c *checker) checkFeed() error {
 	return c.checkSubscribers()
 }
 
-// isNewestChangeSeen reports whether seq is the current position of a booking or notification, judging by c.positions.
 func (c *checker) isNewestChangeSeen(seq uint64) bool {
 	if c.positions.has(seq) {
 		return true
 	}
 
-	// CheckLive, the variant of Check that skips the archive, has not collected the positions of archived bookings. It therefore
-	// accepts any position up to the highest of those.
+	// CheckLive has not collected the positions of archived bookings, so it accepts any up to the highest of them.
 	skipsArchive := c.deferred == nil
 	return skipsArchive && seq <= c.archive.last
 }
 
-// checkSubscribers verifies each subscriber and its dead letters, which are the changes that it has rejected. A dead letter must be
-// the newest change of its booking or notification.
 func (c *checker) checkSubscribers() error {
 	f := &c.feed
 	for i, sub := range f.subscribers {
@@ -79,7 +66,6 @@ func (c *checker) checkSubscribers() error {
 	return nil
 }
 
-// checkOrder verifies that feed.order is ascending, and that it and the runs list every booking of the events in memory.
 func (s *State) checkOrder() error {
 	missing := 0
 	for _, e := range s.events {
@@ -88,7 +74,7 @@ func (s *State) checkOrder() error {
 		}
 	}
 
-	// Count the bookings off. The order may also have stale positions, of bookings that have changed again since.
+	// The order may have stale positions, of bookings that have changed again since.
 	last := uint64(0)
 	for _, p := range s.feed.order {
 		if p.seq <= last || s.events[p.event] == nil {
@@ -112,8 +98,7 @@ func (s *State) checkOrder() error {
 	return nil
 }
 
-// positionSet is a set of feed positions, as a sparse bitmap of 64 positions per word. It must be compact, because it may hold the
-// positions of all history.
+// positionSet is a sparse bitmap, because it may hold the feed positions of all history.
 type positionSet map[uint64]uint64
 
 func (x positionSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }

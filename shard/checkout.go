@@ -8,12 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A checkout is the record of one attempt to pay for a hold. It follows the payment from its authorization, which reserves the
-// money, through its capture, which takes the money, to any refunds. A finished checkout is eventually forgotten. This file defines
-// the record; checkout_table.go stores it, pay.go creates checkouts, and settle.go advances them.
-//
-// Amounts are in minor units of the currency, and times in unix milliseconds.
-
 // CheckoutState is the state of a checkout. docs/internals/architecture.md has a diagram of the transitions.
 type CheckoutState uint8
 
@@ -71,53 +65,49 @@ func (st CheckoutState) busy() bool {
 	return false
 }
 
-// pendingPayment holds the fields that a checkout needs only until its payment has a result. A declined checkout keeps its parts,
-// because it may still be paid late. The record is replaced, never changed in place.
+// pendingPayment is replaced, never changed in place. A declined checkout keeps its parts, because it may still be paid late.
 type pendingPayment struct {
-	ends    int64         // when the hold would have expired without the payment
-	parts   []int64       // the price of each hold, for a reservation over several events
-	options []byte        // the provider's own fields of the payment
-	key     inventory.Key // the idempotency key of the buyer's request
+	ends    int64 // when the hold would have expired without the payment
+	parts   []int64
+	options []byte
+	key     inventory.Key
 }
 
-// checkout is the stored record of one attempt to pay for a hold. CheckoutInfo is the view of it that callers get.
+// checkout is the stored form of a CheckoutInfo. It follows a payment from its authorization through its capture to any refunds.
+// Amounts are in minor units, and times in unix ms.
 type checkout struct {
 	state    CheckoutState // 0 in an unused record
-	taken    bool          // in CheckoutUnwinding: the money was captured, so it must be refunded and not voided
-	late     bool          // the payment succeeded after the hold had ended
-	refused  bool          // the provider refuses the current refund
-	channel  uint8         // the sales channel, such as a presale, that some of its seats came from; 0 if there is none
+	taken    bool
+	late     bool
+	refused  bool
+	channel  uint8 // the channel that some of its seats came from, or 0
 	currency [3]byte
 
-	// These fields say what is paid for, and when.
 	event   uint32
 	hold    uint32
 	booking uint32 // 0 until the hold is sold
-	try     uint32 // which attempt to pay for the hold this is; 0 is the first
-	amount  int64  // how much the provider is asked for
+	try     uint32
+	amount  int64
 	began   int64
-	until   int64 // when the hold expires while it is being paid
+	until   int64
 	endedAt int64 // 0 while the checkout is busy
 
 	// Refunds are made one at a time.
-	returned  int64 // how much of amount has been refunded
-	refunding int64 // amount of the current refund
+	returned  int64
+	refunding int64
 	next      int64 // amount to refund after the current refund, or after the capture
 
 	method  string // the provider's name
-	payment string // the provider's ID of the payment; empty while unknown
-	reason  string // why the payment was declined, failed or is not wanted
+	payment string
+	reason  string
 	seller  string // through whom the seats are sold; the box office stores it with the booking
-	// pending holds what is needed to sell the seats, and is set while they may still be sold. That includes the payment's options,
-	// because some providers need them to look the payment up. If the payment was declined but the hold stayed, pending holds only
-	// the idempotency key.
+	// pending is set while the seats may still be sold. It includes the payment's options, because some providers need them to
+	// look the payment up. After a kept decline, it has only the idempotency key.
 	pending *pendingPayment
 }
 
-// refundable returns how much of the amount can still be refunded.
 func (r *checkout) refundable() int64 { return r.amount - r.returned - r.refunding - r.next }
 
-// finish moves the checkout to a final state.
 func (r *checkout) finish(now int64, st CheckoutState) {
 	r.state = st
 	r.endedAt = now
@@ -127,7 +117,6 @@ func (r *checkout) finish(now int64, st CheckoutState) {
 	r.next = 0
 }
 
-// unwind moves the checkout to CheckoutUnwinding: its money is not wanted.
 func (r *checkout) unwind(reason string) {
 	r.state = CheckoutUnwinding
 	r.endedAt = 0
@@ -137,8 +126,7 @@ func (r *checkout) unwind(reason string) {
 	r.next = 0
 }
 
-// Sum returns the contribution of checkout n to the state's digest, the hash by which replicas are compared. Small fields are
-// packed into one word before they are mixed in. An unused record contributes 0.
+// Sum returns the contribution of checkout n to the state's digest.
 func (r *checkout) Sum(n uint32) uint64 {
 	if r.state == 0 {
 		return 0
@@ -175,7 +163,7 @@ func (r *checkout) Sum(n uint32) uint64 {
 	return h
 }
 
-// info describes the checkout, whose number is n. It leaves Disputes empty.
+// info leaves Disputes empty.
 func (r *checkout) info(n uint32) CheckoutInfo {
 	c := CheckoutInfo{
 		Number: n, State: r.state, Event: r.event, Hold: r.hold, Booking: r.booking, Try: r.try,
@@ -197,8 +185,7 @@ func (r *checkout) usesKey() bool {
 	return r.pending != nil && !r.pending.key.IsZero() && r.state != CheckoutFailed
 }
 
-// isKeptDecline reports whether the payment was declined, and its hold has stayed held. A decline normally releases the hold. But a
-// season subscriber's renewal must survive a declined card, so its checkout ends as CheckoutFailed instead.
+// isKeptDecline reports whether the payment was declined but its hold stayed, because a renewal must survive a declined card.
 func (r *checkout) isKeptDecline() bool {
 	return r.state == CheckoutFailed && strings.HasPrefix(r.reason, KeptDecline)
 }
@@ -216,6 +203,6 @@ func (r *checkout) KeptUntil() int64 {
 	return r.endedAt + inventory.Retention
 }
 
-// KeptDecline is a prefix of a checkout's reason. It marks a payment that the provider declined, but whose hold was not released,
-// such as a season subscriber's renewal. Such a checkout ends as CheckoutFailed, so only the prefix shows that it was a decline.
+// KeptDecline prefixes the reason of a declined payment whose hold was not released, such as a renewal. Its checkout ends as
+// CheckoutFailed, so only the prefix shows the decline.
 const KeptDecline = "declined: "

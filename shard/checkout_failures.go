@@ -1,8 +1,5 @@
 package shard
 
-// This file counts an event's recent failed payments. A checkout is the record of one attempt to pay for a hold, and is forgotten
-// some time after it has ended. An index counts the stored checkouts that have failed, so that no query needs to scan them.
-
 // FailuresSince counts the checkouts of an event that have failed since a time in unix ms, rounded down to the minute. It
 // costs one lookup for each minute, and is complete for the last inventory.Retention. A checkout that was paid late does not count.
 func (s *State) FailuresSince(event uint32, since int64) (sum Failures) {
@@ -27,11 +24,10 @@ type eventMinute struct {
 	minute int64 // counted from 1970
 }
 
-// failureIndex counts the stored checkouts that have failed, by event and by the minute in which they ended. It has no zero entries.
+// failureIndex counts the stored checkouts that have failed, by the minute in which they ended. It has no zero entries.
 type failureIndex map[eventMinute]Failures
 
-// count adds a checkout to the index if by is 1, and takes it out if by is -1. It ignores a checkout that has not failed. A decline
-// that left its hold in place is stored as CheckoutFailed; isKeptDecline recognizes it, so that it still counts as declined.
+// count adds a failed checkout to the index if by is 1, and takes it out if by is -1.
 func (x *failureIndex) count(r *checkout, by int) {
 	if r.state != CheckoutDeclined && r.state != CheckoutFailed && r.state != CheckoutUncollected {
 		return

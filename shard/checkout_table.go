@@ -7,35 +7,27 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores and finds a group's checkouts. A checkout is the record of one attempt, or "try", to pay for a hold. It is
-// "busy" while the payment provider must still be called, and is forgotten some time after it has finished.
-//
-// Checkouts are numbered from 1, so 0 means none. They are kept in a table of pages, which snapshots share: a page from before the
-// state's generation, s.gen, is copied before it is written. The checkouts of one hold form a doubly linked list. Fields marked
-// "derived" are not in snapshots, and are rebuilt on restore.
-
-// holdRef identifies a hold of the group.
 type holdRef struct{ event, hold uint32 }
 
-// checkouts stores a group's checkouts. Once a checkout is forgotten, its booking holds everything that is still needed.
+// checkouts stores a group's checkouts, numbered from 1. Once one is forgotten, its booking has everything that is still needed.
+// The indexes and counts are not in snapshots, and are rebuilt on restore.
 type checkouts struct {
 	checkoutTable
-	busy       int                      // how many checkouts are busy; derived
-	keys       map[[16]byte]uint32      // checkouts that are paying or have expired, by the hash of their idempotency key; derived
-	index      map[holdRef]uint32       // the newest stored checkout of each hold; derived
-	tries      map[uint32]adjacentTries // the links of each checkout whose hold has several checkouts; derived
-	failures   failureIndex             // counts the failed checkouts by event and minute; derived
-	transition transition               // scratch memory of applyReport, which saves an allocation
+	busy       int
+	keys       map[[16]byte]uint32      // checkouts that are paying or have expired, by key hash
+	index      map[holdRef]uint32       // the newest stored checkout of each hold
+	tries      map[uint32]adjacentTries // only for holds with several checkouts
+	failures   failureIndex
+	transition transition // scratch memory of applyReport, which saves an allocation
 }
 
-// adjacentTries holds the numbers of the previous and the next stored checkout of the same hold, or 0 where there is none.
+// adjacentTries links the stored checkouts of one hold. 0 means none.
 type adjacentTries struct{ older, newer uint32 }
 
 type checkoutTable = table.Table[checkout, *checkout]
 
 func newCheckouts() checkouts { return checkouts{Due: never} }
 
-// newCheckout stores a new checkout and returns its number.
 func (s *State) newCheckout(r checkout) uint32 {
 	n := table.Add(&s.checkouts.checkoutTable, s.gen)
 	r.try = s.nextTry(&r, n)
@@ -44,11 +36,9 @@ func (s *State) newCheckout(r checkout) uint32 {
 	return n
 }
 
-// nextTry returns the attempt number of checkout n: 0 for a hold's first attempt, and otherwise the previous attempt's number plus
-// 1. The number goes into the provider's idempotency key for the charge, so no two attempts for a hold may share it.
-//
-// The previous checkout of an old hold may have been forgotten, and its attempt number with it. nextTry then returns n, the
-// checkout's own number, which is higher than any earlier attempt number.
+// nextTry returns the attempt number of checkout n. It goes into the provider's idempotency key, so no two attempts for a hold
+// may share it. If the previous checkout may have been forgotten, nextTry returns n, which is higher than any earlier attempt
+// number.
 func (s *State) nextTry(r *checkout, n uint32) uint32 {
 	if h, ok := s.at(r.event).Hold(r.hold); !ok || h.HeldAt()+inventory.Retention <= r.began {
 		return n // the hold's newest checkout may have been forgotten, even if an older checkout is still stored
@@ -59,7 +49,6 @@ func (s *State) nextTry(r *checkout, n uint32) uint32 {
 	return 0
 }
 
-// putCheckout replaces checkout n and updates the indexes.
 func (s *State) putCheckout(n uint32, r checkout) {
 	was := s.checkouts.Get(n)
 	refundHasEnded := r.state != was.state || r.returned != was.returned
@@ -67,7 +56,6 @@ func (s *State) putCheckout(n uint32, r checkout) {
 		r.refused = false // the provider's refusal applied only to that refund
 	}
 
-	// Take the old record out of the indexes, and put the new record in.
 	if was.usesKey() {
 		delete(s.checkouts.keys, was.pending.key.Hash)
 	}
@@ -78,21 +66,18 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	stored := table.Put(&s.checkouts.checkoutTable, n, r, s.gen)
 	s.checkouts.indexState(n, stored)
 
-	// Log the change for the leader's jobs, which call the provider. If the checkout pays for a change of a booking, the box office
-	// follows it, and is told too.
+	// The leader's jobs call the provider, and the box office follows the checkouts that pay for a change of a booking.
 	s.changes.add(n)
 	if s.extra.followed[n] {
 		s.extra.changed = append(s.extra.changed, n)
 	}
 }
 
-// reindex adds a checkout that was read from a snapshot to the indexes.
 func (t *checkouts) reindex(n uint32, r *checkout) {
 	t.indexState(n, r)
 	t.indexHold(n, r)
 }
 
-// indexState adds a checkout to the indexes that depend on its state.
 func (t *checkouts) indexState(n uint32, r *checkout) {
 	if t.index == nil {
 		t.index = make(map[holdRef]uint32)
@@ -108,14 +93,12 @@ func (t *checkouts) indexState(n uint32, r *checkout) {
 	t.failures.count(r, 1)
 }
 
-// indexHold makes a checkout the newest of its hold.
 func (t *checkouts) indexHold(n uint32, r *checkout) {
 	hold := holdRef{r.event, r.hold}
 	t.link(t.index[hold], n)
 	t.index[hold] = n
 }
 
-// link links two checkouts of a hold to each other; 0 means that there is none on that side.
 func (t *checkouts) link(older, newer uint32) {
 	if older != 0 {
 		t.setAdjacent(older, adjacentTries{t.tries[older].older, newer})
@@ -125,7 +108,6 @@ func (t *checkouts) link(older, newer uint32) {
 	}
 }
 
-// setAdjacent stores the links of checkout n. A checkout without neighbors has no entry.
 func (t *checkouts) setAdjacent(n uint32, links adjacentTries) {
 	if links == (adjacentTries{}) {
 		delete(t.tries, n)
@@ -134,8 +116,7 @@ func (t *checkouts) setAdjacent(n uint32, links adjacentTries) {
 	t.tries[n] = links
 }
 
-// unindex removes a forgotten checkout from the indexes. The links in tries let it do so without a scan. That matters when an event
-// is cancelled, because all of the event's checkouts are then forgotten within a few commands.
+// unindex must not scan: when an event is cancelled, all its checkouts are forgotten within a few commands.
 func (t *checkouts) unindex(n uint32, r *checkout) {
 	links := t.tries[n]
 	hold := holdRef{r.event, r.hold}
@@ -143,7 +124,7 @@ func (t *checkouts) unindex(n uint32, r *checkout) {
 	t.failures.count(r, -1)
 	t.link(links.older, links.newer)
 	switch {
-	case links.newer != 0: // the hold's newest checkout stays the same
+	case links.newer != 0:
 	case links.older != 0:
 		t.index[hold] = links.older
 	default:
@@ -191,12 +172,11 @@ func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 	return func(yield func(CheckoutInfo) bool) {
 		stored := &s.checkouts
 
-		// The record at an index has the number index+1. A page with a busy checkout is never due to be dropped, so a page that is
-		// gone or has a due time can be skipped.
+		// A page with a busy checkout is never due to be dropped, so a page that is gone or has a due time can be skipped.
 		for index := after; index < stored.Last; index++ {
 			page := stored.Pages.At(index / table.RecordsInPage)
 			if page == nil || page.Due != never {
-				index |= table.RecordsInPage - 1 // the page's last index
+				index |= table.RecordsInPage - 1
 				continue
 			}
 			r := &page.Recs[index%table.RecordsInPage]

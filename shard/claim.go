@@ -9,18 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file defines the general claim for seats. Claim.apply decides it on every replica, and State.RefuseClaim lets the leader
-// reject it beforehand if it has already lost. claim_choose.go picks the seats.
+// Claim is the general command that asks for seats. [Hold] is its fast path, for exactly the named seats of one event; both
+// result in holds. Only a Claim can search for seats, ask for the seats of a channel, require versions, or cover several events
+// of this group.
 //
-// A bundle ties the holds of several events together, and each hold is a "part" of it. If the events are in several Raft groups,
-// each group gets a claim of its own, and the group of the first event, the home group, then decides whether the holds stay.
-
-// Claim is the general command that asks for seats. [Hold] is its fast path, for exactly the named seats of one event; both result
-// in holds. Only a Claim can search for seats, ask for the seats of a channel (an allotment for buyers who know its key, as in a
-// presale), require versions, or cover several events of this group.
-//
-// A claim has one item for each event. It grants all items or none, and ties several holds together as a bundle. With Any, the items
-// are alternatives instead, and the first that can be granted wins.
+// A claim has one item for each event. It grants all items or none, and ties several holds together as a bundle. With Any, the
+// items are alternatives instead, and the first that can be granted wins.
 type Claim struct {
 	Items    []inventory.Item // 1…MaxItems, one per event; the first is the home event, which stores the idempotency key
 	Any      bool             // grant only the first item that can be granted
@@ -54,7 +48,6 @@ var (
 	opClaimAdjacent = opcode.Define[Claim](opcode.Op{Number: 253, Since: SpansVersion})
 )
 
-// maxAdjacent is the maximum length of Claim.Adjacent.
 const maxAdjacent = 2
 
 func (c *Claim) Op() *opcode.Op {
@@ -72,8 +65,8 @@ func (c *Claim) Op() *opcode.Op {
 
 func (c *Claim) Reset() { *c = Claim{Items: c.Items[:0], Settings: c.Settings[:0]} }
 
-// Fields encodes or decodes the claim, in the encoding whose op has the number f.Variant(). When it decodes, f.Flags overwrites
-// inTxn and marked, which say whether the optional fields follow.
+// Fields encodes or decodes the claim. When it decodes, f.Flags overwrites inTxn and marked, which say whether the optional
+// fields follow.
 func (c *Claim) Fields(f *fields.Fields) {
 	if f.Reading() {
 		c.Override = f.Variant() == opClaimOverride.Number
@@ -124,7 +117,6 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// A retry gets the result of the first attempt.
 	home := s.at(c.Items[0].Event)
 	out.Event = home.No()
 	out.Version = home.Version()
@@ -132,8 +124,7 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Expired holds stay in the state until a "sweep" ends them. Sweep first wherever they could affect the decision: for a buyer's
-	// limit on held seats, and for an item that depends on the whole event, as a search does.
+	// Expired holds stay in the state until a sweep ends them. Sweep first wherever they could affect a buyer's limit or a search.
 	for i := range c.Items {
 		if e := s.at(c.Items[i].Event); c.Buyer || e.MustSweepFirstFor(&c.Items[i]) {
 			s.endAllExpired(now, e)
@@ -146,10 +137,10 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	s.picks = s.picks[:0]
 	s.chooseSeats(now, c, out)
 	if out.Err != nil {
-		s.markUndecided(c, out) // flags the taken seats that may be free again in a moment
+		s.markUndecided(c, out)
 		return
 	}
-	if out.Err = home.RefuseKey(&c.Key); out.Err != nil { // the event must have room for the idempotency key
+	if out.Err = home.RefuseKey(&c.Key); out.Err != nil {
 		return
 	}
 	s.grantAll(now, c, out)
@@ -171,7 +162,7 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		return true
 	}
 
-	// Leave to the log the claims that cannot be judged item by item, or that need a sweep first, which is a write.
+	// Leave to the log the claims that cannot be judged item by item, or that need a sweep, which is a write.
 	hasAlternatives := c.Any && len(c.Items) > 1
 	if c.Txn != (Txn{}) || c.Same || hasAlternatives {
 		return false
@@ -182,12 +173,11 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	return s.refuseItems(now, c, out)
 }
 
-// sweepIsDue reports whether expired holds may have to end before the claim can be decided. They may be in one of its events, or in
-// that event's tour: the set of events with which it shares one limit per holder.
+// sweepIsDue reports whether expired holds, in the claim's events or their tours, may have to end before it can be decided.
 func (s *State) sweepIsDue(now int64, c *Claim) bool {
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
-		if e.Due() <= now { // some of its holds may have expired
+		if e.Due() <= now {
 			if c.Buyer || e.MustSweepFirstFor(&c.Items[i]) {
 				return true
 			}
@@ -199,19 +189,16 @@ func (s *State) sweepIsDue(now int64, c *Claim) bool {
 	return false
 }
 
-// refuseItems reports whether apply is certain to refuse one of the claim's items, and then writes that refusal to out. It checks the
-// items in the order in which apply would, so that the refusal is the same.
-//
-// RefuseItem makes only some of apply's checks, and MayRefuseLater reports whether one of the other checks could fail. If so, apply
-// might stop there, before it gets to the tour's limit or to the next item. refuseItems cannot predict the error then, so it returns
-// false and the log decides.
+// refuseItems reports whether apply is certain to refuse an item, and writes that refusal to out. It follows apply's order, so
+// that the refusal is the same. RefuseItem makes only some of apply's checks. If another could fail (MayRefuseLater), apply might
+// stop before the tour's limit or the next item, so the log must decide.
 func (s *State) refuseItems(now int64, c *Claim, out *Result) bool {
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
 		item := &c.Items[i]
 		terms := c.terms(s, item)
 		firstConflict := len(out.Conflicts)
-		terms.MaxSeats = s.allowed(e, c.Holder) // the holder's own limit, if a waiting room has set one
+		terms.MaxSeats = s.allowed(e, c.Holder)
 		err := e.RefuseItem(now, item, &terms, &s.scratch, &out.Outcome)
 		if err == nil && e.InTour(now) && !e.MayRefuseLater(item) {
 			err = s.refuseItemInTour(c, i, &out.Outcome)
@@ -225,14 +212,12 @@ func (s *State) refuseItems(now int64, c *Claim, out *Result) bool {
 			return true
 		}
 		if e.MayRefuseLater(item) {
-			return false // apply may still refuse this item, and would then not report a later item's error
+			return false
 		}
 	}
 	return false
 }
 
-// replayClaim reports whether the claim's idempotency key has a stored result, and then writes that result to out. With Any,
-// out.Event is the event of the item that was granted.
 func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 	if !s.at(c.Items[0].Event).Replay(now, &c.Key, &out.Outcome) {
 		return false
@@ -243,7 +228,6 @@ func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 	return true
 }
 
-// terms returns the conditions under which an event decides one item of the claim.
 func (c *Claim) terms(s *State, it *inventory.Item) inventory.Terms {
 	return inventory.Terms{
 		TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark, ByLine: c.ByLine, Orphans: it.Orphans,
@@ -251,13 +235,11 @@ func (c *Claim) terms(s *State, it *inventory.Item) inventory.Terms {
 	}
 }
 
-// checkClaim returns an error if the claim is malformed.
 func (s *State) checkClaim(c *Claim) error {
 	if len(c.Items) == 0 || len(c.Items) > MaxItems || !c.optionsFit() {
 		return inventory.ErrBadRequest
 	}
 
-	// Check the items: each names another event, and together they do not ask for too many seats.
 	total := uint32(0)
 	for i := range c.Items {
 		item := &c.Items[i]
@@ -281,13 +263,13 @@ func (s *State) checkClaim(c *Claim) error {
 	return nil
 }
 
-// optionsFit reports whether the options of a claim, which must have an item, can be combined.
+// optionsFit requires that the claim has an item.
 func (c *Claim) optionsFit() bool {
 	switch {
 	case c.Same && c.Any:
 		return false
 	case c.Same && c.Items[0].Best == nil:
-		return false // the same seats are found by a search
+		return false
 	case len(c.Adjacent) > maxAdjacent:
 		return false
 	case len(c.Adjacent) > 0 && !c.Same:
@@ -298,13 +280,11 @@ func (c *Claim) optionsFit() bool {
 		return true
 	}
 
-	// A claim that belongs to a reservation over several groups has no alternatives, and no idempotency key of its own.
 	validTxn := c.Txn.Bundle != 0 && c.Txn.Home <= MaxGroups
 	return validTxn && !c.Any && c.Key.IsZero()
 }
 
-// grantAll creates a hold for each element of s.picks, which chooseSeats has filled. A bundle ties the holds together if there are
-// several, or if the claim belongs to a reservation over several groups (Txn).
+// grantAll creates a hold for each of s.picks, and a bundle if there are several or the claim has a Txn.
 func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	// All holds get the same TTL, within the shortest maximum lifetime among their events.
 	terms := c.terms(s, &c.Items[0])
@@ -319,7 +299,6 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		bundleNo = table.Add(&s.bundles.bundleTable, s.gen) // stored once it has its parts
 	}
 
-	// Grant the holds. The result's own fields describe the first hold.
 	out.Granted = s.grants.take(len(s.picks))
 	for i := range s.picks {
 		picked := &s.picks[i]
@@ -340,9 +319,8 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 			out.Expires = hold.Expires
 		}
 	}
-	out.Count = uint32(s.picks[0].item) // with Any, the item that has won
+	out.Count = uint32(s.picks[0].item)
 
-	// List the holds in their bundle.
 	if bundleNo == noBundle {
 		return
 	}
@@ -387,8 +365,8 @@ func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(
 	}
 }
 
-// slab saves allocations: it allocates one large array, and cuts many short slices for results from it. No part is handed out twice,
-// so the caller of a command may keep its result.
+// slab saves allocations by cutting short slices from one large array. No part is handed out twice, so the caller of a command
+// may keep its result.
 type slab[T any] []T
 
 func (s *slab[T]) take(n int) []T {

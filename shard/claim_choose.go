@@ -5,13 +5,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file chooses the seats for a Claim, without granting them. A claim has one item for each event, and an item names its seats
-// or asks for the best available. Normally every item must succeed. With Claim.Any the items are alternatives, and with Claim.Same
-// all events must give the same seats. The result lists the seats that an item could not get as its conflicts.
-
-// chooseSeats finds the seats for the claim's items and stores them in s.picks, or sets out.Err.
+// chooseSeats fills s.picks without granting anything, or sets out.Err.
 func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
-	var together []uint32 // with Same: the seats on every event
+	var together []uint32
 	if c.Same {
 		together, out.Err = s.findSameSeats(now, c, out)
 		if out.Err != nil {
@@ -19,21 +15,19 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 		}
 	}
 
-	// Choose seats item by item. Without Any, the first failure refuses the claim. With Any, the first success ends the search, and
-	// the first failure is reported if all items fail.
+	// With Any, the first failure is reported if all items fail.
 	var firstErr error
-	var firstCount, firstNumber uint32 // out.Count and out.Number, which hold the details of an error, for firstErr
+	var firstCount, firstNumber uint32
 	for i := range c.Items {
-		if c.Skip>>i&1 != 0 { // the claim leaves this item out
+		if c.Skip>>i&1 != 0 {
 			continue
 		}
 		firstConflict := len(out.Conflicts)
 		item := &c.Items[i]
 		terms := c.terms(s, item)
-		terms.MaxSeats = s.allowed(s.at(item.Event), c.Holder) // the holder's own limit, if a waiting room has set one
+		terms.MaxSeats = s.allowed(s.at(item.Event), c.Holder)
 		seats, err := s.at(item.Event).ChooseItem(now, item, &terms, together, &s.scratch, &out.Outcome)
 
-		// The events of a tour share one limit per holder, which a single event cannot check.
 		if err == nil && s.at(item.Event).InTour(now) {
 			err = s.refuseItemInTour(c, i, &out.Outcome)
 		}
@@ -66,13 +60,11 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 	}
 }
 
-// pick holds the seats that were chosen for an item.
 type pick struct {
 	item  int // the index in Claim.Items
 	seats []uint32
 }
 
-// markItem records that the conflicts belong to item i of the claim.
 func markItem(list []inventory.Conflict, i int) {
 	for k := range list {
 		list[k].Item = uint16(i)
@@ -83,15 +75,13 @@ func markItem(list []inventory.Conflict, i int) {
 // Before it, the search applies the strictest policy to the seats that are free in all events, and an event may refuse the result.
 const OwnOrphansVersion = 19
 
-// findSameSeats finds the best seats that every item's event would grant. All events must share one plan, the geometry of their seat
-// map.
+// findSameSeats finds the best seats that every item's event would grant. All events must share one plan.
 func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error) {
 	first := s.at(c.Items[0].Event)
 	nights := &s.nights
 	nights.Reset()
 	strictest := seating.OrphansAllow
 
-	// Check each item, and intersect the free seats of the events.
 	for i := range c.Items {
 		item := &c.Items[i]
 		e := s.at(item.Event)
@@ -106,12 +96,10 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 		}
 		policy := max(e.Rules().Orphans, item.Orphans)
 		strictest = max(strictest, policy)
-		s.freeOnOne = e.FreeIn(s.freeOnOne, terms.Reach()) // the free seats that the item may have, given its sales channel
+		s.freeOnOne = e.FreeIn(s.freeOnOne, terms.Reach())
 		nights.Add(s.freeOnOne, policy)
 	}
 
-	// Search the common free seats. The search prefers seats that are taken in the adjacent events, such as the nights before and
-	// after a hotel stay.
 	out.Event = first.No()
 	out.Version = first.Version()
 	nights.Adjacent = s.freeOnAdjacent(c, first)
@@ -128,8 +116,8 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 	return seats, nil
 }
 
-// freeOnAdjacent returns the free seats of each of the claim's adjacent events. It leaves out an event that was deleted, or that
-// numbers its seats differently than the claim's first event. The result is valid until the next call.
+// freeOnAdjacent leaves out an event that was deleted, or that numbers its seats differently than first. The result is valid
+// until the next call.
 func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) []seating.SeatSet {
 	n := 0
 	for _, no := range c.Adjacent {

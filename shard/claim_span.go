@@ -16,7 +16,6 @@ var opClaimSpan = opcode.Define[Claim](opcode.Op{Number: 130, Since: PlainSpanVe
 
 func (c *Claim) isPlainSpan() bool { return len(c.Settings) > 0 }
 
-// nightFields encodes or decodes the items of a plain span, and the versions of their settings.
 func (c *Claim) nightFields(f *fields.Fields) {
 	fields.FixedList(f, fields.Len8, &c.Settings, MaxItems, (*fields.Fields).U32)
 	if f.Reading() {
@@ -55,8 +54,6 @@ func (c *Claim) spanFits() bool {
 	return true
 }
 
-// refuseSettings reports whether a night of a plain span has other settings than the claim was priced with, and then writes the
-// refusal to out.
 func (s *State) refuseSettings(c *Claim, out *Result) bool {
 	for i, version := range c.Settings {
 		if err := s.office.RefuseSettings(c.Items[i].Event, version); err != nil {
@@ -69,7 +66,6 @@ func (s *State) refuseSettings(c *Claim, out *Result) bool {
 	return false
 }
 
-// nightFlag returns the flag of the hold for an item, or 0 unless the claim is a plain span.
 func (c *Claim) nightFlag(item int) inventory.HoldFlags {
 	switch {
 	case !c.isPlainSpan():

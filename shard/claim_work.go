@@ -12,7 +12,6 @@ const (
 // seatsInWork is how many further seats cost about as much as a Hold of one.
 const seatsInWork = 2
 
-// seatsWork estimates the cost of granting one hold with this many seats.
 func seatsWork(seats int) int { return 1 + (seats-1)/seatsInWork }
 
 // Work estimates the cost of applying the command, in units of a Hold of one seat.
@@ -28,7 +27,7 @@ func (c *Claim) Work() int {
 			work += int(item.Best.Quantity) / seatsInWork
 		}
 		switch best := item.Best; {
-		case best == nil: // named seats need no search
+		case best == nil:
 		case c.Same && i > 0: // the first item's search covers all events, and this one only adds its free seats
 			work += cachedSearchWork
 		case best.Apart: // the party may be seated apart, which can take a search for each person
@@ -38,7 +37,7 @@ func (c *Claim) Work() int {
 		default:
 			work += cachedSearchWork
 		}
-		if item.IfGone != inventory.GoneRefuse { // seats that are taken may be replaced by others
+		if item.IfGone != inventory.GoneRefuse { // taken seats may be replaced
 			work += searchWork
 		}
 	}

@@ -9,14 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file defines what all commands of a group have in common: their interface, their result, their errors and their limits.
-//
-// A command is a struct with three methods. Op returns its operation, which has the command's number in the log and the cluster
-// version that introduced it (Since). Fields lists its fields, for both encoding and decoding. apply runs it on every replica. Tick
-// and Checksum are the simplest examples. These two are also applied by the directory, the Raft group that tracks nodes and events.
-
-// Command is a command that changes seats, bundles (reservations over several events), checkouts (payments) or the feed (the list of
-// changed bookings that webhooks read). Package opcode says how to write one.
+// Command changes a group's seats, bundles, checkouts or feed. Package opcode says how to write one, and Tick is the simplest example.
 type Command interface {
 	opcode.Command
 	// apply overwrites out. It checks everything before it changes anything.
@@ -36,8 +29,7 @@ func (*Tick) Fields(*fields.Fields) {}
 
 func (*Tick) apply(_ *State, now int64, out *Result) { out.Reset(now) }
 
-// Checksum makes each replica record its digest, a hash of its state, at this log entry, so that replicas can be compared. The
-// directory applies it too.
+// Checksum makes each replica record its digest at this log entry, so that replicas can be compared. The directory applies it too.
 type Checksum struct{}
 
 var opChecksum = opcode.Define[Checksum](opcode.Op{Number: 20, Since: 2, LeaderOnly: true})
@@ -47,26 +39,21 @@ func (*Checksum) Fields(*fields.Fields) {}
 
 func (*Checksum) apply(_ *State, now int64, out *Result) { out.Reset(now) }
 
-// Result is the result of a command. The embedded Outcome has the fields that most commands set, among them Err, Number (of the
-// hold, booking or other record), Count, and Conflicts (the seats that were in the way).
+// Result is the result of a command. The meaning of Count depends on the command, and Result's methods name the meanings.
 //
-// A Result holds no reference into the state, so the caller may keep it. Commands append to Conflicts, so a reused Result needs no
-// new allocation.
+// A Result holds no reference into the state, so the caller may keep it. Reusing one saves the allocation of Conflicts.
 type Result struct {
 	inventory.Outcome
 	More   bool        // set by Expire if it has reached its limit, and there may be more to do
-	Bundle BundleState // set by Begin, Decide, Resolve and Ack: the new state of their multi-event reservation
+	Bundle BundleState // set by Begin, Decide, Resolve and Ack: the bundle's new state
 	// Checkout is the checkout's state after Pay, Settle, EndPayment or CancelSeats. Number is the checkout's number after Pay, and
 	// the booking's number after the others.
 	Checkout CheckoutState
 }
 
-// The field Count of a Result has a different meaning for each command. The methods below name these meanings, and each says for
-// which commands or errors it is valid.
-
 // Changed returns how many things a command changed: seats and places for Block, Allot and Restrict, holds for Expire, and
-// invitations for waitroom.Invite. For SetAside it counts dead letters, the changes that a webhook keeps rejecting. It is 1 or 0 for
-// EndPayment, and for the commands of the directory that can be retried.
+// invitations for waitroom.Invite. For SetAside it counts dead letters. It is 1 or 0 for EndPayment, and for the commands of the
+// directory that can be retried.
 func (r *Result) Changed() int { return int(r.Count) }
 
 // GrantedItem returns the index of the item that a Claim with Any was granted.
@@ -90,7 +77,6 @@ func (r *Result) Declined() bool { return r.Count == 1 }
 func (r *Result) Late() bool { return r.Count == 1 }
 
 // PendingMove returns the number of the move that waits for its payment after a boxoffice.MoveBooking, or 0 if the move is complete.
-// A move gives a booking other seats.
 func (r *Result) PendingMove() uint32 { return r.Count }
 
 // Reset makes r the empty result of a command at the time now. It keeps the memory of Conflicts.
@@ -133,7 +119,7 @@ const (
 	// applies once the feed has a FeedKey.
 	MaxVenueSubscribers = 5_000
 
-	// never is the time, in unix milliseconds, of something that is not scheduled.
+	// never is the time of something that is not scheduled.
 	never = math.MaxInt64
 	// maxStamp is the end of the year 9999, in unix milliseconds. Later times have no RFC 3339 form,
 	// and sums with a time near the largest int64 would overflow.

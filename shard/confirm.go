@@ -50,7 +50,7 @@ func (s *State) Confirm(now int64, c *Confirmation, channelOf func(event, hold u
 		return
 	}
 
-	// Find the hold to sell. An expired hold's token is stale once others have had its seats, which may be free again all the same.
+	// An expired hold's token is stale once others have had its seats, which may be free again all the same.
 	hold := c.Hold
 	var expired []Part
 	switch out.Err = s.checkUsable(now, e, hold, c.Token, out); out.Err {
@@ -63,7 +63,7 @@ func (s *State) Confirm(now int64, c *Confirmation, channelOf func(event, hold u
 		return
 	}
 
-	// Sell it, and add to the sales what the box office otherwise learns from a checkout.
+	// Add to the sales what the box office otherwise learns from a checkout.
 	s.beginFeed()
 	e = s.own(c.Event)
 	sale := Book{Event: c.Event, Hold: hold, Amount: c.Amount, Currency: c.Currency, Parts: c.Parts}

@@ -12,12 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A subscriber, such as a webhook, receives the changes of bookings from the feed, in order. If it keeps rejecting a change, the
-// change becomes a dead letter ("aside" in names), so that later changes can be delivered. An operator can then retry or drop it.
-//
-// The feed lists only the newest change of each booking, and Seq is a change's position in it. A dead letter therefore stores just
-// the position, and disappears when its booking changes again. Lists are copied before they change, because a snapshot may be
-// reading them.
+// A change that a subscriber keeps rejecting becomes a dead letter ("aside" in names), so that later changes can be delivered.
+// The feed lists only the newest change of each booking, so a dead letter stores just the position, and disappears when its
+// booking changes again. Lists are copied before they change, because a snapshot may be reading them.
 
 // AsideStep says what SetAside does with a dead letter.
 type AsideStep uint8
@@ -31,7 +28,7 @@ const (
 
 // SetAside changes a subscriber's dead letters, so that it receives later changes although it rejects this one.
 type SetAside struct {
-	Subscriber [16]byte // the subscriber; not zero
+	Subscriber [16]byte // not zero
 	Seq        uint64   // FeedEntry.Seq of the change; for AsideRetry and AsideDrop 0 means all changes in the list
 	Step       AsideStep
 	Status     uint16 // of AsideSet: the HTTP status of the subscriber's response; 0 if there was no response
@@ -50,12 +47,11 @@ func (c *SetAside) Fields(f *fields.Fields) {
 	f.Require(AsideSet <= c.Step && c.Step <= AsideDrop, "the dead-letter action is unknown")
 }
 
-// aside is a dead letter. It leaves the list once its booking has a newer change in the feed.
 type aside struct {
 	seq    uint64
 	at     int64 // unix ms of the last refusal
 	status uint16
-	retry  bool // it must be sent again
+	retry  bool
 }
 
 // AsideInfo describes a dead letter.
@@ -66,9 +62,8 @@ type AsideInfo struct {
 	Retry  bool   // an operator has asked to send it again
 }
 
-// apply applies a step to one change, or to a subscriber's whole list. out.Count is how many changes it affected;
-// duplicate retries and drops affect none. The error is ErrBadRequest for a Seq beyond the feed's end, one
-// subscriber too many, or more than MaxAside dead letters.
+// apply sets out.Count to the number of changes affected, which is 0 for a duplicate retry or drop. The error is ErrBadRequest
+// for a Seq beyond the feed's end, one subscriber too many, or more than MaxAside dead letters.
 func (c *SetAside) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	subscriberIndex := s.feed.indexOf(c.Subscriber)
@@ -95,7 +90,7 @@ func (c *SetAside) valid() bool {
 	return false
 }
 
-// addDeadLetter applies AsideSet. subscriberIndex is -1 for a new subscriber.
+// addDeadLetter takes -1 as the index of a new subscriber.
 func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *Result) {
 	var list []aside
 	deliveredUpTo := uint64(0)
@@ -111,13 +106,11 @@ func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *
 		return
 	}
 
-	// Move the subscriber past the change.
 	subscriberIndex, out.Err = s.subscribe(c.Subscriber, c.Seq)
 	if out.Err != nil {
 		return
 	}
 
-	// Update the dead letter if a retry of it was rejected too, and otherwise append a new one.
 	next := aside{seq: c.Seq, at: now, status: c.Status}
 	switch {
 	case isListed:
@@ -130,11 +123,10 @@ func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *
 	}
 	s.feed.subscribers = slices.Clone(s.feed.subscribers)
 	s.feed.subscribers[subscriberIndex].aside = list
-	s.changes.add(feedChanged) // lets the leader's jobs notice the change
+	s.changes.add(feedChanged)
 	out.Count = 1
 }
 
-// amendDeadLetters applies AsideRetry or AsideDrop, and returns how many changes it affected.
 func (s *State) amendDeadLetters(subscriberIndex int, c *SetAside) (n uint32) {
 	var list []aside
 	for _, a := range s.feed.subscribers[subscriberIndex].aside {
@@ -142,8 +134,8 @@ func (s *State) amendDeadLetters(subscriberIndex int, c *SetAside) (n uint32) {
 		switch {
 		case selected && c.Step == AsideDrop:
 			n++
-			continue // leaves it out of the new list
-		case selected && !a.retry: // a letter that already awaits a retry is not counted again
+			continue
+		case selected && !a.retry:
 			n++
 			a.retry = true
 		}
@@ -170,12 +162,10 @@ func (f *feed) dropDeadLetter(seq uint64) {
 	}
 }
 
-// findDeadLetter returns the index of the change seq in a list of dead letters, and whether it is there.
 func findDeadLetter(list []aside, seq uint64) (int, bool) {
 	return slices.BinarySearchFunc(list, seq, func(a aside, seq uint64) int { return cmp.Compare(a.seq, seq) })
 }
 
-// isNewestChange reports whether seq is still the newest change of its booking.
 func (s *State) isNewestChange(seq uint64) bool {
 	next := s.Feed(seq-1, 1, nil)
 	return len(next) > 0 && next[0].Seq == seq
@@ -190,7 +180,7 @@ func (s *State) AsideChanges(id [16]byte) iter.Seq[AsideInfo] {
 		}
 		var buf [1]inventory.FeedEntry
 		for _, a := range s.feed.subscribers[at].aside {
-			change := s.Feed(a.seq-1, 1, buf[:0])[0] // the first change after a.seq-1 is the dead letter's own
+			change := s.Feed(a.seq-1, 1, buf[:0])[0]
 			if !yield(AsideInfo{FeedEntry: change, Since: a.at, Status: a.status, Retry: a.retry}) {
 				return
 			}
@@ -209,7 +199,6 @@ func (s *State) AsideCount(id [16]byte) int {
 	return 0
 }
 
-// sum adds the dead letter to h, the digest by which replicas compare their states.
 func (a *aside) sum(h uint64) uint64 {
 	flags := uint64(a.status) << 1
 	if a.retry {
@@ -218,12 +207,10 @@ func (a *aside) sum(h uint64) uint64 {
 	return frame.Mix(frame.Mix(h, a.seq^frame.K2), uint64(a.at)<<17|flags)
 }
 
-// hasDeadLetters reports whether any subscriber has dead letters.
 func (f *feed) hasDeadLetters() bool {
 	return slices.ContainsFunc(f.subscribers, func(h subscriber) bool { return len(h.aside) > 0 })
 }
 
-// writeDeadLetters writes the subscriber's dead letters to a snapshot.
 func (h *subscriber) writeDeadLetters(f *frame.Writer) {
 	f.U16(uint16(len(h.aside)))
 	for _, a := range h.aside {
@@ -234,7 +221,6 @@ func (h *subscriber) writeDeadLetters(f *frame.Writer) {
 	}
 }
 
-// readDeadLetters reads the subscriber's dead letters from a snapshot.
 func (h *subscriber) readDeadLetters(f *frame.Reader) {
 	n := f.U16()
 	if n > MaxAside {
@@ -245,7 +231,6 @@ func (h *subscriber) readDeadLetters(f *frame.Reader) {
 	}
 }
 
-// checkDeadLetters verifies that a subscriber's list has only changes before its position, each once and in order.
 func (h *subscriber) checkDeadLetters(isNewestChange func(seq uint64) bool) error {
 	if len(h.aside) > MaxAside {
 		return fmt.Errorf("subscriber %x has %d dead letters", h.id, len(h.aside))

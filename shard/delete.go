@@ -7,13 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records.
-//
-// A deleted event leaves a tombstone: an empty event under the same number. A later event may use the same ID, so a retried command
-// cannot find the tombstone by the ID alone. Each tombstone is therefore indexed twice:
-//
-//   - by the event's secret, which a retried CreateEvent carries;
-//   - by the "placement", a value that the deleting command and its retries carry. The tombstone stores it in its Epoch field.
+// A deleted event leaves a tombstone: an empty event under the same number. A later event may reuse the ID, so a retried command
+// cannot find the tombstone by the ID alone. Each tombstone is therefore indexed twice: by the event's secret, which a retried
+// CreateEvent carries, and by the "placement", which boxoffice.DeleteEvent and its retries carry.
 
 var (
 	// ErrEventInUse means that an event cannot be deleted. The error that wraps it says why.
@@ -30,14 +26,11 @@ var (
 	ErrHasBundles  = fmt.Errorf("%w: it has holds that include other events. Cancel the event, which releases them", ErrEventInUse)
 )
 
-// incarnation is a key in the index of tombstones. Several deleted events may have had the same ID, so the key pairs the ID with a
-// mark that belongs to just one of them.
 type incarnation struct {
 	id   string
-	mark [16]byte // the placement, or the start of the secret: each tombstone is indexed under both
+	mark [16]byte // the placement, or the start of the secret
 }
 
-// markOf returns the first 16 bytes of an event's secret, by which a CreateEvent is recognized after its event was deleted.
 func markOf(secret [32]byte) [16]byte { return [16]byte(secret[:]) }
 
 // Deleted reports whether event no was deleted. It does not load an event that was evicted to disk.
@@ -62,7 +55,6 @@ func (s *State) FindDeleted(id string, placement [16]byte) (uint32, bool) {
 	return no, ok
 }
 
-// indexTombstone indexes a deleted event for retries of its deletion and of its creation.
 func (s *State) indexTombstone(t *inventory.Event) {
 	if s.deleted == nil {
 		s.deleted = make(map[incarnation]uint32)
@@ -78,12 +70,11 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 	if e.Bookings() > 0 {
 		return ErrHasBookings
 	}
-	if e.LastHold() == 0 { // it has never had a hold, and so no payment either
+	if e.LastHold() == 0 {
 		return nil
 	}
 
-	// Records of money must not lose their event. They are the endings (payments that an operator has ended by hand), the disputes
-	// (chargebacks), and the checkouts (attempts to pay) that are still kept.
+	// Records of money must not lose their event.
 	for _, r := range s.endings.All() {
 		if r.event == event {
 			return ErrHasEndings
@@ -100,7 +91,6 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 		}
 	}
 
-	// Other events depend on this event through its active multi-event holds.
 	for _, h := range e.Holds() {
 		if h.State() == inventory.HoldHeld && h.Bundle() != 0 {
 			return ErrHasBundles
@@ -115,11 +105,11 @@ func (s *State) DeleteEvent(now int64, event uint32, placement [16]byte, meta []
 	tombstone := s.own(event).Tombstone(now, placement, meta)
 	s.events[event] = tombstone
 	delete(s.byID, tombstone.ID())
-	delete(s.archive.watched, event) // the box office no longer waits for its seats to be freed
+	delete(s.archive.watched, event)
 	s.indexTombstone(tombstone)
 	s.indexes.forget(event)
-	s.scratch.Forget(event)                             // drops the cached searches for its seats
-	s.Notify(now, event, inventory.NewsEventDeleted, 0) // tells webhooks
+	s.scratch.Forget(event)
+	s.Notify(now, event, inventory.NewsEventDeleted, 0)
 }
 
 // DropCharts removes the charts and plans with these sums, which no event may need.
@@ -130,7 +120,6 @@ func (s *State) DropCharts(sums ...[32]byte) {
 	}
 }
 
-// checkTombstone verifies that nothing is left of a deleted event.
 func (s *State) checkTombstone(tombstone *inventory.Event) error {
 	_, found := s.FindDeleted(tombstone.ID(), tombstone.Epoch())
 	isEmpty := tombstone.Seats() == 0 && tombstone.LastHold() == 0 && tombstone.Bookings() == 0

@@ -5,9 +5,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file computes the digest of a state: a hash by which replicas compare their states, and by which a restored snapshot is
-// verified. Events and tables keep their own hashes up to date as they change, so the digest only has to combine them.
-
 // Digest returns a hash that is equal on replicas with equal states. Read-only; it takes a few operations for each
 // event.
 func (s *State) Digest() uint64 {
@@ -15,11 +12,8 @@ func (s *State) Digest() uint64 {
 	return s.disputes.Mix(mixVersion(h, s.version, s.removals))
 }
 
-// digest hashes what a State has in common with a Frozen, its copy for a snapshot, except for the cluster version and the disputes.
-// That is the charts, the events, three tables of records, and the feed of booking changes. The tables hold the bundles
-// (reservations over several events), the checkouts (payments), and the endings (payments that operators have ended by hand).
-//
-// An event that was evicted to disk is nil in events, and its hash is in archived.
+// digest hashes what a State shares with a Frozen, except for the cluster version and the disputes. Events and tables keep their
+// own hashes up to date. An archived event is nil in events.
 func digest(now int64, charts []*Chart, events []*inventory.Event, archived []*archivedEvent, bundles *bundleTable, checkouts *checkoutTable, endings *endingTable, f *feed) uint64 {
 	h := frame.Mix(uint64(now), uint64(len(events)))
 	for _, chart := range charts {
@@ -35,8 +29,7 @@ func digest(now int64, charts []*Chart, events []*inventory.Event, archived []*a
 		h = frame.Mix(h, e.Digest())
 	}
 
-	// A table counts only once it has had a record; Last is its highest record number. The constants K2 and K3 keep the tables
-	// apart.
+	// A table counts only once it has had a record. K2 and K3 keep the tables apart.
 	if bundles.Last > 0 {
 		h = frame.Mix(frame.Mix(h, uint64(bundles.Last)), bundles.Sum)
 	}

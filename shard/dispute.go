@@ -7,19 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file records chargebacks, which providers call disputes, and keeps them from being refunded twice. A dispute is open until
-// the organizer has won or lost it.
-//
-// A checkout is the record of one payment. It makes its refunds one at a time: refunding is the current amount, next waits behind
-// it, and returned is the total of the completed refunds. It "unwinds" if the whole payment is unwanted.
-
 // RecordDispute records a chargeback, or its outcome.
 //
-// A chargeback returns money to the buyer without a refund, so the same money must not be refunded too. Cancellations, moves and
-// resales know nothing of disputes: they add their refunds to the payment's checkout. The checkout's driver, which is the leader's
-// job that calls the provider, sends no refund while CheckoutInfo.Disputes withholds it. If the organizer wins the dispute, the
-// refund is sent. If the organizer loses, the driver makes sure that the refund was not sent before, and reports ReportCovered. The
-// chargeback then "covers" the refund: it replaces the refund, up to the disputed amount.
+// Money that was charged back must not be refunded too. Cancellations, moves and resales know nothing of disputes, and add their
+// refunds to the checkout. The checkout's driver, the leader's job that calls the provider, sends no refund while
+// CheckoutInfo.Disputes withholds it. If the organizer wins, the refund is sent. Otherwise the driver makes sure that it was not
+// sent before, and reports ReportCovered: the chargeback then "covers", or replaces, the refund up to the disputed amount.
 type RecordDispute struct {
 	dispute.Report
 	Cancel bool // if the report adds or changes a dispute, cancel the booking too
@@ -37,11 +30,10 @@ func (c *RecordDispute) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply records the report, and is idempotent. The command's fields Payment, Booking, ID and Status come from the embedded
-// dispute.Report. out.Count is 1 if the dispute's status has changed, and out.Number is the booking that callers see, or 0. The
-// error is ErrPaymentOpen while the payment may still get a booking.
+// apply is idempotent. out.Count is 1 if the dispute's status has changed, and out.Number is the booking that callers see, or 0.
+// The error is ErrPaymentOpen while the payment may still get a booking.
 func (c *RecordDispute) apply(s *State, now int64, out *Result) {
-	s.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) { // runs the function unless the idempotency key has a result
+	s.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if out.Err = c.refuse(s, e); out.Err != nil {
 			return
 		}
@@ -52,9 +44,7 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			return
 		}
 
-		// Create or update the dispute. record.Covered is the amount of refunds that the dispute has replaced so far, and
-		// record.Lost is what the buyer keeps according to the new report. If the buyer now keeps less, the difference must be
-		// refunded after all.
+		// If the buyer now keeps less than the dispute has covered, the difference must be refunded after all.
 		s.beginFeed()
 		if isNew {
 			record.OpenedAt = now
@@ -74,7 +64,6 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			s.changes.add(checkoutNo) // wakes the checkout's driver, which may now send or withhold a refund
 		}
 
-		// Publish the change in the feed, if the payment has a booking.
 		if c.Booking == 0 {
 			return
 		}
@@ -85,14 +74,13 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 	})
 }
 
-// refuse returns why the report cannot be recorded, or nil.
 func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 	switch {
 	case !c.Valid() || c.RespondBy > maxStamp || s.version < TicketsVersion:
 		return inventory.ErrBadRequest
 	case !s.hasPayment(c.Payment):
 		return inventory.ErrUnknownBooking
-	case c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)): // such as a later record of a booking over several events
+	case c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)):
 		return inventory.ErrUnknownBooking
 	}
 
@@ -111,7 +99,6 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 // Disputes returns the group's disputes, for reading.
 func (s *State) Disputes() *dispute.Table { return &s.disputes }
 
-// hasPayment reports whether the event, and the booking or hold, that identify a payment exist.
 func (s *State) hasPayment(p dispute.Payment) bool {
 	if int(p.Event) >= len(s.events) || s.Deleted(p.Event) {
 		return false
@@ -120,8 +107,7 @@ func (s *State) hasPayment(p dispute.Payment) bool {
 	return p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
 }
 
-// shownBooking returns the booking that a payment is for, or 0 if there is none. The payment may be an extra payment, a booking
-// record that only holds the money paid for changing another booking. shownBooking then returns that other booking.
+// shownBooking returns the booking that a payment is for, resolving an extra payment, or 0.
 func (s *State) shownBooking(p dispute.Payment) uint32 {
 	if paidFor := s.PaidFor(p.Event, p.Booking); paidFor != 0 {
 		return paidFor
@@ -138,7 +124,6 @@ func (s *State) checkoutOfPayment(p dispute.Payment) uint32 {
 	return c.Number
 }
 
-// disputeKey identifies the checkout's payment among the disputes.
 func (r *checkout) disputeKey() dispute.Payment {
 	if r.booking != 0 {
 		return dispute.Payment{Event: r.event, Booking: r.booking}
@@ -146,20 +131,18 @@ func (r *checkout) disputeKey() dispute.Payment {
 	return dispute.Payment{Event: r.event, Hold: r.hold, Try: r.try}
 }
 
-// describe returns checkout n with its disputes.
 func (s *State) describe(n uint32, r *checkout) CheckoutInfo {
 	c := r.info(n)
 	c.Disputes = s.disputes.Totals(r.disputeKey())
 	return c
 }
 
-// covered returns the amount of a booking record's refunds that was replaced by chargebacks.
 func (s *State) covered(e *inventory.Event, n uint32) int64 {
 	return s.disputes.Totals(dispute.Payment{Event: e.No(), Booking: n}).Covered
 }
 
-// disputed returns how much of a booking record's payment the buyer has charged back, in disputes that are open or lost. It
-// subtracts the refunds that these chargebacks have already replaced, and the refunds that are still pending.
+// disputed returns the amount of a record's open and lost disputes, less the refunds that they have covered and the refunds that
+// are pending.
 func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	for _, d := range s.disputes.Of(dispute.Payment{Event: e.No(), Booking: n}) {
 		if d.Status != dispute.Won {
@@ -169,9 +152,7 @@ func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	return max(amount-s.Refunding(e.Booking(n)), 0)
 }
 
-// coverRefund applies ReportCovered. A refund is due, but the buyer already has money back from a dispute that the organizer lost.
-// So the refund is reduced by the disputes' Credit: the lost amount that has not been offset against an earlier refund. t holds the
-// report and a working copy of the checkout.
+// coverRefund applies ReportCovered: it reduces the refund by the disputes' Credit.
 func (s *State) coverRefund(t *transition) {
 	key := t.checkout.disputeKey()
 	r := &t.checkout
@@ -188,7 +169,6 @@ func (s *State) coverRefund(t *transition) {
 		return
 	}
 
-	// Reduce the current refund. If nothing is left of it, begin the next refund or finish the checkout.
 	covered := s.disputes.Cover(key, r.refunding, s.gen)
 	s.record(t.now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalCovered, Amount: covered, From: r.returned})
 	r.refunding -= covered
@@ -218,7 +198,6 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		return
 	}
 
-	// A payment without a booking is unwanted as a whole, so its checkout unwinds again.
 	if p.Booking == 0 {
 		next := *r
 		next.unwind(r.reason)
@@ -227,7 +206,6 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		return
 	}
 
-	// Otherwise queue a refund on the booking's checkout, which may have to be rebuilt first.
 	if r == nil {
 		n = s.reviveCheckout(now, e, p.Booking, amount)
 		r = s.checkouts.Get(n)
@@ -245,7 +223,6 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 	}
 	s.putCheckout(n, next)
 
-	// Point the booking's records at the checkout.
 	for _, part := range s.bookedTogether(e, p.Booking) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
 			b.Checkout = n

@@ -2,12 +2,9 @@ package shard
 
 import "math"
 
-// This file tells a group's leader when it next has timed work, such as an expiring hold, without reading every event.
-//
-// The state counts the [Writes] to each block of events, and the leader keeps a [DueCache], which reads a block again only if its
-// count has changed or its time has come. Commands read neither, so no replicated state depends on them.
+// A [DueCache] tells the leader when it next has timed work, without reading every event. Commands read neither the cache nor the
+// [Writes], so no replicated state depends on them.
 
-// blockSize is how many events with consecutive numbers are counted and cached together.
 const blockSize = 16
 
 // DueTimes holds the times, in unix ms, before which nothing is due in a group's seats, its waiting rooms and its box office.
@@ -35,33 +32,29 @@ func (w *Writes) Note(event uint32) {
 // DueCache caches the due times of each block of events until an event in the block is written. The zero value is empty. Not for
 // concurrent use.
 type DueCache struct {
-	of     *Writes // the counters that blocks refers to; a restored state has new ones
+	of     *Writes // a restored state has new ones
 	blocks []block
 }
 
-// block caches the earliest due times of blockSize events.
 type block struct {
 	DueTimes
 	writes uint64 // the block's count of writes when the times were read
 	readAt int64  // unix ms
 }
 
-// isValid reports whether the cached times can still be used. They are stale if an event of the block was written, or if one of the
-// times is at most 1 ms away. They are also stale if the clock has gone back, because a waiting room's due time depends on the time
-// at which it was read.
+// isValid is false if the clock has gone back, because a waiting room's due time depends on when it was read.
 func (b *block) isValid(writes uint64, now int64) bool {
 	return b.writes == writes && b.readAt <= now && now+1 < min(b.Seats, b.Rooms, b.Office)
 }
 
-// Earliest returns the earliest due times of the events 0…events-1. It calls read, which returns the due times of one event, only
-// for the blocks whose cached times are not valid. If read returns a time later than now+1, that time is cached, so it must stay
-// correct until the event is next written.
+// Earliest returns the earliest due times of the events 0…events-1, and calls read only for stale blocks. A time later than now+1
+// is cached, so it must stay correct until the event is next written.
 func (c *DueCache) Earliest(w *Writes, events int, now int64, read func(event uint32) DueTimes) DueTimes {
 	if c.of != w {
 		*c = DueCache{of: w}
 	}
 
-	// Add empty blocks for new events. Their times are 0, so they are not valid.
+	// New blocks have the time 0, and so are not valid.
 	c.blocks = append(c.blocks, make([]block, len(w.blocks)-len(c.blocks))...)
 
 	earliest := NeverDue

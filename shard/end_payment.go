@@ -7,14 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file lets an operator end a checkout (the record of a payment) whose refund or void the payment provider does not complete.
-// Each such intervention leaves an "ending": an audit record of who ended which payment, and why.
-//
-// An operator can end a checkout in three states. In CheckoutLapsed, the hold expired before the provider responded. In
-// CheckoutUnwinding, the whole payment is unwanted, and must be voided or refunded. In CheckoutRefunding, a refund is in progress.
-//
-// A checkout makes its refunds one at a time, so the total of its completed refunds, returned, also identifies the current refund.
-
 // EndPayment records an operator's statement that the money of a checkout was handled without its provider:
 // it was returned in another way, or written off. Usher then stops asking the provider. No seat changes.
 type EndPayment struct {
@@ -37,9 +29,8 @@ func (c *EndPayment) Fields(f *fields.Fields) {
 	f.Require(len(c.Reason) > 0, "the reason is empty")
 }
 
-// apply ends the current refund or void as if the provider had reported it done, and records who ended it and why.
-// out.Count is 1 if this ended something; it is idempotent. The error is ErrMoneyWanted while the money is still to pay
-// for seats, or a dispute withholds the refund.
+// apply ends the current refund or void as if the provider had reported it done, and is idempotent. out.Count is 1 if it ended
+// something. The error is ErrMoneyWanted while the money is still to pay for seats, or a dispute withholds the refund.
 func (c *EndPayment) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	r := s.checkouts.Get(c.Checkout)
@@ -67,17 +58,15 @@ func (c *EndPayment) valid() bool {
 	return c.Step >= 0 && validName && validReason
 }
 
-// endPayment ends the checkout's current refund or void. r is a copy of the checkout from before the change.
+// endPayment takes a copy of the checkout from before the change.
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
-	// Advance the checkout as if the provider had sent the report. The table effects has the function for each state and report.
 	report := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}
 	was := s.describe(c.Checkout, &r)
 	applyEffect := effects[r.state][report.Word]
 	applyEffect(s, &transition{now: now, number: c.Checkout, checkout: r, settle: &report})
 
-	// Record in the booking's journal that the refund was paid out by hand. A payout names the range of refunded money that it pays:
-	// after earlier refunds of 30, a payout of 20 has From 30 and Amount 20. Skip any part of the range that an earlier payout has
-	// paid, so that no money is recorded twice.
+	// A payout names the range of refunded money that it pays. Skip what an earlier payout has paid, so that no money is recorded
+	// twice.
 	if r.booking != 0 && report.Word == ReportRefunded {
 		from := r.returned
 		for e := range s.office.Journal(r.event, r.booking) {
@@ -89,7 +78,6 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 		s.record(now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalPayout, Amount: upTo - from, From: from, By: string(c.By)})
 	}
 
-	// Store the audit record.
 	number := table.Add(&s.endings, s.gen)
 	table.Put(&s.endings, number, ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,
@@ -97,8 +85,7 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 	}, s.gen)
 }
 
-// endedAs returns the report that the provider would send on completing the checkout's void or refund. It returns 0 if no void or
-// refund is outstanding.
+// endedAs returns the report that would complete the outstanding void or refund, or 0 if there is none.
 func (r *checkout) endedAs() Report {
 	switch {
 	case r.state == CheckoutLapsed, r.state == CheckoutUnwinding && !r.taken:

@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores "endings". An ending is the audit record that EndPayment leaves when an operator ends a checkout (the record of
-// a payment) whose refund or void the provider does not complete. Endings are numbered from 1 and kept forever, in a table that
-// calls their methods Sum, KeptUntil and Write. A snapshot stores them in checksummed records called frames.
-
 // EndingInfo describes an ending: the audit record of an EndPayment that took effect. It is kept forever.
 type EndingInfo struct {
 	Number   uint32
@@ -22,9 +18,9 @@ type EndingInfo struct {
 	Event    uint32
 	Hold     uint32
 	Booking  uint32 // 0 if the checkout had no booking
-	Try      uint32 // which attempt to pay for the hold the checkout was
-	Step     int64  // how much had been refunded before
-	Amount   int64  // how much was still to be returned
+	Try      uint32
+	Step     int64 // how much had been refunded before
+	Amount   int64 // how much was still to be returned
 	Currency [3]byte
 	Method   string
 	Payment  string
@@ -32,7 +28,6 @@ type EndingInfo struct {
 	Reason   string
 }
 
-// ending is the stored audit record. EndingInfo explains its fields.
 type ending struct {
 	at       int64
 	step     int64
@@ -88,8 +83,7 @@ func (p Cursor) Compare(q Cursor) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.Number, q.Number))
 }
 
-// Sum returns the contribution of ending n to the state's digest, the hash by which replicas are compared. An unused record
-// contributes 0.
+// Sum returns the contribution of ending n to the state's digest.
 func (r *ending) Sum(n uint32) uint64 {
 	if r.state == 0 {
 		return 0
@@ -120,8 +114,7 @@ func (r *ending) Write(f *frame.Writer) {
 	}
 }
 
-// readEndings reads the endings, whose first frame has already been read, and returns the kind of the next
-// frame.
+// readEndings begins at the current frame, and returns the kind of the next.
 func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	if kind != frameEndings {
 		f.Fail("expected a frame of manually ended payments, found kind %d", kind)
@@ -132,7 +125,7 @@ func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	return table.Read(&s.endings, f, frameEndings, s.gen, func(_ uint32, r *ending) {
 		r.read(f)
 		if s.Archived(r.event) {
-			return // the event is on disk, so only State.Check verifies the record
+			return // only State.Check verifies the record
 		}
 		if what := s.endingProblem(r); f.Err == nil && what != "" {
 			f.Fail("%s", what)
@@ -153,7 +146,6 @@ func (r *ending) read(f *frame.Reader) {
 	r.by, r.reason = string(f.Str(MaxByLen)), string(f.Str(inventory.MaxReasonLen))
 }
 
-// endingProblem describes what is wrong with a record; "" means that its values are in range.
 func (s *State) endingProblem(r *ending) string {
 	if int(r.event) >= len(s.events) {
 		return fmt.Sprintf("a manually ended payment refers to event %d", r.event)
@@ -175,7 +167,6 @@ func (s *State) endingProblem(r *ending) string {
 	return fmt.Sprintf("event %s: a manually ended payment has state %d", e.ID(), r.state)
 }
 
-// checkEndings verifies that the endings are numbered without a gap, and that their values are in range.
 func (c *checker) checkEndings() error {
 	s := c.State
 	next := uint32(1)
@@ -194,7 +185,7 @@ func (c *checker) checkEndings() error {
 		}
 		next++
 	}
-	if next <= s.endings.Last { // none is ever forgotten
+	if next <= s.endings.Last {
 		return fmt.Errorf("ending %d is missing", next)
 	}
 	if err := table.Check(&s.endings); err != nil {

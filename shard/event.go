@@ -11,25 +11,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file creates events, and changes them as a whole: after a restore from a backup, or when they get another chart. A chart is
-// the document of a seat map, and a plan is its geometry for seat searches. Both are identified by checksums ("sums"), and must have
-// reached the group before an event can use them.
-//
-// A deleted event leaves a tombstone, an empty event under the same number. An archived event has been evicted to disk; its head,
-// which has its settings and totals, can be read and changed by itself.
-
-// CreateEvent adds an event to the group. All its settings are in the log entry, so that replicas agree.
-//
-// The command has gained fields over time, so it has several encodings, or ops. Op picks the oldest that can hold the command, and
-// Fields encodes or decodes the fields of the op whose number is f.Variant().
+// CreateEvent adds an event to the group, which must already have its chart and plan. All its settings are in the log entry, so
+// that replicas agree. Op picks the oldest encoding that can hold the command.
 type CreateEvent inventory.Spec
 
 var (
 	opCreateEvent    = opcode.Define[CreateEvent](opcode.Op{Number: 8, Since: 1})
-	opCreateRuled    = opcode.Define[CreateEvent](opcode.Op{Number: 19, Since: 1})                 // with Plan and Rules
-	opCreateUntil    = opcode.Define[CreateEvent](opcode.Op{Number: 44, Since: 6})                 // also with OffsaleAt
-	opCreateChannels = opcode.Define[CreateEvent](opcode.Op{Number: 60, Since: 8})                 // also with Channels
-	opCreateLimits   = opcode.Define[CreateEvent](opcode.Op{Number: 102, Since: IsolationVersion}) // also with Limits
+	opCreateRuled    = opcode.Define[CreateEvent](opcode.Op{Number: 19, Since: 1})
+	opCreateUntil    = opcode.Define[CreateEvent](opcode.Op{Number: 44, Since: 6})
+	opCreateChannels = opcode.Define[CreateEvent](opcode.Op{Number: 60, Since: 8})
+	opCreateLimits   = opcode.Define[CreateEvent](opcode.Op{Number: 102, Since: IsolationVersion})
 )
 
 func (c *CreateEvent) Op() *opcode.Op {
@@ -51,7 +42,7 @@ func (c *CreateEvent) Fields(f *fields.Fields) {
 	withEnd := f.Variant() == opCreateUntil.Number // the later ops store the end below, where it may be 0
 	c.FieldsUpTo(f, withRules, withEnd)
 	if f.Variant() == opCreateChannels.Number || f.Variant() == opCreateLimits.Number {
-		fields.Fixed64(f, &c.OffsaleAt) // may be 0
+		fields.Fixed64(f, &c.OffsaleAt)
 		f.Nested(&c.Channels, inventory.MaxMetaLen/2)
 	}
 	if f.Variant() == opCreateLimits.Number {
@@ -103,7 +94,6 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Recognize a retry, whether the event still exists or not.
 	if _, wasDeleted := s.deleted[incarnation{c.ID, markOf(c.Secret)}]; wasDeleted {
 		out.Err = ErrEventDeleted
 		return
@@ -118,7 +108,6 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Find the chart and the plan.
 	chart := s.Charts.Get(c.Chart)
 	switch {
 	case chart == nil || !chart.Complete():
@@ -134,7 +123,6 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Build the event, and add it once its channels are known to be valid.
 	e := inventory.New(spec, uint32(len(s.events)), chart.Seats, plan, now, s.gen)
 	if out.Err = e.RefuseChannels(c.Channels, &out.Outcome); out.Err != nil {
 		return
@@ -146,7 +134,6 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 	s.own(out.Event) // lists the event as changed
 }
 
-// addEvent appends an event or a tombstone to the state, and indexes it.
 func (s *State) addEvent(e *inventory.Event) {
 	s.events = append(s.events, e)
 	e.WatchHolds(s.holdEnded)
@@ -160,8 +147,7 @@ func (s *State) addEvent(e *inventory.Event) {
 	s.byID[e.ID()] = e.No()
 }
 
-// planFor returns the plan with this checksum, decoded once for all events. The zero checksum means no plan, and is not
-// an error.
+// planFor returns nil and no error for the zero checksum.
 func (s *State) planFor(sum [32]byte, seats uint32) (*seating.Plan, error) {
 	if sum == [32]byte{} {
 		return nil, nil
@@ -196,13 +182,13 @@ func (s *State) Plan(sum [32]byte) (*seating.Plan, error) {
 }
 
 // BeginEra prepares a state that was restored from a backup, and must be called before its first use. Clients may have seen
-// versions and fencing tokens that were issued after the backup, and these must not be confused with new ones. So every event gets
-// a new era, which is a higher range of fencing tokens, and a new epoch, which is the scope of its versions.
+// versions and fencing tokens issued after the backup, so every event gets a new epoch, and a new era: a higher range of fencing
+// tokens.
 //
-// seed must be random and new for each restore; at is the current time in unix milliseconds. On an error (inventory.ErrNoEras)
-// nothing has changed. Archived events stay archived: only their heads change.
+// seed must be random and new for each restore, and at is the current time in unix ms. On an error (inventory.ErrNoEras) nothing
+// has changed. Archived events stay archived.
 func (s *State) BeginEra(seed [32]byte, at int64) error {
-	// Compute the base of each event's new fencing tokens. This can fail, so it is done before any event changes.
+	// This can fail, so it is done before any event changes.
 	bases := make([]uint64, len(s.events))
 	for no, e := range s.events {
 		if e == nil {
@@ -215,7 +201,6 @@ func (s *State) BeginEra(seed [32]byte, at int64) error {
 		}
 	}
 
-	// Begin the new era in every event that is not deleted, and in the feed of booking changes.
 	s.archive.events = slices.Clone(s.archive.events) // a snapshot may still read the old list
 	for no := range uint32(len(bases)) {
 		begin := func(e *inventory.Event) {
@@ -252,7 +237,6 @@ func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, f
 		return seating.ErrBadPlan
 	}
 
-	// The new chart must have room for what is held, booked or for resale, and for what a waiting room has promised to buyers.
 	s.EndExpired(now, event)
 	if err := s.RefuseChart(event, plan, forResale, out); err != nil {
 		return err
@@ -279,9 +263,8 @@ func (s *State) RefuseChart(event uint32, plan *seating.Plan, forResale []uint32
 	return nil
 }
 
-// lacking returns a conflict for each seat or standing area in forResale that the plan has no room for. An element of forResale is
-// a seat's number, or an area code, which packs an area and a number of places. Seats for resale count as booked, because their
-// buyers can take them back.
+// lacking returns a conflict for each seat or area code in forResale that the plan has no room for. Seats for resale count as
+// booked, because their buyers can take them back.
 func lacking(e *inventory.Event, plan *seating.Plan, forResale []uint32) (conflicts []inventory.Conflict) {
 	for _, code := range forResale {
 		no, places, inArea := inventory.SplitCode(code)

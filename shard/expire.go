@@ -7,17 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file ends expired holds, which is called a sweep, and forgets old records. The state has no clock, so a hold stays in it
-// after its expiry until some command ends it. Something is "due" once the time for such work has come.
-//
-// The old records are bundles, which tie together the holds of several events, and checkouts, the records of payments. Both are
-// stored in pages, and forgotten a page at a time.
+// The state has no clock, so an expired hold stays in it until a command ends it, which is called a sweep.
 
-// Expire ends expired holds and forgets old records. Limit bounds its work: each hold and each page of records counts as 1. Expire
-// also puts blocked or allotted seats back on sale when their time has come. The leader proposes it when NextDue has passed.
+// Expire ends expired holds and forgets old records. Limit bounds its work: each hold and each page of records counts as 1.
+// Expire also puts blocked or allotted seats back on sale when their time has come. The leader proposes it when NextDue has
+// passed.
 //
-// Claims do not wait for Expire. They end the expired holds that are in their way, except for renewals, the long holds that keep the
-// seats of season subscribers.
+// Claims do not wait for Expire. They end the expired holds that are in their way, except for renewals.
 type Expire struct{ Limit uint32 }
 
 // ExpireLimit is the Limit that leaders propose. Even with the largest holds, one command then frees only about a million seats.
@@ -28,9 +24,8 @@ var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: 
 func (*Expire) Op() *opcode.Op            { return opExpire }
 func (c *Expire) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Limit) }
 
-// apply goes through events and holds in the order of their numbers, so that replicas end the same holds
-// even if the limit is reached. out.Count is how many holds ended. out.More is true if the limit was reached
-// and there may be more to do.
+// apply goes by the numbers of events and holds, so that replicas end the same holds even if the limit is reached. out.Count is
+// how many holds ended.
 func (c *Expire) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	left := int(c.Limit)
@@ -42,13 +37,12 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 			out.More = true
 			return
 		}
-		e := s.own(uint32(no)) // the event for writing, copied if a snapshot shares it
+		e := s.own(uint32(no))
 		left -= e.Sweep(now, left, &out.Outcome)
-		s.endDependents(now, e) // updates the payments and bundles of the ended holds
+		s.endDependents(now, e)
 		left -= s.endRenewals(now, e, left, out)
 	}
 
-	// Spend the rest of the limit on forgetting old bundles and checkouts.
 	if left > 0 && s.bundles.Due <= now {
 		left -= table.Forget(&s.bundles.bundleTable, now, left, s.bundles.unindex)
 	}
@@ -67,8 +61,7 @@ func (s *State) NextDue() int64 {
 	return due
 }
 
-// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist. Nothing is due in an event
-// that was evicted to disk.
+// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist.
 func (s *State) EventDue(no uint32) int64 {
 	if e := s.events[no]; e != nil {
 		return min(e.Due(), e.RenewalsDue())
@@ -76,11 +69,11 @@ func (s *State) EventDue(no uint32) int64 {
 	return never
 }
 
-// GroupDue returns a time before which no checkout and no bundle (a reservation over several events) can be forgotten.
+// GroupDue returns a time before which no checkout and no bundle can be forgotten.
 func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
 
-// endAllExpired ends all expired holds of an event, and returns the event as it is afterwards. It is cheap, because it visits only
-// what is due, and each hold expires once. If the event shares a per-holder limit with others (a tour), their expired holds end too.
+// endAllExpired ends the expired holds of an event and its tour, and returns the event as it is afterwards. It is cheap, because
+// it visits only what is due.
 func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	if e.InTour(now) {
 		s.endExpiredInTour(now, e.No())
@@ -93,7 +86,6 @@ func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	return s.at(e.No())
 }
 
-// noSweepLimit is the limit with which Sweep does all that is due.
 const noSweepLimit = int(never)
 
 // Sweep ends the expired holds of one event and forgets its old records, but leaves its renewals alone. It returns how much of the

@@ -8,14 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is stored as a booking record of its
-// own, so that it is captured and refunded like any other payment, under its own ID at the provider. But callers see only the
-// booking that is moved. Within this package's state, an extra payment looks like any other booking record. Only the box office
-// records which ones are extra.
+// An extra payment is what a buyer pays to move a booking to more expensive seats. It is a booking record of its own, so that it
+// is captured and refunded like any other payment, but callers do not see it. Only the box office knows which records are extra.
 //
-// HoldAndPayIn holds the new seats and begins a checkout, the record of the payment. Package boxoffice follows that checkout. The
-// extra payment keeps the new seats until its money is captured; the box office then calls EndExtraPayment, and gives the seats to
-// the booking.
+// HoldAndPayIn begins the checkout, which package boxoffice follows. The record keeps the new seats until its money is captured.
+// The box office then calls EndExtraPayment, and gives the seats to the booking.
 
 // HoldAndPayIn grants seats to a holder, and begins the checkout that pays for them. The list of seats may be empty. out.Number is
 // the checkout's number.
@@ -26,7 +23,7 @@ import (
 func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, holder []byte, ttl int64, out *Result) {
 	e := s.own(c.Event)
 	validTTL := inventory.MinTTL <= ttl && ttl <= inventory.MaxTTL
-	isPlain := len(c.Parts) == 0 && c.Key.IsZero() // an extra payment is for a single hold, and has no idempotency key of its own
+	isPlain := len(c.Parts) == 0 && c.Key.IsZero()
 	switch {
 	case !c.valid() || !validTTL || !isPlain:
 		out.Err = inventory.ErrBadRequest
@@ -37,15 +34,14 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 		return
 	}
 
-	// Grant the seats, and take any standing places from the channel's allotment.
 	s.beginFeed()
 	ttl = e.HoldLife().Cut(ttl)
 	terms := inventory.Terms{TTL: ttl, Holder: bytes.Clone(holder), Replaces: true}
-	terms.Buyer = s.version >= GuardedChangesVersion // the seats count towards what the buyer may hold at a time
+	terms.Buyer = s.version >= GuardedChangesVersion
 	e.Grant(now, seats, &terms, noBundle, &out.Outcome)
 	e.TakePlaces(channel, out.Number, seats)
 
-	// Begin the checkout. If a payment fails, its hold gets its old expiry back; an old expiry of now ends the hold at once.
+	// A failed payment gives the hold its old expiry back, so an old expiry of now ends the hold at once.
 	h, _ := e.Hold(out.Number)
 	oldExpiry := now
 	r := c.record(now, oldExpiry)
@@ -57,7 +53,6 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 	s.writePayResult(e, n, out)
 }
 
-// extraPayments notifies the box office of the checkouts that pay for moves.
 type extraPayments struct {
 	followed map[uint32]bool // checkouts that TakeFollowed reports
 	changed  []uint32        // the followed checkouts that have changed
@@ -66,9 +61,8 @@ type extraPayments struct {
 // PaidFor returns the booking that an extra payment is for, or 0 if the record is not an extra payment. Read-only.
 func (s *State) PaidFor(event, booking uint32) uint32 { return s.office.PaidFor(event, booking) }
 
-// ExtraPayments returns the extra payments for the changes that were made to a booking, the oldest first. It leaves out a payment
-// whose change has failed or is still pending. There are two signs of that: the payment's record still holds the new seats, or, if
-// it never had seats, Office.IsUnspent is true. Read-only.
+// ExtraPayments returns a booking's extra payments, the oldest first. It leaves out those whose change has failed or is still
+// pending: their records still hold the new seats, or never had seats and are unspent. Read-only.
 func (s *State) ExtraPayments(event, booking uint32) (paid []uint32) {
 	for _, n := range s.office.PaymentsOf(event, booking) {
 		if len(s.at(event).BookingSeats(n)) == 0 && !s.office.IsUnspent(event, booking, n) {
@@ -115,7 +109,6 @@ func (s *State) EndExtraPayment(event, extra uint32) {
 	e.KeepSeats(extra, nil)
 }
 
-// cancelExtraPayments cancels the extra payments of a booking that was cancelled.
 func (s *State) cancelExtraPayments(now int64, event, booking uint32) {
 	for _, n := range s.office.PaymentsOf(event, booking) {
 		s.cancelAndRefund(now, s.own(event), n)

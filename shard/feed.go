@@ -9,22 +9,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The feed lists a group's bookings in the order of their last change. A reader, such as a webhook, sees each booking at least once
-// after its newest change, and can resume where it stopped. Changes are numbered, and a booking's position in the feed is the
-// number, or Seq, of its last change. Earlier changes are not stored, so the feed never has to be truncated.
-//
-// This file adds changes to the feed, and reads them. The feed also carries notifications about events (notification.go), and the
-// bookings of archived events, which were evicted to disk (archive_feed.go). A bundle is a booking over several events, with one
-// record, or "part", in each.
+// A reader of the feed sees each booking at least once after its newest change, and can resume where it stopped. Changes are
+// numbered, and a booking's position is the number, or Seq, of its last change. Earlier changes are not stored, so the feed never
+// has to be truncated.
 
-// feed is the state of a group's feed. Each booking stores its own last change.
 type feed struct {
-	begun         bool           // false until beginFeed has run
-	seq           uint64         // the Seq of the newest change
-	era           uint64         // changes with each restore from a backup, after which numbers are used again
-	past          *PastEra       // the earlier eras
+	begun         bool
+	seq           uint64 // the Seq of the newest change
+	era           uint64 // changes with each restore from a backup, after which numbers are used again
+	past          *PastEra
 	key           FeedKey        // hides Seq from readers; may be zero
-	subscribers   []subscriber   // the readers whose positions are stored, oldest first; replaced, never changed in place
+	subscribers   []subscriber   // oldest first; replaced, never changed in place
 	order         []feedPosition // the positions of the events in memory, ascending, without those in archive.runs; some may be stale
 	dropped       int            // how many positions were cut off the start of order, and may still take memory
 	notifications notifications
@@ -36,9 +31,8 @@ type feedPosition struct {
 	event, booking uint32
 }
 
-// beginFeed starts the feed, unless it has begun, and gives the existing bookings their positions. The feed starts late because
-// early releases had none. Only commands that were added since call beginFeed, so a replay of an old log still produces the same
-// state.
+// beginFeed is idempotent. The feed starts late because early releases had none. Only commands that were added since call
+// beginFeed, so a replay of an old log still produces the same state.
 func (s *State) beginFeed() {
 	if s.feed.begun {
 		return
@@ -53,7 +47,6 @@ func (s *State) beginFeed() {
 	}
 }
 
-// setFirstPosition gives the next position to a booking that is older than the feed.
 func (s *State) setFirstPosition(r *inventory.Booking) {
 	s.feed.seq++
 	r.Seq = s.feed.seq
@@ -65,9 +58,7 @@ func (s *State) setFirstPosition(r *inventory.Booking) {
 	}
 }
 
-// noteChange applies change, which may be nil, to booking n. If the feed has begun, it also moves the booking to the feed's end, as
-// a change of this kind. The new change supersedes the previous one, so a subscriber that has rejected the previous change no
-// longer keeps it as a dead letter.
+// noteChange applies change, which may be nil, to booking n, and moves the booking to the feed's end if the feed has begun.
 func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	if s.feed.begun {
 		s.feed.dropDeadLetter(e.Booking(n).Seq)
@@ -89,7 +80,7 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 	})
 }
 
-// noteChangeAll changes a booking and the records that share its payment, and moves them to the feed's end. change may be nil.
+// noteChangeAll is noteChange for all records that share the payment of booking n.
 func (s *State) noteChangeAll(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	if e.Booking(n).Bundle == 0 { // the usual case needs no list
 		s.noteChange(now, s.own(e.No()), n, kind, change)
@@ -100,8 +91,7 @@ func (s *State) noteChangeAll(now int64, e *inventory.Event, n uint32, kind inve
 	}
 }
 
-// bookedTogether returns the booking records in this group that share the payment of booking n: all parts of its bundle, or only
-// booking n if it has no bundle or the bundle is split into independent nights.
+// bookedTogether returns the records in this group that share the payment of booking n. The nights of a split bundle do not.
 func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
 	if r := s.bundles.Get(e.Booking(n).Bundle); r != nil && r.split.Sold == 0 {
 		return r.ownParts()
@@ -109,7 +99,7 @@ func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
 	return []Part{{Event: e.No(), Booking: n}}
 }
 
-// feedEnd returns the Seq of the newest change. Before the feed has begun, it returns the Seq that beginFeed would reach.
+// feedEnd returns the Seq that beginFeed would reach if the feed has not begun.
 func (s *State) feedEnd() uint64 {
 	if s.feed.begun {
 		return s.feed.seq
@@ -145,12 +135,11 @@ func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.F
 // FeedWith appends up to limit changes of some events after seq, in order. It merges three sorted lists: the bookings in memory, the
 // evicted bookings, and the notifications. The reader may have loaded the changes of archived events into past beforehand.
 func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
-	end := len(buf) + limit // the length of buf when the page is full
+	end := len(buf) + limit
 	notifications := s.feed.notifications.after(seq)
 	archived := s.withChangesInRuns(past.entries(s, events, seq, limit), events, seq, limit)
 
-	// mergeUpTo moves the entries before a position from the fronts of archived and notifications to buf, the lowest Seq first,
-	// until the page is full. It drops the notifications that are superseded or about other events.
+	// mergeUpTo moves the entries before a position from archived and notifications to buf, until the page is full.
 	mergeUpTo := func(position uint64) {
 		for len(buf) < end {
 			nextArchived, nextNotification := firstSeq(archived), firstSeq(notifications)
@@ -169,7 +158,6 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 		}
 	}
 
-	// Walk the bookings in memory, skipping the positions that a later change has made stale.
 	for _, p := range positionsAfter(s.feed.order, seq) {
 		if len(buf) >= end {
 			return buf
@@ -190,7 +178,6 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 	return buf
 }
 
-// firstSeq returns the Seq of a list's first entry. For an empty list it returns the largest number, which sorts after all entries.
 func firstSeq(entries []inventory.FeedEntry) uint64 {
 	if len(entries) == 0 {
 		return math.MaxUint64
@@ -201,7 +188,7 @@ func firstSeq(entries []inventory.FeedEntry) uint64 {
 // FeedEnd returns the Seq of the newest change; 0 until the feed begins.
 func (s *State) FeedEnd() uint64 { return s.feed.seq }
 
-// freeze returns the feed for writing to a snapshot, without the order, which is derived.
+// freeze leaves out the order, which is derived.
 func (f *feed) freeze() feed {
 	z := *f
 	z.order = nil
@@ -209,7 +196,6 @@ func (f *feed) freeze() feed {
 	return z
 }
 
-// sum adds the feed to h, the digest by which replicas compare their states.
 func (f *feed) sum(h uint64) uint64 {
 	h = f.key.mix(h)
 	if !f.begun {
@@ -228,16 +214,15 @@ func (f *feed) sum(h uint64) uint64 {
 	return h
 }
 
-// isNewestPosition reports whether the booking has no later position.
 func (s *State) isNewestPosition(p feedPosition) bool {
 	return s.events[p.event].Booking(p.booking).Seq == p.seq
 }
 
-// appendPosition gives a booking the position feed.seq, at the end of the order. If the slice is full, it first removes the stale
-// positions. It then makes room for at least twice the remaining positions, so that this cleanup is rare.
+// appendPosition gives a booking the position feed.seq. When the order is full, it removes the stale positions and at least
+// doubles the room, so that this cleanup is rare.
 func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f := &s.feed
-	const minLength = 256 // a shorter order is not worth compacting
+	const minLength = 256
 	if len(f.order) >= minLength && len(f.order) == cap(f.order) {
 		isStale := func(p feedPosition) bool { return !s.events[p.event].IsEvicted(p.booking) && !s.isNewestPosition(p) }
 		f.order = slices.DeleteFunc(f.order, isStale) // which reads no evicted page
@@ -246,12 +231,11 @@ func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f.order = append(f.order, feedPosition{f.seq, e.No(), booking})
 }
 
-// orderFeed rebuilds feed.order from the bookings in memory, after a restore. Archived bookings are not in the order.
 func (s *State) orderFeed() {
 	var order []feedPosition
 	for _, e := range s.events {
 		if e == nil {
-			continue // archived
+			continue
 		}
 		for n := uint32(1); n <= e.Bookings(); n++ {
 			if seq := e.Booking(n).Seq; seq != 0 {
@@ -263,7 +247,6 @@ func (s *State) orderFeed() {
 	s.feed.order = order
 }
 
-// positionsAfter returns the positions of an ascending list that are after seq.
 func positionsAfter(order []feedPosition, seq uint64) []feedPosition {
 	at, _ := slices.BinarySearchFunc(order, seq, func(p feedPosition, seq uint64) int {
 		if p.seq <= seq {

@@ -6,12 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The feed lists a group's bookings in the order of their last change, and Seq numbers these changes. Seq counts the changes of all
-// organizers in the group, so no organizer may see it. This file defines the secret key that hides it. Once a feed has a key,
-// readers derive the IDs of changes and encrypt cursors with it, and the webhooks of venues can subscribe.
+// Seq counts the changes of all organizers in the group, so no organizer may see it. Once the feed has a key, readers derive the
+// IDs of changes and encrypt cursors with it, and the webhooks of venues can subscribe.
 //
-// A snapshot is a sequence of records called frames. The key has a frame of its own, followed by the subscribers for which the
-// feed's frame has no room.
+// In a snapshot the key has a frame of its own, followed by one for each subscriber that does not fit the feed's frame.
 
 // FeedKey is the key of a group's feed. The zero value means that it has none.
 type FeedKey struct {
@@ -49,9 +47,8 @@ func (c *KeyFeed) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// changeTime returns the timestamp for a change of a booking or notification whose previous change was at before. If the feed has a
-// key, readers do not see Seq, and can order the changes of one booking only by their timestamps. So each timestamp must be later
-// than the previous one, even within the same millisecond.
+// changeTime returns the timestamp of a change that follows one at before. With a key, readers can order a booking's changes only
+// by their timestamps, so these must rise even within a millisecond.
 func (f *feed) changeTime(now, before int64) int64 {
 	if f.key.IsZero() {
 		return now
@@ -59,12 +56,11 @@ func (f *feed) changeTime(now, before int64) int64 {
 	return min(max(now, before+1), maxStamp)
 }
 
-// firstSubscribers returns the subscribers that a snapshot stores in the feed's own frame. Each later subscriber gets a frame.
+// firstSubscribers returns those that a snapshot stores in the feed's own frame.
 func (f *feed) firstSubscribers() []subscriber {
 	return f.subscribers[:min(len(f.subscribers), MaxSubscribers)]
 }
 
-// writeKey writes the key, if there is one, and the subscribers after the first ones.
 func (f *feed) writeKey(w *frame.Writer) {
 	if f.key.IsZero() {
 		return
@@ -80,7 +76,7 @@ func (f *feed) writeKey(w *frame.Writer) {
 	}
 }
 
-// readFeedKey reads what writeKey wrote, whose first frame has already been read, and returns the kind of the next frame.
+// readFeedKey begins at the current frame, and returns the kind of the next.
 func (s *State) readFeedKey(f *frame.Reader) frame.Kind {
 	k := &s.feed.key
 	copy(k.Secret[:], f.Take(16))
@@ -100,7 +96,6 @@ func (s *State) readFeedKey(f *frame.Reader) frame.Kind {
 	return kind
 }
 
-// mix adds the key to the digest h.
 func (k *FeedKey) mix(h uint64) uint64 {
 	if k.IsZero() {
 		return h

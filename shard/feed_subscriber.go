@@ -9,15 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file keeps track of the feed's subscribers. The feed lists a group's bookings in the order of their last change, and Seq is
-// a position in that list. A subscriber, such as a webhook, is a reader whose position is stored in the log, so that a new leader
-// continues where the old leader stopped. A dead letter is a change that a subscriber kept rejecting, and that was skipped.
-//
-// The list of subscribers is copied before each change, because a snapshot may be reading it.
-
 // Deliver records that a subscriber has received all changes up to Seq.
 type Deliver struct {
-	Subscriber [16]byte // the subscriber; not zero
+	Subscriber [16]byte // not zero
 	Seq        uint64
 	Gone       bool // remove the subscriber
 }
@@ -51,21 +45,20 @@ func (c *Deliver) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// subscriber receives the changes of the feed, for example a webhook.
+// subscriber is a reader of the feed whose position is in the log, so that a new leader continues where the old one stopped.
 type subscriber struct {
 	id    [16]byte
 	seq   uint64  // it has received everything up to here, except its dead letters
 	aside []aside // its dead letters, in the order of the feed; replaced, never changed in place
 }
 
-// subscribe records that a subscriber, which may be new, has received everything up to seq. It returns the
-// subscriber's index.
+// subscribe records that a subscriber, which may be new, has received everything up to seq, and returns its index.
 func (s *State) subscribe(id [16]byte, seq uint64) (at int, err error) {
 	at = s.feed.indexOf(id)
 	switch {
 	case id == [16]byte{} || seq > s.feedEnd():
 		return at, inventory.ErrBadRequest
-	case at < 0 && !s.feed.hasRoomFor(id): // one subscriber too many
+	case at < 0 && !s.feed.hasRoomFor(id):
 		return at, inventory.ErrBadRequest
 	case at >= 0 && seq <= s.feed.subscribers[at].seq:
 		return at, nil
@@ -81,7 +74,6 @@ func (s *State) subscribe(id [16]byte, seq uint64) (at int, err error) {
 	return at, nil
 }
 
-// indexOf returns the subscriber's index in the list; -1 if it is unknown.
 func (f *feed) indexOf(id [16]byte) int {
 	return slices.IndexFunc(f.subscribers, func(h subscriber) bool { return h.id == id })
 }
@@ -116,8 +108,6 @@ func VenueSubscriber(webhook [10]byte) (id [16]byte) {
 // IsVenueSubscriber reports whether a subscriber belongs to a venue.
 func IsVenueSubscriber(id [16]byte) bool { return bytes.HasPrefix(id[:], []byte(venuePrefix)) }
 
-// hasRoomFor reports whether a new subscriber fits. Once the feed has a key, which hides Seq from organizers, the subscribers of
-// venues have a limit of their own.
 func (f *feed) hasRoomFor(id [16]byte) bool {
 	if f.key.IsZero() {
 		return len(f.subscribers) < MaxSubscribers

@@ -8,7 +8,6 @@ import (
 // GuestSeatsVersion is the cluster version from which a guest may hold less of a small event than other buyers.
 const GuestSeatsVersion = 19
 
-// limitsAsGuest returns the value of [inventory.Terms.Guest] for the buyer with a mark.
 func (s *State) limitsAsGuest(m network.Mark) bool { return m != 0 && s.version >= GuestSeatsVersion }
 
 // RefuseGuest returns inventory.ErrHeldLimit if a guest may not hold more places. It is for waiting lists, whose offers get their mark

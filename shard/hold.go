@@ -8,13 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines the command that creates a hold of named seats. Hold.apply decides it on every replica, and State.RefuseHold
-// lets the leader reject it beforehand if it has already lost.
-//
-// The event itself, in package inventory, decides whether seats are free. The command adds what involves other events of the group:
-// bundles (holds over several events), and tours (events that share one limit per holder). An expired hold stays in the state until
-// a command ends it, which is called a sweep; e.Due() is the earliest time at which a sweep may find work.
-
 // Hold is the command that claims exactly these seats of one event: all of them or none. [Claim] is for all other claims.
 type Hold struct {
 	Event    uint32
@@ -30,7 +23,7 @@ type Hold struct {
 
 var (
 	opHold      = opcode.Define[Hold](opcode.Op{Number: 1, Since: 1})
-	opHoldFlags = opcode.Define[Hold](opcode.Op{Number: 11, Since: 1}) // with Lease, Admitted, Buyer and Mark
+	opHoldFlags = opcode.Define[Hold](opcode.Op{Number: 11, Since: 1})
 )
 
 func (c *Hold) Op() *opcode.Op {
@@ -57,8 +50,6 @@ func (c *Hold) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// markField encodes or decodes the mark of a claim, if its flags say that it has one. A mark identifies the IP network of a guest, a
-// buyer without an account.
 func markField(f *fields.Fields, marked, buyer bool, m *network.Mark) {
 	if marked {
 		fields.Fixed32(f, m)
@@ -66,11 +57,10 @@ func markField(f *fields.Fields, marked, buyer bool, m *network.Mark) {
 	}
 }
 
-// notBuyer is passed for a parameter named buyer where the stricter limits for buyers do not apply.
+// notBuyer is the argument buyer where the stricter limits for buyers do not apply.
 const notBuyer = false
 
-// fillTerms copies the conditions of the claim into t. It takes a pointer for speed: copying a struct that was
-// just written field by field stalls the CPU.
+// fillTerms takes a pointer for speed: copying a struct that was just written field by field stalls the CPU.
 func (c *Hold) fillTerms(t *inventory.Terms) {
 	t.TTL = c.TTL
 	t.Holder = c.Holder
@@ -89,20 +79,18 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// A retry gets the result of the first attempt.
 	if e.Replay(now, &c.Key, &out.Outcome) {
 		return
 	}
 
-	// Check the claim, after ending the expired holds if they could affect the decision.
 	if c.Buyer || e.MustSweepFirst(c.Seats) {
 		e = s.endAllExpired(now, e)
 	}
 	t := inventory.Terms{Guest: s.limitsAsGuest(c.Mark)}
 	c.fillTerms(&t)
-	t.MaxSeats = s.allowed(e, c.Holder) // the holder's own limit, if a waiting room has set one
+	t.MaxSeats = s.allowed(e, c.Holder)
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, &s.scratch, &out.Outcome); out.Err != nil {
-		s.markUndecided(nil, out) // flags the taken seats that may be free again in a moment
+		s.markUndecided(nil, out)
 		return
 	}
 	if e.InTour(now) {
@@ -111,12 +99,11 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 		}
 	}
 
-	// Grant the seats, which expired holds may still occupy, and remember the result for retries.
-	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
+	e = s.own(c.Event)
 	if e.Due() <= now {
 		s.endExpiredOn(e, now, c.Seats)
 	}
-	t.TTL = e.HoldLife().Cut(t.TTL) // no longer than the event's maximum lifetime of holds
+	t.TTL = e.HoldLife().Cut(t.TTL)
 	e.Grant(now, c.Seats, &t, noBundle, &out.Outcome)
 	e.Remember(now, &c.Key, &out.Outcome)
 }
@@ -135,7 +122,7 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 		return true
 	}
 
-	// If expired holds must end first, here or in the tour, only the log can decide the claim, because ending them is a write.
+	// Ending expired holds is a write, so only the log can decide the claim.
 	if e.Due() <= now {
 		if c.Buyer || e.MustSweepFirst(c.Seats) {
 			return false
@@ -145,8 +132,8 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 		return false
 	}
 
-	// Make the checks of apply. Without scratch memory, Refuse does not look for orphans (single seats that the claim would leave
-	// free). If the event forbids orphans, apply could report that error first, so the tour's limit is not checked.
+	// Without scratch memory, Refuse does not look for orphans. If the event forbids orphans, apply could report that error
+	// first, so the tour's limit is not checked.
 	t := inventory.Terms{Guest: s.limitsAsGuest(c.Mark)}
 	c.fillTerms(&t)
 	t.MaxSeats = s.allowed(e, c.Holder)
@@ -159,10 +146,9 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	return out.Err != nil
 }
 
-// endExpiredOn ends the expired holds on seats that are about to be granted or blocked.
 func (s *State) endExpiredOn(e *inventory.Event, now int64, seats []uint32) {
 	e.EndExpiredOn(now, seats)
 	if e.HasEnded() {
-		s.endDependents(now, e) // updates the payments and bundles of the ended holds
+		s.endDependents(now, e)
 	}
 }
