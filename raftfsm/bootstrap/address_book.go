@@ -45,12 +45,12 @@ func newAddressBook() *AddressBook {
 	}
 }
 
-// Learn updates the book with one round of responses, all from authenticated members of this cluster. registered has the addresses
-// in the directory, by id. It returns the responses of the nodes that have moved since their last response.
+// Learn updates the book with one round of responses from authenticated members of this cluster, and returns those of the nodes
+// that have moved. registered has the directory's addresses, by id.
 //
-// A copy of a data directory has the certificate and the incarnation of its original. So a node keeps its address for as long as it
-// responds there, and a process that lacks entries which the node has had does not get it at all. Between two that are alike the
-// directory decides, so that all nodes choose the same.
+// A copy of a data directory has the certificate and the incarnation of its original, so a process that lacks entries which the
+// node has had is ignored. Among the others, the registered address wins, so that all nodes choose the same, and then the one
+// that is already known.
 func (b *AddressBook) Learn(answers []Answer, registered map[string]string) (moved []Answer) {
 	byNode := make(map[string][]Answer)
 	for _, a := range answers {

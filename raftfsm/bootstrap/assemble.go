@@ -79,7 +79,7 @@ func (c *Config) check() error {
 	return nil
 }
 
-// assembleOnce says in why what is missing, if it returns neither a cluster nor an error. So do joinCluster, askToJoin and bootstrap.
+// assembleOnce, like joinCluster, askToJoin and bootstrap, says what is missing if it returns neither a cluster nor an error.
 func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why string, err error) {
 	addrs := slices.Compact(slices.Sorted(slices.Values(cfg.Join)))
 	if len(addrs) == 0 {
@@ -204,7 +204,6 @@ func isAmong(founders []directory.Member, m *directory.Member) bool {
 	return slices.ContainsFunc(founders, func(f directory.Member) bool { return sameNode(&f, m) })
 }
 
-// bootstrap forms a new cluster if all nodes at addrs have responded and agree on its size.
 func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
 

@@ -63,22 +63,21 @@ type PortConfig struct {
 	// Security is the port's TLS. nil means plaintext, which is for loopback only.
 	Security *peertls.Security
 	Logger   *slog.Logger
-	// Self describes the node: its id, its address, and its incarnation (the id of its data directory).
+	// Self needs the node's id, address and incarnation.
 	Self directory.Member
-	// Joined is the cluster stored in the node's data directory. If Cluster is zero, the node is in no cluster and will call
-	// Assemble; Groups and Voters are then those of a cluster that it would bootstrap.
+	// Joined is the cluster stored in the data directory. If Cluster is zero, Groups and Voters are those of a cluster that the
+	// node would bootstrap.
 	Joined
 }
 
 // Hello is what a node reports about itself.
 type Hello struct {
 	Self directory.Member
-	// Joined is the node's cluster. It is known from the first response on, even while the node still opens its logs.
-	// Cluster is zero if the node is in no cluster.
+	// Joined is the node's cluster, if any. It is known even while the node still opens its logs.
 	Joined
-	// Assembling is true while the node is looking for a cluster and can take part in bootstrapping one.
+	// Assembling is true while the node can take part in bootstrapping a cluster.
 	Assembling bool `json:",omitempty"`
-	// Standing holds the facts that decide which of two clusters takes precedence: see rivals.go.
+	// Standing decides which of two clusters takes precedence.
 	Standing Standing
 
 	// Peers lists addresses of other nodes, as hints: see AddressBook.
@@ -102,8 +101,7 @@ type Joined struct {
 // Listen listens for other nodes. plain means without TLS, which is for loopback only.
 func Listen(addr string, plain bool) (net.Listener, error) { return peer.Listen(addr, plain) }
 
-// ReadCaller reads the header of a connection to a port without TLS, and returns the id of the node that has dialed. usher demo needs
-// it to partition the network.
+// ReadCaller returns the caller's node id from the header of a connection without TLS. usher demo needs it to partition the network.
 func ReadCaller(r io.Reader) (nodeID string, err error) { return peer.ReadCaller(r) }
 
 // Open opens a port, which starts reporting this node's identity.
@@ -169,8 +167,8 @@ func (p *Port) Security() *peertls.Security { return p.cfg.Security }
 // Self returns the node as it introduces itself to others.
 func (p *Port) Self() directory.Member { return p.hello.Load().Self }
 
-// SetCluster makes the port part of a cluster and lets that cluster's nodes connect. The caller must already have
-// stored the cluster in the node's data directory, because other nodes may join as soon as they hear of it.
+// SetCluster lets a cluster's nodes connect. The cluster must already be stored in the data directory, because other nodes may
+// join as soon as they hear of it.
 func (p *Port) SetCluster(j Joined) {
 	p.changeHello(func(h *Hello) {
 		if j.NodeID != "" {
@@ -246,8 +244,8 @@ func (p *Port) serveJoin(ctx context.Context, from string, body []byte) ([]byte,
 // The kinds of calls that a port handles; package raftfsm has the others. Any node with a valid certificate may make
 // them.
 const (
-	CallWho  = 16 // asks for the Hello
-	CallJoin = 17 // asks to join the cluster
+	CallWho  = 16
+	CallJoin = 17
 )
 
 const helloTimeout = 2 * time.Second

@@ -26,13 +26,13 @@ import (
 type Standing struct {
 	Data    Data    `json:",omitempty"`
 	Serving Serving `json:",omitempty"`
-	// Since is when the cluster was bootstrapped, in unix milliseconds by its log's time; 0 if unknown.
+	// Since is when the cluster was bootstrapped, in unix ms of log time, or 0 if unknown.
 	Since int64 `json:",omitempty"`
-	// Suspended is true if the node has discovered a cluster that takes precedence, and serves no requests.
+	// Suspended is true if the node serves no requests because another cluster takes precedence.
 	Suspended bool `json:"StandsBack,omitempty"`
-	// Lineage names the cluster, and the clusters that it replaces or is a copy of after a restore.
+	// Lineage names the cluster and its ancestors.
 	Lineage directory.Lineage `json:",omitzero"`
-	// ReplacedBy is the restored cluster that has replaced the node's, if the node knows of one.
+	// ReplacedBy is the restored cluster known to have replaced the node's, if any.
 	ReplacedBy directory.Lineage `json:",omitzero"`
 }
 
@@ -75,8 +75,7 @@ type Rival struct {
 	Suspended bool // one of its nodes is suspended
 }
 
-// Rivals groups the responses by cluster, in the order of each cluster's first response. It leaves out nodes that are
-// in no cluster.
+// Rivals groups the responses by cluster, in order of first appearance, and leaves out nodes without one.
 func Rivals(seen []Answer) (all []*Rival) {
 	for _, s := range seen {
 		if s.Cluster.IsZero() {

@@ -16,8 +16,8 @@ const (
 	bootLost = time.Minute
 )
 
-// Boot measures the time since boot for the leader lease, which must count sleep as the monotonic clock does not. Reading the
-// boot clock is a system call, which can cost more than a claim, so Boot mostly extrapolates its last reading.
+// Boot measures the time since boot for the leader lease, which must count sleep. The monotonic clock stops during sleep. Reading
+// the boot clock is a system call, which can cost more than a claim, so Boot mostly extrapolates its last reading.
 //
 // Sleep moves the boot clock and the wall clock by the same amount, before any process runs again. So Boot reads the boot clock
 // whenever the wall and monotonic clocks diverge. It misses a sleep only if the wall clock was also set back by exactly as much,

@@ -36,7 +36,8 @@ const (
 	// adoptBeyond is how far a restarted replica may be ahead of the log's time: about the delay from an entry's stamp until it
 	// is applied.
 	adoptBeyond = time.Second
-	// followBeyond is how far a running replica may be ahead of the log's time for longer than followFor.
+	// followBeyond is how far a running replica may be ahead of the log's time. It is corrected after being further ahead for
+	// followFor.
 	followBeyond = 100 * time.Millisecond
 	followFor    = time.Second
 )
@@ -89,8 +90,8 @@ func (l *Logical) EndReplay() {
 // Follow is called before Applied, with own set if this process has stamped the entry. It sets back a clock that runs faster than
 // the leader's, which would expire holds early once this replica is elected.
 //
-// Late entries also make the clock seem ahead. So it must have been ahead of every entry for followFor, and the entries must have
-// arrived at the pace of their stamps, whereas a backlog arrives faster.
+// Late entries also make the clock seem ahead. So a correction needs the clock to have been ahead of every entry for followFor,
+// and the entries must have arrived at the pace of their stamps, whereas a backlog arrives faster.
 func (l *Logical) Follow(stamp int64, own bool) {
 	if own || !l.replayed.Load() {
 		l.ahead = aheadStreak{}

@@ -74,9 +74,8 @@ func ReadFile(path string) (File, error) {
 	return f, nil
 }
 
-// Load returns the unix milliseconds at which to start a group's clock. The time that the node was down is added: by the boot clock
-// if the machine has not been booted since, else by the wall clock, and then at most maxDowntime. Without a usable file or spare copy
-// the result is the wall clock's time.
+// Load returns the unix milliseconds at which to start a group's clock: the saved time plus the downtime. After a reboot, the
+// wall clock measures that, up to maxDowntime. Without a usable file or spare copy, the result is the wall clock's time.
 func Load(path string, c Clock) int64 {
 	f, err := ReadFile(path)
 	if errors.Is(err, disk.ErrDamaged) {
@@ -151,8 +150,8 @@ func (k *Keeper) run() {
 	}
 }
 
-// refresh syncs the file and the spare copy at its first call, and then every spareEvery. Otherwise a power loss could bring back
-// the previous run's file, which may be older than maxDowntime, and the group's time would fall behind.
+// refresh writes the spare copy and syncs both files at its first call, and then every spareEvery. Otherwise a power loss could
+// bring back the previous run's file, which may be older than maxDowntime, and the group's time would fall behind.
 func (k *Keeper) refresh() error {
 	if time.Now().Before(k.spareDue) {
 		return k.write(k.path, false)

@@ -34,9 +34,9 @@ func quickHold(e *Envelope) *shard.Hold {
 	return nil
 }
 
-// Aliases of the state machines' types. An Envelope is a command with its optional prefixes. One of these, the former key, is the
-// hash of the request's idempotency key without a caller. It lets a retry find the result of an attempt that was sent without an
-// API key.
+// Aliases of the state machines' types. An Envelope is a command with its optional prefixes. Idempotency keys are hashed with
+// their caller, so the prefix FormerKey has the hash of an earlier attempt without an API key. It lets a retry find that
+// attempt's result.
 type (
 	Command  = opcode.Command
 	Envelope = group.Envelope
@@ -58,8 +58,7 @@ type encoder struct {
 
 var encoders = sync.Pool{New: func() any { return new(encoder) }}
 
-// AppendCommand appends a command to buf without reporting whether it fits. It is for a command that is known to be valid, or that
-// is only for a snapshot.
+// AppendCommand is Encode without the check, for a command that is known to be valid or is only for a snapshot.
 func AppendCommand(buf []byte, e *Envelope) []byte {
 	buf, _ = Encode(buf, e)
 	return buf

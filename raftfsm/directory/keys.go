@@ -43,7 +43,7 @@ type keyring struct {
 	keys    []*Key // in order of creation
 	byID    map[string]*Key
 	revoked map[apikey.ID]bool
-	// keyless is described at Directory.Keyless.
+	// keyless is in unix ms, and 0 for never.
 	keyless int64
 }
 
@@ -86,7 +86,7 @@ var opNoteKeyless = opcode.Define[NoteKeyless](opcode.Op{Number: 56, Since: 7})
 func (*NoteKeyless) Op() *opcode.Op            { return opNoteKeyless }
 func (c *NoteKeyless) Fields(f *fields.Fields) { fields.Fixed64(f, &c.At) }
 
-// Key returns the key with this id, nil if there is none. The caller must not change it.
+// Key returns a key, or nil. The caller must not change it.
 func (d *Directory) Key(id string) *Key { return d.ring.byID[id] }
 
 // Keys returns all keys in order of creation, revoked ones included. The caller must not change them.
@@ -97,7 +97,7 @@ func (d *Directory) IsRevoked(key apikey.ID) bool {
 	return d.ring.revoked[key] || d.sessions.revoked[key]
 }
 
-// Keyless returns when calls without a key were last accepted although there were keys, in unix ms; 0 for never.
+// Keyless returns when calls without a key were last accepted despite keys, in unix ms, or 0.
 func (d *Directory) Keyless() int64 { return d.ring.keyless }
 
 // apply is idempotent.

@@ -10,12 +10,12 @@ import (
 
 // The errors of commands about nodes.
 var (
-	// ErrNodeWiped means that the id belongs to another data directory. A node that lost its data may have acknowledged entries
-	// that it no longer has, so it must come back under another id.
+	// ErrNodeWiped means that the id belongs to another data directory. A node that lost its data may have lost acknowledged
+	// entries, so it needs another id.
 	ErrNodeWiped = errors.New("usher: the node id belongs to another data directory: give this node a new id")
-	// ErrNodeRemoved means that the node was removed from the cluster permanently.
+	// ErrNodeRemoved is permanent.
 	ErrNodeRemoved = errors.New("usher: the node was removed from the cluster")
-	// ErrOldProgram means that the cluster's logs may have entries that this release cannot apply.
+	// ErrOldProgram means that the logs may have entries that this release cannot apply.
 	ErrOldProgram  = errors.New("usher: the cluster needs a newer version of Usher than this node has")
 	ErrUnknownNode = errors.New("usher: no such node")
 	// ErrConflict means that the state on which a change was based has changed. Read it again.
@@ -42,8 +42,7 @@ func (id *ID128) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// MemberState is a node's state in the cluster. It only goes forward, except that a draining node can become
-// active again.
+// MemberState only goes forward, except that a draining node can become active again.
 type MemberState uint8
 
 // The states of a member.

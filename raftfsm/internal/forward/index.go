@@ -12,12 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 )
 
-// This file asks the leader of a group for its read index: the log entry up to which a replica must catch up before it serves a
-// read.
-//
-// A request is the group (2 bytes, little-endian) and the flag linearizable (1). The response is the index (8).
+// A read-index request is the group (2 bytes, little-endian) and the flag linearizable (1). The response is the index (8).
 
-// indexTimeout is the timeout of one request.
 const indexTimeout = 5 * time.Second
 
 // indexRequests lets many readers share one index request. Readers that arrive while a request is in flight share the
@@ -29,14 +25,12 @@ type indexRequests struct {
 	busy  map[indexKey]bool          // a goroutine sends requests for this key
 }
 
-// indexKey says what a request asks. Only readers with equal keys can share a request.
 type indexKey struct {
 	node         string
 	group        int
-	linearizable bool // the leader must first confirm that it still leads
+	linearizable bool
 }
 
-// indexRequest is one request to a leader, and then its response.
 type indexRequest struct {
 	done  chan struct{} // closed when index and err are set
 	index uint64
@@ -61,7 +55,6 @@ func (s *indexRequests) readIndex(ctx context.Context, k indexKey) (uint64, erro
 	}
 }
 
-// join returns the next request for k, which has not been sent yet. It starts a goroutine to send it if none is running.
 func (s *indexRequests) join(k indexKey) (*indexRequest, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -79,7 +72,6 @@ func (s *indexRequests) join(k indexKey) (*indexRequest, error) {
 	return request, nil
 }
 
-// run sends one index request after the other until no reader waits.
 func (s *indexRequests) run(k indexKey) {
 	for {
 		s.mu.Lock()
@@ -92,7 +84,6 @@ func (s *indexRequests) run(k indexKey) {
 		}
 		s.mu.Unlock()
 
-		// Send the request. Readers that arrive from now on join a new request.
 		ctx, cancel := context.WithTimeout(s.calls.Context(), indexTimeout)
 		request.index, request.err = s.send(ctx, k)
 		cancel()
@@ -100,11 +91,10 @@ func (s *indexRequests) run(k indexKey) {
 	}
 }
 
-// send makes one call to the leader, and decodes the index.
 func (s *indexRequests) send(ctx context.Context, k indexKey) (uint64, error) {
 	reply, err := s.calls.Call(ctx, k.node, CallReadIndex, wire.PutBool(wire.PutU16(nil, uint16(k.group)), k.linearizable))
 	if err != nil {
-		return 0, lostBatch(k.node, err) // the same errors as for forwarded commands
+		return 0, lostBatch(k.node, err)
 	}
 	if len(reply) != 8 {
 		return 0, fmt.Errorf("%w: node %q responded with an index of %d bytes", outcome.ErrNoQuorum, k.node, len(reply))
@@ -112,7 +102,7 @@ func (s *indexRequests) send(ctx context.Context, k indexKey) (uint64, error) {
 	return binary.LittleEndian.Uint64(reply), nil
 }
 
-// ReadIndexRequest decodes the request that ReadIndex sends. The response to it is the index, 8 bytes, little-endian.
+// ReadIndexRequest decodes the request that ReadIndex sends.
 func ReadIndexRequest(body []byte) (group int, linearizable bool, err error) {
 	if len(body) != 3 || body[2] > 1 {
 		return 0, false, fmt.Errorf("usher: an index request has the invalid length %d", len(body))

@@ -17,40 +17,35 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
-// This file sends a follower's commands to the leader of their group, in batches. The caller of a request may stop waiting at any
-// moment, so a request is taken (Request.Take) before it is sent or completed, which fails if the caller has left. Every error
-// has an outcome: NotApplied if the command certainly did not reach the log, and otherwise Unknown.
+// A caller may stop waiting at any moment, so a request is taken (Request.Take) before it is sent or completed. Taking fails if
+// the caller has left.
 
 const (
-	// batchesInFlight is how many batches of a group may be in flight to one node. While that many are in flight, new commands queue
-	// up and then leave together. A low limit thus makes few large batches, which are faster than many small ones.
+	// batchesInFlight is per lane. A low limit makes few large batches, which are faster than many small ones.
 	batchesInFlight = 4
-	// maxCallers limits how many requests may wait for one node.
-	maxCallers = 65536
+	maxCallers      = 65536
 	// responseGrace is how much longer than its commands a batch may wait for its response.
 	responseGrace = time.Second
 )
 
-// lane queues the commands that are forwarded to one node, the leader of one group. Up to batchesInFlight goroutines (carriers)
-// send them. Each carrier takes all pending commands as one batch, and ends when there are none.
+// lane queues commands for up to batchesInFlight goroutines, the carriers. Each takes all pending commands as one batch, and ends
+// when there are none.
 type lane struct {
 	laneKey
 	forwarder *Forwarder
 	callers   *atomic.Int64 // requests that wait for this node, in all lanes
 
 	mu       sync.Mutex
-	pending  []forwarded // the requests that no carrier has taken yet, oldest first
-	carriers int         // the number of running carriers
+	pending  []forwarded
+	carriers int
 }
 
-// forwarded is a request, and the time until which its caller waits.
 type forwarded struct {
 	*propose.Request
 	until time.Time
 	span  *trace.SpanContext // nil unless the leader continues a trace
 }
 
-// propose queues one request, and waits for its result.
 func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.SpanContext) error {
 	if err := ctx.Err(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
@@ -65,7 +60,6 @@ func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.Span
 	return r.Await(ctx)
 }
 
-// Deadline returns the time until which the caller with this context waits for forwarded commands.
 func Deadline(ctx context.Context) time.Time {
 	if until, ok := ctx.Deadline(); ok {
 		return until
@@ -73,7 +67,6 @@ func Deadline(ctx context.Context) time.Time {
 	return time.Now().Add(maxForwardTime)
 }
 
-// enqueue adds requests to the queue, and starts another carrier if one more may run.
 func (l *lane) enqueue(until time.Time, span *trace.SpanContext, rs ...*propose.Request) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -92,14 +85,13 @@ func (l *lane) enqueue(until time.Time, span *trace.SpanContext, rs ...*propose.
 	return nil
 }
 
-// carry sends batches until nothing is pending. It takes requests only once there is a connection.
-// Until then they certainly have not been sent, so their callers can stop waiting and try another node.
+// carry takes requests only once there is a connection. Until then they are certainly unsent, so their callers can try another node.
 func (l *lane) carry() {
 	var b outBatch
 	calls := l.forwarder.calls
 	for l.more() {
 		if err := calls.Reach(calls.Context(), l.node); err != nil {
-			l.failPending(lostBatch(l.node, err)) // take then finds only requests that have arrived since
+			l.failPending(lostBatch(l.node, err))
 		}
 		l.take(&b)
 		if len(b.requests) > 0 {
@@ -108,7 +100,6 @@ func (l *lane) carry() {
 	}
 }
 
-// failPending fails all pending requests with err. They have not been sent.
 func (l *lane) failPending(err error) {
 	l.mu.Lock()
 	all := l.pending
@@ -121,17 +112,15 @@ func (l *lane) failPending(err error) {
 	}
 }
 
-// outBatch is a batch of requests on its way to the leader. A carrier reuses it for its next batch.
 type outBatch struct {
 	requests []*propose.Request
-	budgets  []time.Duration // how long the caller of each request still waits
-	commands []byte          // the encoded commands
-	traces   []traced        // the commands whose traces the leader continues
-	longest  time.Duration   // the largest budget
+	budgets  []time.Duration
+	commands []byte
+	traces   []traced
+	longest  time.Duration
 }
 
-// more reports whether anything is pending. If nothing is, it removes the calling carrier from the count, and that carrier must
-// end.
+// more reports whether anything is pending. If not, the calling carrier no longer counts, and must end.
 func (l *lane) more() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -142,7 +131,7 @@ func (l *lane) more() bool {
 	return true
 }
 
-// take fills b with the pending requests. b is empty if another carrier has just taken them.
+// take leaves b empty if another carrier was faster.
 func (l *lane) take(b *outBatch) {
 	l.mu.Lock()
 	all := l.pending
@@ -155,7 +144,6 @@ func (l *lane) take(b *outBatch) {
 	}
 }
 
-// fill packs requests until the batch is full, and returns the rest.
 func (b *outBatch) fill(pending []forwarded) (rest []forwarded) {
 	b.requests = b.requests[:0]
 	b.budgets = b.budgets[:0]
@@ -169,10 +157,9 @@ func (b *outBatch) fill(pending []forwarded) (rest []forwarded) {
 			return pending[i:]
 		}
 
-		// Leave out requests that nobody waits for any more.
 		budget := request.until.Sub(now)
 		if budget <= 0 {
-			// The caller's deadline has passed. Fail the request here in case its caller still waits.
+			// The caller may still be waiting.
 			if request.Take() {
 				request.Finish(&outcome.Error{Outcome: outcome.NotApplied, Err: context.DeadlineExceeded})
 			}
@@ -193,7 +180,7 @@ func (b *outBatch) fill(pending []forwarded) (rest []forwarded) {
 	return nil
 }
 
-// encode returns a batch's message in a new slice, because the connection's writer keeps it.
+// encode returns a new slice, because the connection's writer keeps it.
 func (l *lane) encode(b *outBatch) []byte {
 	const usualVector = 8 // bytes for each group
 	const timeoutBytes = 4
@@ -203,13 +190,11 @@ func (l *lane) encode(b *outBatch) []byte {
 		body = appendTraces(body, b.traces)
 	}
 
-	// The vector clock lists the newest entry of each group that this node knows of.
 	body = appendBatch(body, l.group|withCauses, b.budgets)
 	body = append(body, b.commands...)
 	return l.forwarder.vectorClock.AppendTo(body)
 }
 
-// send sends a batch to the leader, waits for the response, and completes the requests.
 func (l *lane) send(b *outBatch) {
 	kind := uint8(CallBatch)
 	body := l.encode(b)
@@ -224,18 +209,16 @@ func (l *lane) send(b *outBatch) {
 	if err != nil {
 		b.fail(0, lostBatch(l.node, err))
 	} else if answered, err := l.deliver(b, reply); err != nil {
-		// The rest of the response is corrupt, so the remaining commands may or may not have been applied.
 		b.fail(answered, &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: node %q: %w", outcome.ErrNoQuorum, l.node, err)})
 	}
 	clear(b.requests)
 }
 
-// deliver completes each request with its result. It returns how many it completed.
+// deliver returns how many requests it has completed.
 func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var responses responseReader
 	var term uint64
 
-	// Split the leader's term off the end of the response, and read its head.
 	if end := len(reply) - termSize; end >= 0 {
 		term = binary.LittleEndian.Uint64(reply[end:])
 		reply = reply[:end]
@@ -244,12 +227,10 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		return 0, err
 	}
 
-	// Record how far the leader's log has come, before any caller sees its result. The floor is the index that this node's replica
-	// must reach before it shows these writes. The vector clock makes the entries that this node proposes later depend on them.
+	// The floor and the vector clock must cover these writes before any caller sees its result.
 	l.forwarder.raiseFloor(l.group, responses.index)
 	l.forwarder.vectorClock.Learn(l.group, command.Position{Index: responses.index, Term: term})
 
-	// Hand each caller its result.
 	for i, r := range b.requests {
 		callErr, decodeErr := responses.next(&r.Result)
 		if decodeErr != nil {
@@ -260,15 +241,13 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	return len(b.requests), responses.end()
 }
 
-// fail completes the requests from the index from on with err.
 func (b *outBatch) fail(from int, err error) {
 	for _, r := range b.requests[from:] {
 		r.Finish(err)
 	}
 }
 
-// lostBatch returns the error for the callers of a batch that got no results, because the call failed or the leader refused the
-// batch as a whole. If the connection broke after the batch was sent, the outcome is Unknown.
+// lostBatch returns the error for a batch that got no results.
 func lostBatch(node string, err error) error {
 	batchOutcome := outcome.Of(err)
 	if errors.Is(err, peer.ErrBroken) {

@@ -10,15 +10,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Metrics holds the metrics of forwarded commands, and counts writes whose outcome is unknown, whether they were forwarded or
-// proposed on this node.
+// Metrics counts forwarded commands, and all writes whose outcome is unknown.
 type Metrics struct {
 	commands, batches, bytes, unknown prometheus.Counter
 	failures                          *prometheus.CounterVec
 	took                              prometheus.Histogram
 }
 
-// NewMetrics returns metrics that are not registered yet, see Collectors.
 func NewMetrics() *Metrics {
 	counter := func(name, help string) prometheus.Counter {
 		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "usher", Name: name, Help: help})
@@ -35,7 +33,6 @@ func NewMetrics() *Metrics {
 	}
 }
 
-// Collectors returns the collectors that the caller must register.
 func (m *Metrics) Collectors() []prometheus.Collector {
 	return []prometheus.Collector{m.commands, m.batches, m.bytes, m.unknown, m.failures, m.took}
 }
@@ -47,7 +44,6 @@ func (m *Metrics) sent(commands, bytes int, took time.Duration) {
 	m.took.Observe(took.Seconds())
 }
 
-// answered counts the error that the caller of a forwarded command got, if any.
 func (m *Metrics) answered(err error) {
 	if err == nil {
 		return
@@ -74,7 +70,7 @@ func failureKind(err error) string {
 	return "other"
 }
 
-// CountUnknown counts a write that was proposed on this node, if err says that its outcome is unknown.
+// CountUnknown is for writes that were proposed on this node.
 func (m *Metrics) CountUnknown(err error) {
 	if outcome.Of(err) == outcome.Unknown {
 		m.unknown.Inc()

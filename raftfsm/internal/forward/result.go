@@ -13,13 +13,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file encodes the result of a command, which a leader returns to the node that forwarded the command. Each function both
-// encodes and decodes: its *fields.Fields either writes the value behind each pointer or reads into it, and Reading tells which.
-//
-// A result has the fields of all kinds of command, and most are zero. Conflicts lists the seats that a losing claim could not
-// get. Granted lists the holds of a reservation over several events, a bundle, and Bundle is its state. Joined lists the queue
-// tickets that a waiting room gave out.
-
 // Layout of a result between nodes: 2 bytes with a bit for each field that follows, then these fields
 // in the order of the bits. Fields that are zero are not written, so equal results have equal bytes.
 const (
@@ -41,35 +34,30 @@ const (
 	resultExtended // one more byte with a bit for each further field, then these fields in the order of its bits
 )
 
-// resultCheckout is the only bit so far in the extension byte that resultExtended announces. The highest bit of that byte is
-// reserved for a further extension.
+// resultCheckout is a bit of the extension byte, whose highest bit is reserved for a further extension.
 const resultCheckout = 1
 
-// conflictUndecided is the bit of a conflict's status byte that carries Conflict.Undecided.
 const conflictUndecided = 0x80
 
 // result is a command.Result as it is sent. Its error must be nil or have a number, see outcome.Number.
 type result command.Result
 
-// present returns the bits of the fields that are not zero.
 func (r *result) present() uint16 {
 	versions := slices.ContainsFunc(r.Conflicts, func(c inventory.Conflict) bool { return c.Version != 0 })
 
-	// Pack makes its first argument the lowest bit, so the arguments are in the order of the constants above. The last one is
-	// resultExtended, because Checkout is the only further field.
+	// The arguments are in the order of the bits. Checkout is the only extended field.
 	low := fields.Pack(r.Err != nil, r.Event != 0, r.Number != 0, r.Token != 0, r.Version != 0, r.Now != 0, r.Expires != 0, r.Count != 0)
 	high := fields.Pack(r.More, r.Replayed, len(r.Conflicts) > 0, versions, r.Granted != nil, r.Bundle != 0, len(r.Joined) > 0, r.Checkout != 0)
 	return uint16(high)<<8 | uint16(low)
 }
 
-// Fields encodes or decodes the result, depending on f. When it decodes, it overwrites bits with the bits that were sent.
 func (r *result) Fields(f *fields.Fields) {
 	bits := r.present()
 	fields.Fixed16(f, &bits)
 	r.errorAndNumberFields(f, bits)
 	r.listAndStateFields(f, bits)
 
-	// Two booleans have no field, and travel only as their bits. A result has only one valid encoding.
+	// More and Replayed travel only as their bits. A result has only one valid encoding.
 	if f.Reading() {
 		r.More = bits&resultMore != 0
 		r.Replayed = bits&resultReplayed != 0
@@ -77,7 +65,6 @@ func (r *result) Fields(f *fields.Fields) {
 	}
 }
 
-// errorAndNumberFields encodes or decodes the error and the numbers, as far as bits announces them.
 func (r *result) errorAndNumberFields(f *fields.Fields, bits uint16) {
 	has := func(bit uint16) bool { return bits&bit != 0 }
 	if has(resultErr) {
@@ -106,7 +93,7 @@ func (r *result) errorAndNumberFields(f *fields.Fields, bits uint16) {
 	}
 }
 
-// listAndStateFields encodes or decodes the lists and the states, as far as bits announces them. A list is preceded by its length.
+// listAndStateFields precedes each list with its length.
 func (r *result) listAndStateFields(f *fields.Fields, bits uint16) {
 	has := func(bit uint16) bool { return bits&bit != 0 }
 	if has(resultConflicts) {
@@ -138,7 +125,6 @@ func (r *result) listAndStateFields(f *fields.Fields, bits uint16) {
 	}
 }
 
-// errorField encodes or decodes an error by its number.
 func errorField(f *fields.Fields, err *error) {
 	var number uint16
 	if !f.Reading() {
@@ -153,7 +139,6 @@ func errorField(f *fields.Fields, err *error) {
 	}
 }
 
-// conflictFields encodes or decodes a conflict, except for its version.
 func conflictFields(f *fields.Fields, c *inventory.Conflict) {
 	fields.Fixed32(f, &c.Seat)
 	status := uint8(c.Status) | wire.Bit(c.Undecided, conflictUndecided)
@@ -166,7 +151,6 @@ func conflictFields(f *fields.Fields, c *inventory.Conflict) {
 	fields.Fixed16(f, &c.Item)
 }
 
-// grantedFields encodes or decodes the hold that a reservation got in one of its events.
 func grantedFields(f *fields.Fields, g *inventory.Granted) {
 	fields.Fixed32(f, &g.Event)
 	fields.Fixed32(f, &g.Hold)

@@ -15,19 +15,13 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file is the leader's side of forwarding: it proposes the commands that another node has sent, and encodes their results. A
-// vector clock lists the newest entry of each group that a node knows of. Each log entry carries the leader's clock, so that the
-// continuous backup can tell which entries of other groups it may depend on. A batch brings its sender's clock in causes.
-
-// Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have timed out.
-// applied returns the last entry that the group has applied. vectorClock is the one that p writes into its entries. The batch must
-// not be used again.
+// Answer proposes the commands together, and returns the response when all have a result or have timed out. vectorClock is the
+// one that p writes into its entries. The batch must not be used again.
 func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Proposer, vectorClock *command.VectorClock, applied func() command.Position) []byte {
 	if b.causes != nil {
 		vectorClock.Merge(b.causes) // the commands may depend on every entry that their sender knew of
 	}
 
-	// Propose all commands, and wait for each until its caller's deadline.
 	proposed := propose.NewBatch(b.requests)
 	p.ProposeMany(proposed)
 	until := make([]time.Time, len(b.budgets))
@@ -37,7 +31,6 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	proposed.Await(ctx, until)
 	b.endSpans()
 
-	// Encode the results in the order of the commands.
 	const indexBytes, usualResultBytes = 8, 64
 	reply := make([]byte, indexBytes, responseHeader+usualResultBytes*len(b.requests)) // the index is filled in below
 	reply = wire.PutU32(reply, uint32(len(b.requests)))
@@ -47,7 +40,7 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 			err = &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed} // ctx ends with this node
 		}
-		if len(reply) > peer.MaxReply/2 { // the remaining commands get a short error, so that the reply stays within its limit
+		if len(reply) > peer.MaxReply/2 { // keep the reply within its limit
 			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the response is too long", outcome.ErrNoQuorum)}
 		}
 		reply = appendResponse(reply, encoder, &r.Result, RemoteError(err))
@@ -63,8 +56,8 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	return reply
 }
 
-// RemoteError converts an error of this node for callers on other nodes. If this node is starting, closing
-// or has halted, they get outcome.ErrNoQuorum, because the group may soon have another leader.
+// RemoteError converts an error for callers on other nodes. If this node is starting, closing or halted, they get
+// outcome.ErrNoQuorum, because the group may soon have another leader.
 func RemoteError(err error) error {
 	if err == nil {
 		return nil

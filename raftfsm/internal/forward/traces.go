@@ -11,19 +11,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 )
 
-// This file carries tracing across a forwarded batch of commands, so that the leader can continue the traces of sampled calls.
-//
 // Layout of a CallTracedBatch: the number of sampled commands (4 bytes); for each its index in the batch (4), its trace id (16)
 // and the id of the span that forwards it (8); then the body of a CallBatch. The response is that of a CallBatch.
 const traceBytes = 4 + len(trace.TraceID{}) + len(trace.SpanID{})
 
-// traced is a command of a sampled call.
 type traced struct {
 	index int // in its batch
 	span  trace.SpanContext
 }
 
-// appendTraces appends the list of sampled commands with which a CallTracedBatch begins.
 func appendTraces(buf []byte, all []traced) []byte {
 	buf = wire.PutU32(buf, uint32(len(all)))
 	for _, t := range all {
@@ -34,7 +30,6 @@ func appendTraces(buf []byte, all []traced) []byte {
 	return buf
 }
 
-// ReadTracedBatch decodes the body of a CallTracedBatch: a batch, and the traces of its sampled commands.
 func ReadTracedBatch(body []byte) (*Batch, error) {
 	rd := wire.Reader{Buf: body}
 	list := rd.Take(int(rd.U32()) * traceBytes)
@@ -46,7 +41,6 @@ func ReadTracedBatch(body []byte) (*Batch, error) {
 		return nil, err
 	}
 
-	// Attach each trace to its command.
 	rd.Buf = list // its length is a multiple of traceBytes, so no read below can fail
 	for len(rd.Buf) > 0 {
 		index := int(rd.U32())
@@ -72,7 +66,6 @@ func (b *Batch) Trace(ctx context.Context, t *telemetry.Tracer, node string) {
 	}
 }
 
-// endSpans ends each span of Trace with the error of its command.
 func (b *Batch) endSpans() {
 	for i, span := range b.spans {
 		telemetry.EndSpan(span, b.requests[b.traces[i].index].Err())

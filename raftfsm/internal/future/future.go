@@ -27,10 +27,10 @@ func Until[F raft.Future](f F, abandon chan struct{}) F {
 	return f
 }
 
-// fieldIndexes caches the results of shutdownField, since the search allocates and each log entry has a future.
+// fieldIndexes is a cache, since the search allocates and each log entry has a future.
 var fieldIndexes sync.Map // reflect.Type → []int
 
-// shutdownField returns the index of ShutdownCh in a future's struct, or nil if it has no such field.
+// shutdownField returns nil if the future has no ShutdownCh.
 func shutdownField(future reflect.Type) []int {
 	if index, ok := fieldIndexes.Load(future); ok {
 		return index.([]int)

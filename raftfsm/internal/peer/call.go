@@ -12,20 +12,14 @@ import (
 	"time"
 )
 
-// This file is the entry point for calls between nodes. A call is a request and its reply, both plain bytes. Its kind, a number,
-// selects the handler on the called node.
-
 const (
-	// callTimeout is the deadline of a call whose context has none.
 	callTimeout = 10 * time.Second
-	// maxCallsInFlight bounds the calls in flight to one peer.
+	// maxCallsInFlight is per peer.
 	maxCallsInFlight = 4096
 
-	// These bound the handlers that run at once: for all peers together, and for one connection.
 	maxHandlersPerNode = 256
 	maxHandlersPerConn = 64
-	// maxServedConns bounds the connections that peers keep to this node.
-	maxServedConns = 256
+	maxServedConns     = 256
 )
 
 var (
@@ -36,26 +30,25 @@ var (
 	errCallTooLong = errors.New("the request is too long")
 )
 
-// Calls handles the calls between this node and all others. This node keeps one connection to each peer for
-// the calls that it makes. A peer's calls arrive over the connection that the peer keeps.
+// Calls handles the calls between this node and all others. Each node keeps one connection to each peer for the calls that it makes.
 type Calls struct {
-	mux    *Mux   // the node's port
-	layer  *Layer // the share of the port on which peers' connections for calls arrive
-	errs   Errors // encodes and decodes the handlers' errors
+	mux    *Mux
+	layer  *Layer
+	errs   Errors
 	logger *slog.Logger
 
 	handlers [256]atomic.Pointer[handler] // by kind of call
-	slots    chan struct{}                // a semaphore with one element for each running handler
-	quiet    time.Duration                // how long a peer may be silent before it is pinged
-	silence  time.Duration                // how long it may be silent before its connection is closed
+	slots    chan struct{}
+	quiet    time.Duration // how long a peer may be silent before it is pinged
+	silence  time.Duration // how long it may be silent before its connection is closed
 
-	ctx    context.Context // ends with Close
+	ctx    context.Context
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
 	mu     sync.Mutex
-	links  map[string]*link         // the outgoing connections, by node id
-	conns  map[*servedConn]struct{} // the incoming connections
+	links  map[string]*link // the outgoing connections, by node id
+	conns  map[*servedConn]struct{}
 	closed bool
 }
 
@@ -70,11 +63,11 @@ func NewCalls(m *Mux, e Errors, logger *slog.Logger) *Calls {
 	return cs
 }
 
-// Context returns a context that ends with Close, for work that must end with the calls.
+// Context ends with Close.
 func (cs *Calls) Context() context.Context { return cs.ctx }
 
-// Call sends a request to a node and waits for the response. An error wraps ErrNotSent or ErrBroken, or is the
-// handler's own, as far as Errors preserves it. If ctx has no deadline, the call has one of 10 s.
+// Call waits for a node's response. An error wraps ErrNotSent or ErrBroken, or is the handler's own, as far as Errors preserves
+// it. The default deadline is callTimeout.
 func (cs *Calls) Call(ctx context.Context, nodeID string, kind uint8, body []byte) ([]byte, error) {
 	if len(body) > maxCallBody {
 		return nil, fmt.Errorf("%w: %w: %d bytes; the maximum is %d", ErrNotSent, errCallTooLong, len(body), maxCallBody)
@@ -104,16 +97,15 @@ func (cs *Calls) Reach(ctx context.Context, nodeID string) error {
 	return nil
 }
 
-// Disconnect closes the connection to a node that the caller knows to be unresponsive, so that the calls in flight need
-// not wait for the silence limit. They fail with ErrNotSent or ErrBroken. The next call dials again.
+// Disconnect closes the connection to an unresponsive node, so that calls in flight need not wait for the silence limit. The next
+// call dials again.
 func (cs *Calls) Disconnect(nodeID string) {
 	if l, err := cs.link(nodeID); err == nil {
 		cs.Go(func() { l.end(errSilent) }) // closing a TLS connection may block
 	}
 }
 
-// CallAddr sends a request to the node at an address, over a connection of its own, and returns that node's
-// id as well. Its errors are those of Call.
+// CallAddr is like Call, but uses a connection of its own to an address, and also returns the id of the node there.
 func (cs *Calls) CallAddr(ctx context.Context, addr string, kind uint8, body []byte) (from string, reply []byte, err error) {
 	if len(body) > maxCallBody {
 		return "", nil, fmt.Errorf("%w: %w: %d bytes; the maximum is %d", ErrNotSent, errCallTooLong, len(body), maxCallBody)
@@ -130,7 +122,6 @@ func (cs *Calls) CallAddr(ctx context.Context, addr string, kind uint8, body []b
 	return c.to.Node, reply, err
 }
 
-// withCallTimeout gives ctx the deadline callTimeout, unless it has a deadline.
 func withCallTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, ok := ctx.Deadline(); ok {
 		return ctx, func() {}
@@ -149,7 +140,6 @@ func (cs *Calls) Go(f func()) bool {
 	return true
 }
 
-// link returns the state of the connection to a node, and creates it at its first use.
 func (cs *Calls) link(nodeID string) (*link, error) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -164,8 +154,7 @@ func (cs *Calls) link(nodeID string) (*link, error) {
 	return l, nil
 }
 
-// Close ends all calls and waits for them. Calls from peers that are being handled still get a response, provided that
-// their handlers return when their context ends.
+// Close ends all calls and waits for them. Running handlers still get their responses out if they return when their context ends.
 func (cs *Calls) Close() error {
 	cs.mu.Lock()
 	cs.closed = true

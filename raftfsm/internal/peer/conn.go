@@ -9,9 +9,6 @@ import (
 	"sync/atomic"
 )
 
-// This file has the caller's end of a connection between two nodes. Many calls share the connection. Each request is one frame
-// with an id, and its reply comes back under that id. A failed call always says whether its request was sent.
-
 // The status of a reply.
 const (
 	replyOK    = 0
@@ -30,7 +27,6 @@ var (
 	errBadReply  = errors.New("the reply is not valid")
 )
 
-// pendingCall is a request that is waiting for its response.
 type pendingCall struct {
 	state atomic.Uint32
 	done  chan struct{} // closed when reply and err are set
@@ -38,35 +34,33 @@ type pendingCall struct {
 	err   error
 }
 
-// The states of a pendingCall.
 const (
 	callQueued    = 0
 	callSent      = 1
 	callAbandoned = 2 // its caller gave up before it was sent
 )
 
-// send marks the request as sent. It returns false if the caller has given up: then it must not be sent.
+// send returns false if the caller has given up, and the request must not be sent.
 func (c *pendingCall) send() bool { return c.state.CompareAndSwap(callQueued, callSent) }
 
-// callConn is a connection that this node made to a peer, with the calls over it.
+// callConn is the caller's end of a connection.
 type callConn struct {
 	owner *Calls
 	conn  net.Conn
-	self  Identity     // this node's identity when it made the connection
-	to    Identity     // the called node
-	out   *frameWriter // the queue of requests to send
+	self  Identity // this node's identity when it made the connection
+	to    Identity
+	out   *frameWriter
 
-	// heard is a counter by which the goroutine watch detects a silent peer. If it stays the same for too long while calls are
-	// waiting, watch closes the connection. Each received frame increments it. So does the first call after an idle time, so that
-	// the idle time does not count as silence.
+	// heard lets watch detect a silent peer. Each received frame increments it, and so does the first call after an idle time, so
+	// that idling does not count as silence.
 	heard atomic.Uint64
 
 	mu         sync.Mutex
-	calls      map[uint64]*pendingCall // the calls that wait for a reply, by id
+	calls      map[uint64]*pendingCall
 	lastCallID uint64
-	err        error         // why it is closed
-	retired    bool          // the connection is given no new calls, and is closed after the last response
-	done       chan struct{} // closed with the connection
+	err        error // why it is closed
+	retired    bool  // takes no new calls, and watch closes it after the last response
+	done       chan struct{}
 }
 
 func (c *callConn) alive() bool {
@@ -78,7 +72,6 @@ func (c *callConn) alive() bool {
 	}
 }
 
-// call sends a request, and waits for its reply or the end of ctx.
 func (c *callConn) call(ctx context.Context, kind uint8, body []byte) ([]byte, error) {
 	id, call, err := c.begin(kind, body)
 	if err != nil {
@@ -90,7 +83,7 @@ func (c *callConn) call(ctx context.Context, kind uint8, body []byte) ([]byte, e
 	case <-ctx.Done():
 	}
 
-	// The caller gives up. A request that is still queued is withdrawn, and so was certainly not sent.
+	// A request that is still queued is withdrawn, and so was certainly not sent.
 	c.mu.Lock()
 	delete(c.calls, id)
 	c.mu.Unlock()
@@ -98,14 +91,13 @@ func (c *callConn) call(ctx context.Context, kind uint8, body []byte) ([]byte, e
 		return nil, fmt.Errorf("%w: %w", ErrNotSent, ctx.Err())
 	}
 	select {
-	case <-call.done: // the response arrived at the last moment
+	case <-call.done:
 		return call.reply, call.err
 	default:
 		return nil, fmt.Errorf("%w: %w", ErrBroken, ctx.Err())
 	}
 }
 
-// begin queues a request for sending.
 func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) {
 	call := &pendingCall{done: make(chan struct{})}
 	c.mu.Lock()
@@ -119,7 +111,6 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 		return 0, nil, fmt.Errorf("%w: %w", ErrOverload, errTooMany)
 	}
 
-	// On an idle connection, the peer's silence counts from now.
 	if len(c.calls) == 0 {
 		c.heard.Add(1)
 	}
@@ -136,21 +127,19 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 	return id, call, nil
 }
 
-// retire marks the connection to be closed once all its current calls have completed. The goroutine watch closes it.
 func (c *callConn) retire() {
 	c.mu.Lock()
 	c.retired = true
 	c.mu.Unlock()
 }
 
-// waiting reports whether calls are in flight, and whether a retired connection can be closed.
 func (c *callConn) waiting() (hasCalls, canClose bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.calls) > 0, c.retired && len(c.calls) == 0
 }
 
-// close ends the connection. Each call over it fails with ErrNotSent or ErrBroken.
+// close fails each call with ErrNotSent or ErrBroken.
 func (c *callConn) close(why error) {
 	if !c.fail(why) {
 		return
@@ -158,7 +147,7 @@ func (c *callConn) close(why error) {
 	c.conn.Close() // with TLS it may have to wait for the other side
 }
 
-// fail marks the connection as closed, and fails its calls. It returns false if that has been done before.
+// fail returns false if the connection has failed before.
 func (c *callConn) fail(why error) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,11 +9,7 @@ import (
 	"net"
 )
 
-// This file opens the connection over which this node calls another. The two nodes first exchange headers, in which each says who
-// it is.
-
-// connect opens a connection for calls. To reach a known node, pass its id as both node and addr: the id is resolved to an address
-// when it is dialed. To reach whichever node listens at a host and port, pass that as addr, and "" as node.
+// connect takes a node's id as both node and addr, or "" and a host:port to reach whichever node listens there.
 func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, error) {
 	self := cs.mux.identity()
 	dial := cs.mux.dialNode
@@ -25,14 +21,12 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 		return nil, err
 	}
 
-	// The other node responds with a header that says who it is.
 	to, err := cs.receiveHeader(ctx, c, self, node)
 	if err != nil {
-		_ = c.Close() // it may be closed already
+		_ = c.Close()
 		return nil, err
 	}
 
-	// Start the connection's three goroutines, which send requests, receive replies, and watch for a silent peer.
 	const maxQueuedFrames, maxQueuedBytes = 2 * maxCallsInFlight, MaxReply
 	conn := &callConn{
 		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, maxQueuedFrames, maxQueuedBytes),
@@ -47,10 +41,8 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 	return conn, nil
 }
 
-// receiveHeader reads the other node's header and checks that it is the right node. A node that refuses the
-// connection closes it instead.
+// receiveHeader reads and checks the other node's header. A node that refuses the connection closes it instead.
 func (cs *Calls) receiveHeader(ctx context.Context, c net.Conn, self Identity, node string) (Identity, error) {
-	// Closing the connection is what interrupts the read when ctx ends.
 	stop := context.AfterFunc(ctx, func() { c.Close() })
 	defer stop()
 	h, err := readHeader(c)
@@ -64,14 +56,13 @@ func (cs *Calls) receiveHeader(ctx context.Context, c net.Conn, self Identity, n
 		return Identity{}, err
 	}
 
-	// With TLS, the certificate must back the id in the header.
 	if s, ok := c.(*tls.Conn); ok {
 		if err := cs.mux.security.Vouches(s, h.from.Node); err != nil {
 			return Identity{}, fmt.Errorf("the other node says that it is %q: %w", h.from.Node, err)
 		}
 	}
 	switch {
-	case node == "": // any node will do
+	case node == "":
 	case h.from.Node != node:
 		return Identity{}, fmt.Errorf("%w: node %q, but node %q was called", errOtherNode, h.from.Node, node)
 	case h.from.Cluster != self.Cluster:

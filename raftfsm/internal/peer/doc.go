@@ -1,14 +1,11 @@
-// Package peer carries all traffic between nodes over one port: the Raft traffic of all groups, and calls
-// from node to node.
+// Package peer carries all traffic between nodes over one port: the Raft traffic of all groups, and calls from node to node.
 //
-// A [Mux] is the port. Each connection begins with a TLS handshake, if TLS is configured, and a header that names the
-// calling and the called node (header.go). The Mux hands it to the [Layer] of a group, which is the raft.StreamLayer of
-// the group's Raft, or to the [Calls]. It rejects callers from outside the cluster and those that want another node
-// (identity.go). Handlers that are open to all do accept calls from outside, such as a request to join.
+// A [Mux] is the port. Each connection begins with TLS, if configured, and a header that names both nodes and a route. The Mux
+// hands it to that route's [Layer]: the raft.StreamLayer of a group, or that of the [Calls]. Nodes outside the cluster may only
+// call the handlers that are open to all.
 //
-// All calls to a peer share one connection, many at a time. The error of a failed call says whether the call may have
-// been handled: after [ErrNotSent] it was not, and after [ErrBroken] this is unknown. The package's user decides how a
-// handler's error is encoded, see [Errors].
+// All calls to a peer share one connection, many at a time. After [ErrNotSent] a call was not handled, and after [ErrBroken] this
+// is unknown.
 //
 // # Goroutines
 //

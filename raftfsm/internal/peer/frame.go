@@ -12,19 +12,16 @@ import (
 	"time"
 )
 
-// This file reads and writes frames, the messages on a connection that carries calls between nodes.
-//
-// A frame: length of the rest (4 bytes), call id (8), kind of call or status of reply (1), body, CRC-32C of
-// all before it (4). Integers are little-endian.
+// Layout of a frame, a request or a reply: length of the rest (4 bytes), call id (8), kind of call or status of reply (1), body,
+// CRC-32C of all before it (4). Integers are little-endian.
 const (
 	maxFrame      = 1 << 20 // without the length itself
 	lengthBytes   = 4
-	kindOffset    = lengthBytes + 8 // the kind follows the call id
+	kindOffset    = lengthBytes + 8
 	frameHeader   = kindOffset + 1
 	frameTrailer  = 4
 	frameOverhead = frameHeader - lengthBytes + frameTrailer // what the length counts besides the body
-	// maxCallBody bounds the body of a request.
-	maxCallBody = maxFrame - frameOverhead
+	maxCallBody   = maxFrame - frameOverhead
 
 	frameWriteTimeout = 10 * time.Second // for the other side to read what is written
 )
@@ -37,15 +34,13 @@ var (
 	errConnEnded = errors.New("the connection has ended")
 )
 
-// frame is a request, a reply, or one chunk of a long reply.
 type frame struct {
-	id   uint64 // the call that the frame belongs to
-	kind uint8  // the kind of a request's call, or the status of a reply
+	id   uint64
+	kind uint8
 	body []byte
 	call *pendingCall // for a request; nil for other frames
 }
 
-// readFrame reads a frame. Its body is newly allocated.
 func readFrame(r *bufio.Reader) (f frame, err error) {
 	var head [frameHeader]byte
 	if _, err := io.ReadFull(r, head[:lengthBytes]); err != nil {
@@ -56,7 +51,6 @@ func readFrame(r *bufio.Reader) (f frame, err error) {
 		return f, fmt.Errorf("%w: its length is %d bytes; want %d to %d", errBadFrame, n, frameOverhead, maxFrame)
 	}
 
-	// Read the rest of the header, and then the body together with its checksum.
 	if _, err := io.ReadFull(r, head[lengthBytes:]); err != nil {
 		return f, err
 	}
@@ -65,7 +59,6 @@ func readFrame(r *bufio.Reader) (f frame, err error) {
 		return f, err
 	}
 
-	// Split the checksum off the body, and verify it.
 	f.id = binary.LittleEndian.Uint64(head[lengthBytes:])
 	f.kind = head[kindOffset]
 	f.body = body[: len(body)-frameTrailer : len(body)-frameTrailer]
@@ -80,22 +73,21 @@ func frameSum(head, body []byte) uint32 {
 	return crc32.Update(crc32.Checksum(head, castagnoli), castagnoli, body)
 }
 
-// frameWriter sends the frames of many goroutines over one connection. One goroutine writes all queued frames, and
-// flushes when the queue is empty. The queue is bounded in frames and bytes: once it has more than maxBytes, it accepts
-// nothing until it is written. So a reply of MaxReply always fits, even behind others.
+// frameWriter sends the frames of many goroutines over one connection. The queue refuses frames only once it has more than
+// maxBytes, so a reply of MaxReply always fits, even behind others.
 type frameWriter struct {
 	conn     net.Conn
 	out      *bufio.Writer
-	head     [frameHeader + frameTrailer]byte // scratch memory for the frame that is being written
+	head     [frameHeader + frameTrailer]byte
 	maxBytes int
-	maxQueue int // the most frames that queue may hold
+	maxQueue int
 
 	mu     sync.Mutex
 	queue  []frame
-	queued int           // bytes in queue
-	ending bool          // finish was called
-	closed bool          // close was called
-	wake   chan struct{} // capacity 1
+	queued int // bytes in queue
+	ending bool
+	closed bool
+	wake   chan struct{}
 }
 
 func newFrameWriter(c net.Conn, frames, bytes int) *frameWriter {
@@ -148,11 +140,9 @@ func (w *frameWriter) close() {
 	w.signal()
 }
 
-// run writes until finish or close, or an error of the connection.
 func (w *frameWriter) run() error {
 	var batch []frame
 	for {
-		// Take the whole queue. The new queue reuses the memory of the previous batch.
 		w.mu.Lock()
 		batch, w.queue = w.queue, batch[:0]
 		w.queued = 0
@@ -163,7 +153,6 @@ func (w *frameWriter) run() error {
 			return errConnEnded
 		}
 
-		// With nothing to write, flush and sleep.
 		if len(batch) == 0 {
 			if err := w.out.Flush(); err != nil || ending {
 				return err
@@ -184,10 +173,9 @@ func (w *frameWriter) run() error {
 	}
 }
 
-// write writes one frame to the buffer, unless it is a request that has been withdrawn.
 func (w *frameWriter) write(f *frame) error {
 	if f.call != nil && !f.call.send() {
-		return nil // its caller has given up
+		return nil
 	}
 	head := w.head[:frameHeader]
 	binary.LittleEndian.PutUint32(head, uint32(frameOverhead+len(f.body)))

@@ -5,32 +5,26 @@ import (
 	"fmt"
 )
 
-// This file dispatches the calls that other nodes make to this one. Each kind of call has a handler, which runs on a goroutine of
-// its own. Semaphores (slots) bound how many handlers run at once; a call that finds no free slot is refused.
-
 // callPing is the kind of a ping, which is answered without a handler.
 const callPing = 0
 
-// Handler handles a call from the node from. It returns a reply of at most MaxReply bytes, or an error, which Errors encodes for
-// the caller.
+// Handler handles a call from the node from. The reply may have up to MaxReply bytes.
 type Handler func(ctx context.Context, from string, body []byte) ([]byte, error)
 
 type handler struct {
-	open   bool // nodes outside the cluster may call it
+	open   bool
 	handle Handler
-	slots  chan struct{} // its own concurrency limit; nil: those of the node and the connection apply
+	slots  chan struct{} // nil: the limits of the node and the connection apply
 }
 
-// Handle sets the handler for calls of a kind, 1…255, and may be called once per kind. Until then, even after Serve,
-// such calls are rejected. h runs on its own goroutine, with at most 256 per node and 64 per connection; its context
-// ends with the connection or the node. h may keep the body, and must not modify its reply afterwards. With open, nodes
-// outside the cluster may call too, and from is then only the id that they claim.
+// Handle sets the handler for a kind of call, 1…255, once. Until then such calls are rejected. h runs on its own goroutine, and
+// its context ends with the connection or the node. It may keep the body, and must not modify its reply afterwards. With open,
+// nodes outside the cluster may call too, and from is then only the id that they claim.
 func (cs *Calls) Handle(kind uint8, open bool, h Handler) {
 	cs.register(kind, &handler{open: open, handle: h})
 }
 
-// HandleMany sets the handler for calls of a kind that have their own concurrency limit, atOnce. Only nodes of the cluster may
-// call it.
+// HandleMany is like Handle, for members only and with its own concurrency limit.
 func (cs *Calls) HandleMany(kind uint8, atOnce int, h Handler) {
 	cs.register(kind, &handler{handle: h, slots: make(chan struct{}, atOnce)})
 }
@@ -41,7 +35,6 @@ func (cs *Calls) register(kind uint8, h *handler) {
 	}
 }
 
-// handle responds to a request directly or starts its handler.
 func (s *servedConn) handle(ctx context.Context, f *frame) error {
 	h := s.owner.handlers[f.kind].Load()
 	switch {
@@ -66,7 +59,6 @@ func (s *servedConn) handle(ctx context.Context, f *frame) error {
 	return nil
 }
 
-// reserveSlot reserves the slots for one more handler, if there are any.
 func (s *servedConn) reserveSlot(h *handler) (release func(), ok bool) {
 	if h.slots != nil {
 		if !tryAcquire(h.slots) {
@@ -93,7 +85,6 @@ func tryAcquire(slots chan struct{}) bool {
 	}
 }
 
-// answer queues the reply to a call, or its error. If that fails, it closes the connection.
 func (s *servedConn) answer(id uint64, reply []byte, err error) {
 	if err == nil && len(reply) > MaxReply {
 		err = fmt.Errorf("%w: it has %d bytes; the maximum is %d", errBadReply, len(reply), MaxReply)
@@ -109,7 +100,6 @@ func (s *servedConn) answer(id uint64, reply []byte, err error) {
 	}
 }
 
-// chunks returns the frames of a reply.
 func chunks(id uint64, reply []byte) []frame {
 	var out []frame
 	for len(reply) > chunkBytes {

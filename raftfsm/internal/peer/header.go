@@ -7,19 +7,16 @@ import (
 	"io"
 )
 
-// This file encodes the header with which a connection between two nodes begins.
-//
-// The header holds "USHR", version, kind, group (2 bytes, big-endian), cluster id (16),
-// the caller's node id and that of the called node (each a length of one byte and 0…64 bytes), the caller's
-// incarnation (16).
+// A connection's header holds "USHR", version, kind, group (2 bytes, big-endian), cluster id (16), the caller's node id and that
+// of the called node (each a length of one byte and 0…64 bytes), the caller's incarnation (16).
 const (
 	magic     = "USHR"
 	version   = 2
 	headerLen = 8 // the bytes up to and including the group
 	maxNodeID = 64
 
-	kindRaft  = 1 // one group's Raft RPCs
-	kindCalls = 2 // calls between nodes, see Calls
+	kindRaft  = 1
+	kindCalls = 2
 )
 
 var errHeader = errors.New("the connection has no valid header")
@@ -37,14 +34,12 @@ type Identity struct {
 	Node        string
 }
 
-// hello holds the fields of a connection's header.
 type hello struct {
 	route route
 	from  Identity
 	to    string // the node that is called; empty when the caller asks who is there
 }
 
-// headerOf encodes a header.
 func headerOf(h *hello) []byte {
 	b := append([]byte(magic), version, h.route.kind)
 	b = binary.BigEndian.AppendUint16(b, h.route.group)
@@ -84,7 +79,6 @@ func readHeader(r io.Reader) (h hello, err error) {
 	return h, nil
 }
 
-// ReadCaller reads the header of a connection without TLS, and returns the id of the node that has dialed.
 func ReadCaller(r io.Reader) (string, error) {
 	h, err := readHeader(r)
 	return h.from.Node, err

@@ -7,13 +7,9 @@ import (
 	"net"
 )
 
-// This file decides who may connect to this node's port. A member of the cluster may open any connection. Another node may only
-// make calls, and only to handlers that are open to all, such as the one for joining.
-
 // Security is TLS between nodes. Its methods may be called from any goroutine and must obey
 // their context.
 type Security interface {
-	// Server does the handshake on an accepted connection.
 	Server(ctx context.Context, c net.Conn) (*tls.Conn, error)
 	// Client does the handshake on a connection that was dialed to a node. With an empty id any node is accepted.
 	Client(ctx context.Context, c net.Conn, nodeID string) (*tls.Conn, error)
@@ -25,12 +21,10 @@ type Security interface {
 // back with another data directory. It may be called from any goroutine.
 type AllowFunc func(node string, incarnation [16]byte) error
 
-// inbound is an accepted connection and its header.
 type inbound struct {
 	net.Conn
 	hello hello
-	// notMemberErr says why the caller is not a node of this cluster, and is nil if it is one. A caller from outside may use only
-	// the handlers that are open to all.
+	// notMemberErr is nil if the caller is a node of this cluster.
 	notMemberErr error
 }
 
@@ -43,26 +37,22 @@ func (m *Mux) identity() Identity { return *m.self.Load() }
 // all.
 func (m *Mux) SetAllow(f AllowFunc) { m.allow.Store(&f) }
 
-// checkCaller decides whether to accept a connection with the header h. If err is not nil, the connection must be refused.
-// notMemberErr is set if the connection is accepted although the caller is no member, and says why it is none.
+// checkCaller returns err if the connection must be refused. An outsider may connect for calls, such as a request to join, and
+// notMemberErr then says why it is no member.
 func (m *Mux) checkCaller(h *hello) (notMemberErr, err error) {
 	membershipErr := m.checkMembership(h)
 
-	// Only members may open connections for Raft.
 	if h.route.kind != kindCalls {
 		return nil, membershipErr
 	}
 
-	// A connection that was meant for another node is refused. membershipErr already says so.
 	if h.to != "" && h.to != m.identity().Node {
 		return nil, membershipErr
 	}
 
-	// A connection for calls is accepted even from outside the cluster, since a request to join comes from there.
 	return membershipErr, nil
 }
 
-// checkMembership returns nil if the caller is a node of this cluster, and otherwise an ErrStranger that says why not.
 func (m *Mux) checkMembership(h *hello) error {
 	self := m.identity()
 	switch {

@@ -10,17 +10,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file splits the node's one port into layers. Each connection names a route: one group's Raft, or the calls between nodes.
-// The Mux offers the connection to the Layer of that route, which looks to its user like a listener and a dialer of its own.
-
-// Layer returns the stream layer of a group's Raft. advertise is the address by which peers know this node;
-// nil means the listener's. A group has one layer at a time: if the first is still open, a second one accepts
-// nothing and its Accept returns an error.
+// Layer returns the stream layer of a group's Raft. advertise is this node's address; nil means the listener's. While a group's
+// layer is open, a second one is closed from the start.
 func (m *Mux) Layer(group uint16, advertise net.Addr) *Layer {
 	return m.layerOf(route{kindRaft, group}, advertise)
 }
 
-// layerOf creates and registers the layer of a route. If the route has a layer already, the new layer is closed from the start.
 func (m *Mux) layerOf(r route, advertise net.Addr) *Layer {
 	if advertise == nil {
 		advertise = m.addr()
@@ -37,12 +32,12 @@ func (m *Mux) layerOf(r route, advertise net.Addr) *Layer {
 	return l
 }
 
-// Layer is the share of a Mux that belongs to one route: a group's Raft or the calls. One goroutine calls Accept, many call Dial.
+// Layer is one route's share of a Mux. One goroutine calls Accept, and many call Dial.
 type Layer struct {
 	mux   *Mux
 	route route
 	addr  net.Addr
-	conns chan *inbound // hands accepted connections from the Mux to Accept
+	conns chan *inbound
 
 	ctx    context.Context // ends when the layer or the Mux is closed
 	cancel context.CancelCauseFunc
@@ -50,7 +45,6 @@ type Layer struct {
 
 var _ raft.StreamLayer = (*Layer)(nil)
 
-// Accept waits for a peer's connection, until Close.
 func (l *Layer) Accept() (net.Conn, error) {
 	c, err := l.accept()
 	if err != nil {
@@ -79,7 +73,6 @@ func (l *Layer) Close() error {
 	return nil
 }
 
-// Addr returns the address by which peers know this node.
 func (l *Layer) Addr() net.Addr { return l.addr }
 
 // Dial connects to the same route of another node, whose id is its address.
@@ -93,7 +86,6 @@ func (l *Layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Con
 	return l.mux.dialNode(ctx, l.route, string(address))
 }
 
-// offer hands c to Accept.
 func (l *Layer) offer(ctx context.Context, c *inbound) error {
 	select {
 	case l.conns <- c:
@@ -105,7 +97,6 @@ func (l *Layer) offer(ctx context.Context, c *inbound) error {
 	}
 }
 
-// closedErr returns why the layer is closed.
 func (l *Layer) closedErr() error {
 	if err := context.Cause(l.ctx); !errors.Is(err, context.Canceled) {
 		return err

@@ -11,28 +11,24 @@ import (
 const (
 	dialTimeout = 5 * time.Second
 
-	// The backoff after a failed dial doubles from redialMin up to redialMax.
 	redialMin  = 50 * time.Millisecond
 	redialMax  = 2 * time.Second
 	redialGrow = 6 // doublings from redialMin to redialMax
 )
 
-// link is the connection to one node, or the attempt to make it. All calls from this node to that one share the connection, and the
-// link replaces it when it breaks. At most one dial is in progress. After a failed dial the next one waits for a moment, and
-// callers get the last error until then.
+// link is the shared connection to one node. At most one dial is in progress, and callers get the last error during the backoff.
 type link struct {
 	owner *Calls
 	node  string
 
 	mu       sync.Mutex
-	conn     *callConn     // nil if there is no connection
+	conn     *callConn
 	dialing  chan struct{} // closed when the dial in progress ends; nil: none is
-	failures int           // the failed dials in a row
-	retry    time.Time     // no dial before this time
-	err      error         // of the last dial
+	failures int
+	retry    time.Time
+	err      error // of the last dial
 }
 
-// get returns a connection that works, as far as is known.
 func (l *link) get(ctx context.Context) (*callConn, error) {
 	for {
 		c, wait, err := l.try()
@@ -47,7 +43,7 @@ func (l *link) get(ctx context.Context) (*callConn, error) {
 	}
 }
 
-// try returns a connection, or a channel to wait for, or the last error if the next dial is not due.
+// try returns a connection, a channel to wait for, or an error.
 func (l *link) try() (*callConn, <-chan struct{}, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -55,8 +51,7 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 		if c.self == l.owner.mux.identity() && c.alive() {
 			return c, nil, nil
 		}
-		// The connection has ended, or this node has changed its identity since it was made, for example by joining a cluster.
-		// retire lets the calls in flight complete, and has the connection closed afterwards.
+		// This node's identity may have changed, as by joining a cluster. Calls in flight still complete.
 		l.conn = nil
 		c.retire()
 	}
@@ -67,7 +62,6 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 		return nil, nil, l.err
 	}
 
-	// Start a dial, which all callers share.
 	done := make(chan struct{})
 	if !l.owner.Go(func() { l.dial(done) }) {
 		return nil, nil, ErrClosed
@@ -76,7 +70,6 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 	return nil, done, nil
 }
 
-// dial connects to the node, records the connection or the backoff, and closes done.
 func (l *link) dial(done chan struct{}) {
 	ctx, cancel := context.WithTimeout(l.owner.ctx, dialTimeout)
 	defer cancel()
@@ -89,7 +82,7 @@ func (l *link) dial(done chan struct{}) {
 		l.err = fmt.Errorf("no connection: %w", err)
 		backoff := min(redialMin<<min(l.failures, redialGrow), redialMax)
 		l.failures++
-		l.retry = time.Now().Add(backoff/2 + rand.N(backoff)) // a random time of 0.5 to 1.5 times the backoff
+		l.retry = time.Now().Add(backoff/2 + rand.N(backoff))
 		return
 	}
 	l.failures = 0
@@ -99,7 +92,7 @@ func (l *link) dial(done chan struct{}) {
 	}
 }
 
-// resetBackoff lets the next call dial at once. The node has just connected to this one, so it is probably back.
+// resetBackoff is for a node that has just connected to this one, and so is probably back.
 func (l *link) resetBackoff() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -107,7 +100,6 @@ func (l *link) resetBackoff() {
 	l.retry = time.Time{}
 }
 
-// end closes the connection. After Calls.Close no other is made.
 func (l *link) end(why error) {
 	l.mu.Lock()
 	c := l.conn

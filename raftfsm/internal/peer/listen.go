@@ -18,8 +18,7 @@ func Listen(addr string, plain bool) (net.Listener, error) {
 	return net.Listen("tcp", addr)
 }
 
-// listenPlain listens for peers without TLS. Anyone who can connect can commit a claim, so it refuses every address but loopback.
-// anywhere lifts that restriction; only tests set it.
+// listenPlain refuses every address but loopback, because anyone who can connect can commit a claim. Only tests set anywhere.
 func listenPlain(addr string, anywhere bool) (net.Listener, error) {
 	tcp, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil {
@@ -31,7 +30,6 @@ func listenPlain(addr string, anywhere bool) (net.Listener, error) {
 	return net.ListenTCP("tcp", tcp)
 }
 
-// DialFunc connects to an address, and gives up when its context ends.
 type DialFunc func(ctx context.Context, addr string) (net.Conn, error)
 
 // DialTCP is the DialFunc for host:port. Its keep-alives detect a peer that lost its power within half a

@@ -20,32 +20,28 @@ const (
 )
 
 var (
-	// ErrNoPort means that this node has no peers and cannot dial any.
-	ErrNoPort = errors.New("this node is standalone and does not connect to other nodes")
-	// ErrUnknownGroup means that a peer asks for a group that this node does not have.
+	ErrNoPort       = errors.New("this node is standalone and does not connect to other nodes")
 	ErrUnknownGroup = errors.New("the called node does not have this group")
 
-	// errNoCluster means that this node belongs to no cluster yet. Callers try again.
+	// errNoCluster is transient: callers try again.
 	errNoCluster = fmt.Errorf("%w: the called node is in no cluster yet", ErrStranger)
 
 	errPortClosed     = fmt.Errorf("the peer listener is closed: %w", net.ErrClosed)
 	errManyHandshakes = errors.New("too many connections are in their handshake")
 )
 
-// Mux carries all traffic between nodes over one port. Each connection begins with a handshake: TLS, if that is configured, and
-// then a header. The header names a route, which is either the Raft of one group or the calls between nodes. The Mux hands the
-// connection to the Layer of that route, which acts as a listener of its own.
+// Mux carries all traffic between nodes over one port.
 type Mux struct {
 	ln        net.Listener // nil: a single node without a port
-	dial      DialFunc     // connects to a node, given its id
-	security  Security     // nil: plaintext
+	dial      DialFunc
+	security  Security // nil: plaintext
 	self      atomic.Pointer[Identity]
-	allow     atomic.Pointer[AllowFunc] // may refuse a node of this cluster
+	allow     atomic.Pointer[AllowFunc]
 	logger    *slog.Logger
-	handshake time.Duration // the timeout of a handshake
-	slots     chan struct{} // a semaphore with one element for each connection in its handshake
+	handshake time.Duration
+	slots     chan struct{}
 
-	ctx    context.Context // ends with Close
+	ctx    context.Context
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
@@ -55,20 +51,16 @@ type Mux struct {
 	closed bool
 }
 
-// Option is an option of NewMux.
 type Option func(*Mux)
 
 // WithDial replaces DialTCP as the function that dials a node, whose address is its id. The function may be
 // called from any goroutine and must obey its context.
 func WithDial(d DialFunc) Option { return func(m *Mux) { m.dial = d } }
 
-// WithIdentity sets the node's identity before the first connection arrives.
 func WithIdentity(id Identity) Option { return func(m *Mux) { m.SetIdentity(id) } }
 
-// WithSecurity uses TLS for every connection. With nil, connections are plaintext.
 func WithSecurity(s Security) Option { return func(m *Mux) { m.security = s } }
 
-// WithLogger sets the logger. By default nothing is logged.
 func WithLogger(l *slog.Logger) Option { return func(m *Mux) { m.logger = telemetry.Throttle(l) } }
 
 // NewMux serves ln, which Close closes. With a nil ln the node has no peers: nothing is accepted or dialed.
@@ -96,8 +88,7 @@ func (m *Mux) addr() net.Addr {
 	return m.ln.Addr()
 }
 
-// Close closes the port, all layers and the connections still in their handshake, and waits for its
-// goroutines. It leaves connections open that a Layer or Calls has accepted.
+// Close closes the port, all layers and the connections still in their handshake, and waits for its goroutines.
 func (m *Mux) Close() error {
 	m.mu.Lock()
 	first := !m.closed
@@ -115,7 +106,6 @@ func (m *Mux) Close() error {
 	return err
 }
 
-// accept is the goroutine that accepts connections, until Close.
 func (m *Mux) accept() {
 	var delay time.Duration
 	for {
@@ -139,7 +129,6 @@ func (m *Mux) accept() {
 	}
 }
 
-// admit starts the handshake of a connection, or closes it if too many others are in their handshake.
 func (m *Mux) admit(c net.Conn) {
 	select {
 	case m.slots <- struct{}{}:
@@ -163,7 +152,6 @@ func (m *Mux) admit(c net.Conn) {
 	})
 }
 
-// refuse closes a connection and logs why. node is the id that the caller gave, or "" if it gave none yet.
 func (m *Mux) refuse(c net.Conn, node string, err error) {
 	c.Close()
 	if m.ctx.Err() != nil {
@@ -180,8 +168,7 @@ func (m *Mux) refuse(c net.Conn, node string, err error) {
 	m.logger.Log(m.ctx, level, "usher: a connection from another node was refused", "peer", node, "from", from, "err", err)
 }
 
-// isRoutine reports whether a rejection is expected: this node is still starting, or the caller only checked whether
-// the port is open.
+// isRoutine reports whether this node is still starting, or the caller only probed the port.
 func isRoutine(err error) bool {
 	return errors.Is(err, errNoCluster) || errors.Is(err, ErrUnknownGroup) || errors.Is(err, io.EOF)
 }

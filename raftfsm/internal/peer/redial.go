@@ -6,7 +6,6 @@ import (
 	"time"
 )
 
-// redialEvery is how long each additional attempt of redialing lasts.
 const redialEvery = 500 * time.Millisecond
 
 // redialing returns a dial that makes short additional attempts while its first attempt has no response. The kernel retransmits
@@ -16,7 +15,6 @@ func redialing(dial DialFunc) DialFunc {
 	return func(ctx context.Context, addr string) (net.Conn, error) {
 		ctx, cancel := context.WithCancel(ctx)
 
-		// Make the additional attempts in the background. Their success cancels the first attempt.
 		redialed := make(chan net.Conn)
 		go func() {
 			c := redial(ctx, dial, addr)
@@ -24,21 +22,19 @@ func redialing(dial DialFunc) DialFunc {
 			redialed <- c
 		}()
 
-		// Make the first attempt. However it ends, the additional attempts end too.
 		first, err := dial(ctx, addr)
 		cancel()
 		additional := <-redialed
 		if additional == nil {
 			return first, err
 		}
-		if err == nil { // both have connected, and only one connection is needed
+		if err == nil {
 			first.Close()
 		}
 		return additional, nil
 	}
 }
 
-// redial dials every redialEvery until it has a connection. It returns nil if ctx ends first.
 func redial(ctx context.Context, dial DialFunc, addr string) net.Conn {
 	tick := time.NewTicker(redialEvery)
 	defer tick.Stop()

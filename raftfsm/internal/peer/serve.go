@@ -9,12 +9,10 @@ import (
 	"time"
 )
 
-// This file serves the connections over which other nodes call this one. handle.go dispatches each call.
-
 const (
 	maxQueuedReplies  = 1 << 14
 	sendHeaderTimeout = 5 * time.Second
-	// nonMemberTimeout is how long a node outside the cluster, such as one that asks to join, may keep its connection.
+	// nonMemberTimeout is how long a node outside the cluster may keep its connection.
 	nonMemberTimeout = time.Minute
 )
 
@@ -26,7 +24,7 @@ func (cs *Calls) Serve() {
 		for {
 			c, err := cs.layer.accept()
 			if err != nil {
-				return // the layer is closed
+				return
 			}
 			s := &servedConn{owner: cs, conn: c, out: newFrameWriter(c, maxQueuedReplies, MaxReply), slots: make(chan struct{}, maxHandlersPerConn)}
 			if !cs.Go(s.run) {
@@ -36,16 +34,15 @@ func (cs *Calls) Serve() {
 	})
 }
 
-// servedConn is a connection that a peer made, with the calls over it that are being handled.
+// servedConn is the called node's end of a connection.
 type servedConn struct {
 	owner    *Calls
 	conn     *inbound
 	out      *frameWriter
-	slots    chan struct{} // a semaphore: one element for each running handler
+	slots    chan struct{}
 	handlers sync.WaitGroup
 }
 
-// run serves calls until the connection ends or is drained.
 func (s *servedConn) run() {
 	defer s.conn.Close()
 	if err := s.register(); err != nil {
@@ -55,25 +52,23 @@ func (s *servedConn) run() {
 	defer s.unregister()
 	if s.conn.notMemberErr == nil {
 		if l, err := s.owner.link(s.conn.hello.from.Node); err == nil {
-			l.resetBackoff() // the peer is up, so this node may dial it again at once
+			l.resetBackoff()
 		}
 	}
 	ctx, cancel := context.WithCancel(s.owner.ctx)
 	defer cancel()
 
-	// Introduce this node, and start the goroutine that writes the responses.
 	if err := s.sendHeader(); err != nil {
 		s.report(err)
 		return
 	}
 	writerDone := make(chan struct{})
-	go func() { // waited for below
+	go func() {
 		defer close(writerDone)
 		s.report(s.out.run())
 		s.conn.Close() // no more responses can be sent
 	}()
 
-	// Read calls until the connection ends. Then let the handlers finish, and send their responses.
 	s.report(s.read(ctx))
 	cancel()
 	s.handlers.Wait()
@@ -81,7 +76,6 @@ func (s *servedConn) run() {
 	<-writerDone
 }
 
-// sendHeader tells the caller which node this is. For a caller outside the cluster it also starts nonMemberTimeout.
 func (s *servedConn) sendHeader() error {
 	if err := s.conn.SetWriteDeadline(time.Now().Add(sendHeaderTimeout)); err != nil {
 		return err
@@ -95,7 +89,6 @@ func (s *servedConn) sendHeader() error {
 	return err
 }
 
-// register adds the connection to those that Calls.Close drains. It fails after Calls.Close, or if there are too many.
 func (s *servedConn) register() error {
 	cs := s.owner
 	cs.mu.Lock()
@@ -126,15 +119,14 @@ func (s *servedConn) drain() {
 // report logs why the connection has ended, unless that is routine.
 func (s *servedConn) report(err error) {
 	if err == nil || s.owner.ctx.Err() != nil {
-		return // nothing went wrong, or this node is closing
+		return
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, errConnEnded) {
-		return // one side has hung up
+		return
 	}
 	s.owner.logger.Debug("usher: the connection with a peer's calls has ended", "peer", s.conn.hello.from.Node, "remote", s.conn.RemoteAddr().String(), "err", err)
 }
 
-// read handles the incoming frames, until the first error.
 func (s *servedConn) read(ctx context.Context) error {
 	in := bufio.NewReaderSize(s.conn, 64<<10)
 	for {

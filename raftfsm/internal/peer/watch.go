@@ -6,19 +6,14 @@ import (
 	"time"
 )
 
-// This file has the three goroutines of a connection over which this node calls another: they write requests, read replies, and
-// detect a silent peer. Each message is a frame with the id of its call. A long reply comes in several frames.
-
-// write sends the queued frames until the connection ends.
 func (c *callConn) write() { c.close(c.out.run()) }
 
-// read hands replies to their callers until the connection ends.
 func (c *callConn) read() {
 	in := bufio.NewReaderSize(c.conn, 64<<10)
 	for {
 		f, err := readFrame(in)
 		if err == nil {
-			c.heard.Add(1) // tells watch that the peer is alive
+			c.heard.Add(1)
 			err = c.reply(&f)
 		}
 		if err != nil {
@@ -28,7 +23,6 @@ func (c *callConn) read() {
 	}
 }
 
-// reply hands a frame to its call. If the caller has given up, the frame is dropped.
 func (c *callConn) reply(f *frame) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -67,9 +61,8 @@ func (c *callConn) reply(f *frame) error {
 	return nil
 }
 
-// watch detects a peer that sends nothing while calls are waiting. It first pings the peer, and closes the connection if even the
-// ping gets no response. Callers thus need not wait for their deadlines, and do not pile up until then. watch also closes a
-// connection that has been replaced, once its last call is complete.
+// watch pings a peer that is silent while calls are waiting, and then closes the connection, so that callers do not pile up until
+// their deadlines.
 func (c *callConn) watch() {
 	const ticksBeforePing = 3
 	s := silence{step: c.owner.quiet / ticksBeforePing}
@@ -84,13 +77,13 @@ func (c *callConn) watch() {
 		hasCalls, canClose := c.waiting()
 		silentFor := s.lasts(c.heard.Load())
 		switch {
-		case canClose: // the connection has been replaced, and its last call is complete
+		case canClose:
 			c.close(errConnEnded)
 			return
-		case hasCalls && silentFor > c.owner.silence: // the limit for closing
+		case hasCalls && silentFor > c.owner.silence:
 			c.close(fmt.Errorf("%w for %v", errSilent, silentFor.Round(time.Millisecond)))
 			return
-		case hasCalls && silentFor > c.owner.quiet: // the lower limit, for a ping
+		case hasCalls && silentFor > c.owner.quiet:
 			// If the ping cannot be queued, the silence goes on and ends the connection.
 			_ = c.out.put(frame{kind: callPing})
 		}
@@ -100,13 +93,12 @@ func (c *callConn) watch() {
 // silence measures how long a peer has sent nothing. It counts ticks and reads no clock: if this process
 // itself was paused, it did not listen, and the peer's frames are still in its sockets.
 type silence struct {
-	step  time.Duration // the time between two ticks
-	heard uint64        // callConn.heard at the last tick
-	total time.Duration // the sum of the steps since heard last changed
+	step  time.Duration
+	heard uint64
+	total time.Duration
 }
 
-// lasts is called at each tick with the value of callConn.heard. It returns how long the peer has been
-// silent.
+// lasts is called at each tick with callConn.heard.
 func (s *silence) lasts(heard uint64) time.Duration {
 	s.total += s.step
 	if heard != s.heard {
