@@ -15,23 +15,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Besides its main listener, a server can have an API-only listener, for clients that make many short calls. It serves no streams, so
-// every call can take the fast path that bypasses net/http (listener.Front). net/http gets only the requests that the fast path declines.
+// ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. Its rules, limits and responses are the same as
+// Handler's, so it needs the same protection.
 //
-// The "page" is the web page for buyers, which only the main listener serves. A gateway is a server without an engine, which relays
-// calls to this server. The pipeline (package dispatch) serves a request once a frontConn or an httpConn has adapted it.
-
-// ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. Its rules, limits and responses are the same as Handler's,
-// so it needs the same protection.
+// ServeAPI bypasses net/http for all short calls, also with Config.Callers. Serve does so only for writes and the most frequent
+// reads, and never with Config.Callers.
 //
-// Serve has a fast path that bypasses net/http, but uses it only for writes and the most frequent reads, and never with
-// Config.Callers. ServeAPI uses that fast path for all short calls, also with Config.Callers.
+// ServeAPI does not serve the page, websockets, batches, streamed lists or chart uploads. A request for one of these gets a
+// problem document that names the listener of Serve.
 //
-// ServeAPI does not serve the page, websockets, batches, streamed lists or chart uploads. A request for one of these gets a problem
-// document that names the listener of Serve.
-//
-// When ctx ends, requests in flight get up to Limits.Drain. When ServeAPI returns, the listener and all connections are
-// closed. It returns nil if ctx ended, otherwise the listener's error.
+// When ctx ends, requests in flight get up to Limits.Drain. When ServeAPI returns, the listener and all connections are closed.
+// It returns nil if ctx ended, otherwise the listener's error.
 func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	if l == nil {
 		return errors.New("transport: ServeAPI: l is nil: it needs a listener")
@@ -40,20 +34,17 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 		return errors.New("transport: ServeAPI: a gateway has one port: use Serve")
 	}
 
-	// Limit and track the connections, and let the main listener refer clients to this address.
 	l = s.bounded(s.accepting("the API-only listener", l))
 	defer watchConns(s.conns)()
 	s.addresses.api.Store(tcpAddr(l))
 	defer s.addresses.api.Store(nil)
 
-	// Put the fast path in front of net/http.
 	fallback := s.httpServer(http.HandlerFunc(s.serveAPIHTTP), writeTimeout)
 	fallback.ConnState = trackConns(s.conns)
 	server := listener.NewFront(fallback, s.conns, s.serveAPIFront)
 	server.Malformed = s.rejectMalformed
 	server.Linger = s.linger
 
-	// Serve until the listener fails or ctx ends.
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(s.secured(l, "http/1.1")) }()
 	select {
@@ -69,18 +60,17 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// serveAPIFront serves a request on the fast path. If it sends no response, the request goes to serveAPIHTTP.
+// serveAPIFront is the fast path. A request to which it sends no response goes to serveAPIHTTP.
 func (s *Server) serveAPIFront(exchange *listener.Exchange) {
 	conn := s.newFrontConn(exchange)
 	defer conn.free()
 	conn.apiOnly = true
 	if conn.match() && conn.readHeader() {
-		conn.pageOrigin = s.addresses.mainFor(conn.host) // the server's own page is on the main listener, which is another origin
+		conn.pageOrigin = s.addresses.mainFor(conn.host) // the page is on the main listener, which is another origin
 		conn.serve()
 	}
 }
 
-// serveAPIHTTP serves the requests that the fast path has left to net/http.
 func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	delete(r.Header, link.ClientHeader) // gateways use the main listener
 	conn := newHTTPConn(w, r, s.authenticateOnAPIPort)
@@ -105,8 +95,7 @@ func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	conn.serve(s.pipeline)
 }
 
-// authenticateOnAPIPort authenticates a request. An application's own check, Config.Callers, may read the body. The bytes that it
-// reads are recorded and put back, so that the route still gets the whole body.
+// authenticateOnAPIPort puts back what Config.Callers reads of the body, so that the route gets all of it.
 func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error) {
 	if s.callers.check != nil && r.ContentLength != 0 {
 		body := r.Body
@@ -117,8 +106,6 @@ func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error)
 	return s.callers.authenticateDirect(r, localityOf(r), s.addresses.mainFor(r.Host))
 }
 
-// notOnAPIPort returns the error for a request that only the main listener serves. The error names that listener if its address can
-// be derived from the request's host.
 func (s *Server) notOnAPIPort(host string) error {
 	detail := "this listener serves only API calls, and no stream, batch or websocket; send it to the main listener"
 	if main := s.addresses.mainFor(host); main != "" {
@@ -127,7 +114,6 @@ func (s *Server) notOnAPIPort(host string) error {
 	return &problem.Problem{Kind: problem.NotFound, Detail: detail}
 }
 
-// rejectMalformed responds to a request that could not be parsed.
 func (s *Server) rejectMalformed(exchange *listener.Exchange, status int) {
 	refusal := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP"}
 	if status == http.StatusRequestHeaderFieldsTooLarge {

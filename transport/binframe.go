@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
-// A websocket with the subprotocol usher.v1.bin gets seat maps in binary frames: first a snapshot of all seats, then deltas with the seats
-// that have changed. This file parses those frames. A frame is a byte for its kind, the subscription's ID, and the content.
+// A binary frame of the websocket subprotocol usher.v1.bin is a byte for its kind, the subscription's ID, and the content. A
+// snapshot of all seats comes first, and deltas follow.
 
 // BinFrame is a parsed binary frame: a delta if Delta is set, otherwise a snapshot.
 type BinFrame struct {
@@ -46,13 +46,13 @@ func ParseBinFrame(data []byte) (BinFrame, error) {
 	return f, nil
 }
 
-// binReader reads from the front of data. After the first error it returns only zeros.
+// binReader returns only zeros after the first error.
 type binReader struct {
 	data []byte
 	bad  bool
 }
 
-// uvarint reads an integer. It must be in its shortest form, so that each value has only one encoding.
+// uvarint accepts only the shortest form, so that each value has one encoding.
 func (r *binReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.data)
 	isPadded := n > 1 && r.data[n-1] == 0
@@ -65,7 +65,6 @@ func (r *binReader) uvarint() uint64 {
 	return v
 }
 
-// take reads n bytes, without copying them.
 func (r *binReader) take(n uint64) []byte {
 	if n > uint64(len(r.data)) {
 		r.bad = true
@@ -81,7 +80,7 @@ func (r *binReader) take(n uint64) []byte {
 func (r *binReader) snapshot(f *BinFrame) {
 	f.Version = r.uvarint()
 	seats := r.uvarint()
-	if seats > seatsPerByte*uint64(len(r.data)) { // the frame is too short for that many seats
+	if seats > seatsPerByte*uint64(len(r.data)) {
 		r.bad = true
 		return
 	}
@@ -101,7 +100,7 @@ func (r *binReader) delta(f *BinFrame) {
 
 	// The changes are sorted by seat. Each is one integer: the number of seats skipped since the previous change, followed by the new status.
 	d.Seats = make([]engine.SeatChange, 0, count)
-	next := uint64(0) // the index after that of the previous change
+	next := uint64(0)
 	for range count {
 		change := r.uvarint()
 		skipped := change >> statusBits
@@ -119,7 +118,7 @@ func (r *binReader) delta(f *BinFrame) {
 const (
 	epochBytes   = live.EpochBytes
 	maxSeatIndex = 1<<32 - 1
-	statusBits   = 2 // the size of a seat's status
+	statusBits   = 2
 	statusMask   = 1<<statusBits - 1
-	seatsPerByte = 8 / statusBits // in a snapshot
+	seatsPerByte = 8 / statusBits
 )

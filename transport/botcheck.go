@@ -50,7 +50,6 @@ type Verifier struct {
 	Hostnames []string
 }
 
-// validate returns an error that names an invalid field.
 func (p PeopleCheck) validate() error {
 	v := p.Verifier
 	if v.URL != "" {
@@ -67,7 +66,6 @@ func (p PeopleCheck) validate() error {
 	return nil
 }
 
-// isWebURL reports whether text is an HTTP or HTTPS URL with a host.
 func isWebURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" {
@@ -76,7 +74,7 @@ func isWebURL(text string) bool {
 	return u.Scheme == "https" || u.Scheme == "http"
 }
 
-// newBotChecker returns the bot protection checker. Its metric exists even if it is disabled.
+// newBotChecker registers the checker's metric even if bot protection is disabled.
 func newBotChecker(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
 	people := cfg.People
 	exempt := map[botcheck.Action]bool{botcheck.Join: !people.Join, botcheck.Hold: !people.Hold}
@@ -90,7 +88,6 @@ func newBotChecker(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck
 		}
 	}
 
-	// Challenges are made with a secret of their event.
 	secrets := func(ctx context.Context, eventID, purpose string) ([32]byte, bool, error) {
 		if _, err := b.Published(ctx, eventID); errors.Is(err, engine.ErrUnknownEvent) {
 			return [32]byte{}, false, nil // a challenge would tell that an unpublished event exists

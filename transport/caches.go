@@ -8,28 +8,23 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// A CDN may stand in front of the server, and CDNs follow only some of HTTP's rules for caches (RFC 9111). This file adds the headers
-// that keep such a cache from giving one caller's response to another, or a response for one origin to a page of another.
-
-// guardCaching completes the headers of a read's response. cacheControl is the value that the route has chosen, or "" for none. set
-// replaces all values of a header.
+// guardCaching adds the headers that keep a CDN from giving a read's response to another caller, or to a page of another origin.
+// CDNs follow only some of RFC 9111. cacheControl is the route's choice, or "" for none. set replaces all values of a header.
 func (s *Server) guardCaching(r *dispatch.Request, cacheControl string, set func(name, value string)) {
 	if !isRead(r.Method) {
 		return
 	}
 
-	// r.Sent is the response's status.
-	if s.isFile(r) && r.Sent < http.StatusBadRequest { // pages and their files need no further headers
+	if s.isFile(r) && r.Sent < http.StatusBadRequest {
 		return
 	}
 
-	// "Vary: *" matches no later request, so it works even in a cache that overrides Cache-Control. A response for which the route has
-	// chosen nothing is never stored.
+	// "Vary: *" matches no later request, so it works even in a cache that overrides Cache-Control.
 	switch {
 	case cacheControl == "" || strings.Contains(cacheControl, "no-store"):
 		set("Cache-Control", neverStored)
 		set("Vary", "*")
-	case cacheControl == response.Unshared: // only the client itself may keep the response
+	case cacheControl == response.Unshared:
 		set("Vary", "*")
 	case !strings.HasPrefix(cacheControl, "private") && s.sharedAcrossOrigins(r, cacheControl):
 		// The response is public, so let pages of every origin read the cached copy.
@@ -44,8 +39,8 @@ func (s *Server) sharedAcrossOrigins(r *dispatch.Request, cacheControl string) b
 	if r.Header.Values("X-Forwarded-For") == nil {
 		return false
 	}
-	// The risk exists if pages of some other origin may call the API. judge reports that in its first result, whichever origin it is
-	// asked about. An immutable response is always at risk: it is cached for so long that an origin may be allowed in the meantime.
+	// judge's first result does not depend on the origin asked about. An immutable response is cached for so long that an origin
+	// may be allowed in the meantime.
 	someOriginAllowed, _ := s.origins.judge(noOrigin, noOrigin)
 	return someOriginAllowed || strings.HasSuffix(cacheControl, "immutable")
 }
@@ -56,7 +51,6 @@ const neverStored = response.Private + ", stale-if-error=0"
 
 func isRead(method string) bool { return method == http.MethodGet || method == http.MethodHead }
 
-// isFile reports whether a request is for a page, the console or one of their files.
 func (s *Server) isFile(r *dispatch.Request) bool {
 	if r.Resource == nil {
 		return false

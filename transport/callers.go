@@ -20,27 +20,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/sockuser"
 )
 
-// This file finds out who makes a request: its caller. Normally an API key or a buyer's token in the Authorization header gives the caller
-// an Identity with a role. Two callers are special: the role Nobody is an anonymous visitor, and a caller without an Identity is trusted
-// with everything, as local callers are until the first key exists. An application can replace all this with its own Config.Callers.
-//
-// A node is a server with an engine. A gateway is a server without one, which relays its clients' calls to an upstream server.
-
 // callers authenticates requests. Nothing else in this package does.
+//
+// The role Nobody is an anonymous visitor. A caller without an Identity is trusted with everything, as local callers are until
+// the first key exists.
 type callers struct {
 	backend *backend.Backend
-	access  *access.Access                             // nil on a gateway
-	check   func(*http.Request) (engine.Caller, error) // Config.Callers; may be nil
+	access  *access.Access // nil on a gateway
+	check   func(*http.Request) (engine.Caller, error)
 	origins *origins
-	trust   bool               // Config.TrustCallers: callers without a key stay trusted after keys exist
-	closed  bool               // Config.ClosedWithoutKeys: nobody is accepted until a key exists
-	proxies []netip.Prefix     // whose forwarded addresses count
-	keyless prometheus.Counter // of the calls without a key that were trusted although there are keys
+	trust   bool // Config.TrustCallers
+	closed  bool // Config.ClosedWithoutKeys
+	proxies []netip.Prefix
+	keyless prometheus.Counter
 
 	localSandbox bool                                      // engine.Config.LocalSandbox; not set on a gateway
 	checkUser    func(client, server netip.AddrPort) error // sockuser.Check, except in tests without real sockets
 
-	upstream *upstream.Upstream // a gateway's connection to the cluster; nil on a node
+	upstream *upstream.Upstream // nil on a node
 	// gateway returns an error unless the context's caller may relay calls. Tests of servers that get their keys later replace it.
 	gateway func(context.Context) error
 }
@@ -66,20 +63,17 @@ func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
 	}
 }
 
-// authenticate returns the request's context with its caller.
 func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 	if fromGateway := r.Header[link.ClientHeader] != nil; fromGateway {
 		return relayedCallers{callers: c}.ofRequest(r)
 	}
-	const sameOrigin = "" // the server's own page is on this listener
+	const sameOrigin = ""
 	return c.authenticateDirect(r, localityOf(r), sameOrigin)
 }
 
-// authenticateDirect authenticates a request that no gateway has relayed. pageOrigin is the origin of the server's own page if that
-// differs from the request's host, and otherwise "".
+// authenticateDirect authenticates a request that no gateway has relayed. pageOrigin is the origin of the server's own page, or
+// "" if that is the request's host.
 func (c *callers) authenticateDirect(r *http.Request, from engine.Locality, pageOrigin string) (context.Context, error) {
-	// Staff who have signed in to the console name their session. Named returns the session's ID, and is told whether the request
-	// opens a websocket (livePath). inSession verifies the session, and returns its caller.
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
 		caller, err := c.inSession(r.Context(), r.Header, id)
 		caller.Locality = from
@@ -89,7 +83,6 @@ func (c *callers) authenticateDirect(r *http.Request, from engine.Locality, page
 		return engine.WithCaller(r.Context(), caller), err
 	}
 
-	// Everybody else is known by the request's credentials. A web page whose origin only some venues allow may act only at those venues.
 	caller, err := c.of(r, from)
 	if err == nil && c.origins.confines(r.Header, r.Host, pageOrigin) {
 		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
@@ -97,7 +90,7 @@ func (c *callers) authenticateDirect(r *http.Request, from engine.Locality, page
 	return engine.WithCaller(r.Context(), caller), err
 }
 
-// describe gives r the pattern and path values of its route, as an http.ServeMux would, for middleware and Config.Callers.
+// describe sets r's pattern and path values as an http.ServeMux would, for middleware and Config.Callers.
 func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
 	r.Pattern = matched.Resource.Pattern
 	if c.check != nil {
@@ -107,8 +100,7 @@ func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
 	}
 }
 
-// of returns the caller of a request, with its address, from Config.Callers or else from the Authorization header. After an error,
-// only the address and the locality are set.
+// of returns the caller of a request. After an error, only its address and locality are set.
 func (c *callers) of(r *http.Request, from engine.Locality) (engine.Caller, error) {
 	if c.check != nil {
 		caller, err := c.check(r)
@@ -129,7 +121,6 @@ func (c *callers) of(r *http.Request, from engine.Locality) (engine.Caller, erro
 	return caller, err
 }
 
-// with returns the caller who sends this Authorization header from a page of this origin. Either may be "".
 func (c *callers) with(ctx context.Context, authorization, origin string, from engine.Locality) (engine.Caller, error) {
 	caller, err := c.identify(ctx, authorization, origin, from)
 	caller.Locality = from
@@ -137,8 +128,7 @@ func (c *callers) with(ctx context.Context, authorization, origin string, from e
 }
 
 func (c *callers) identify(ctx context.Context, authorization, origin string, from engine.Locality) (engine.Caller, error) {
-	// A gateway cannot verify a token itself, so Presume makes a best guess at the identity. The gateway uses the guess only for its
-	// own limits. The upstream server does the real check.
+	// A gateway cannot verify a token. It uses this guess only for its own limits, and the upstream server does the real check.
 	if c.upstream != nil {
 		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization), from)}, nil
 	}
@@ -148,15 +138,13 @@ func (c *callers) identify(ctx context.Context, authorization, origin string, fr
 		return c.beforeFirstKey(from), nil
 	}
 
-	// KnowsKeys returns an error while the engine is starting, and may still find keys in its log.
 	keysUnknownErr := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
 	hasKeys, err := c.access.HasKeys()
 	if err != nil {
 		return engine.Caller{}, err
 	}
 
-	// Until the first key exists, tokens are not examined. The exception is the token of a guest, a buyer without an account: it is
-	// verified, so that the guest owns the same holds before and after the first key. A closed server makes no exception.
+	// Until the first key exists, only guests' tokens are verified, so that a guest owns the same holds before and after that key.
 	token := request.BearerToken(authorization)
 	if !hasKeys {
 		verifiesGuest := !c.closed && access.IsGuestToken(token)
@@ -171,11 +159,10 @@ func (c *callers) identify(ctx context.Context, authorization, origin string, fr
 	if token == "" {
 		return c.withoutKey(), nil
 	}
-	if c.trust && !access.IsOurs(token) { // with TrustCallers, a token that is not Usher's own counts as no token
+	if c.trust && !access.IsOurs(token) {
 		return c.withoutKey(), nil
 	}
 
-	// Verify the key or token. A token can be bound to the pages of one origin.
 	identity, err := c.access.Recognise(ctx, token)
 	if err != nil {
 		return engine.Caller{}, err
@@ -184,9 +171,8 @@ func (c *callers) identify(ctx context.Context, authorization, origin string, fr
 		return engine.Caller{}, fmt.Errorf("%w: the token is for pages of %s, not of %q", access.ErrUnauthenticated, identity.Origin, origin)
 	}
 
-	// Idempotency keys are stored under the caller's name, so that callers cannot collide. A request without an API key has no name.
-	// When a shop starts to use API keys, it may send a request without a key and then retry it with one. MayRepeatKeyless lets that
-	// retry find the original response. FollowsKeyless reports whether such retries can still arrive.
+	// Idempotency keys are stored under the caller's name, and a request without an API key has none. A shop that starts to use
+	// API keys may retry such a request with a key, and MayRepeatKeyless lets the retry find the original response.
 	followsKeyless, err := c.access.FollowsKeyless()
 	return engine.Caller{
 		Name:             identity.Scope(),
@@ -196,7 +182,6 @@ func (c *callers) identify(ctx context.Context, authorization, origin string, fr
 	}, err
 }
 
-// beforeFirstKey returns the caller of a server that has no key: a trusted one if it is local, and otherwise an anonymous visitor.
 func (c *callers) beforeFirstKey(from engine.Locality) engine.Caller {
 	if from == engine.LocalCaller || c.trust {
 		return engine.Caller{}
@@ -204,8 +189,8 @@ func (c *callers) beforeFirstKey(from engine.Locality) engine.Caller {
 	return engine.Caller{Identity: dispatch.Stranger}
 }
 
-// refusalBeforeFirstKey returns nil if a server that has no key accepts callers, and otherwise the error for the client.
-// keysUnknownErr is set while the engine is starting, and may still find keys in its log.
+// refusalBeforeFirstKey returns nil if a server without a key accepts callers. keysUnknownErr is set while the engine is
+// starting, and may still find keys in its log.
 func (c *callers) refusalBeforeFirstKey(keysUnknownErr error) error {
 	switch {
 	case c.trust && !c.closed: // the caller would be trusted even if there were keys
@@ -218,8 +203,6 @@ func (c *callers) refusalBeforeFirstKey(keysUnknownErr error) error {
 	return nil
 }
 
-// withoutKey returns the caller of a request that has no key, on a server that has keys: an anonymous visitor or, with
-// Config.TrustCallers, a trusted caller.
 func (c *callers) withoutKey() engine.Caller {
 	if !c.trust {
 		return engine.Caller{Identity: &access.Identity{Role: access.Nobody}}
@@ -229,7 +212,6 @@ func (c *callers) withoutKey() engine.Caller {
 	return engine.Caller{}
 }
 
-// isClosed reports whether the server rejects all requests because it has no keys yet.
 func (c *callers) isClosed() bool {
 	if !c.closed || c.access == nil {
 		return false
@@ -238,7 +220,7 @@ func (c *callers) isClosed() bool {
 	return err == nil && !hasKeys
 }
 
-// ownAuth reports whether an application authenticates the callers itself, on this server or on the one behind this gateway.
+// ownAuth reports whether Config.Callers is set, on this server or on the one behind this gateway.
 func (c *callers) ownAuth() bool {
 	if c.check != nil {
 		return true

@@ -22,8 +22,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file defines the configuration of a Server, with its defaults and its validation.
-
 // Config configures a Server. Only Engine is required.
 type Config struct {
 	// Engine handles the requests. View creates one from an [engine.Engine].
@@ -50,14 +48,14 @@ type Config struct {
 	// AllowedOrigins lists the origins ("https://shop.example") whose pages may call the API and open the websocket.
 	// Pages of this host always may. Clients that are not browsers send no origin and are always accepted.
 	AllowedOrigins []string
-	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403 if it is an
-	// [engine.ErrForbidden]. The error's text goes to Logger, never to the client.
+	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403 if it is
+	// an [engine.ErrForbidden]. The error's text goes to Logger, never to the client.
 	//
-	// Return [engine.BuyerCaller] for a buyer or an anonymous visitor: an [engine.Caller] with neither an Identity nor a Holder is
-	// rejected.
+	// Return [engine.BuyerCaller] for a buyer or an anonymous visitor: an [engine.Caller] with neither an Identity nor a Holder
+	// is rejected.
 	//
-	// Each organizer (a tenant) gets its own share of the Limits. If an Identity names no Organizer, all identities with the same
-	// Venues count as one organizer.
+	// Each organizer gets its own share of the Limits. If an Identity names no Organizer, all identities with the same Venues
+	// count as one organizer.
 	Callers func(r *http.Request) (engine.Caller, error)
 	// TrustCallers gives callers without a key full access wherever they are, and even when keys exist, so that a shop can migrate
 	// gradually. Otherwise only local callers have it (see [IsLocal]), while there are no keys and ClosedWithoutKeys is not set.
@@ -101,8 +99,8 @@ type Config struct {
 
 // Limits bounds what clients may use. Zero means the default. Negative values are refused, except in Callers.
 type Limits struct {
-	// Connections is how many websockets may be open. Further ones get a 503. One organizer (a tenant with its own venues) can have
-	// 95 % of them, and so can all anonymous visitors together.
+	// Connections is how many websockets may be open. Further ones get a 503. One organizer can have 95 % of them, and so can all
+	// anonymous visitors together.
 	Connections int
 	// Subscriptions is how many subscriptions a websocket may have, and in how many events it may have a focus.
 	Subscriptions int
@@ -128,8 +126,7 @@ type Limits struct {
 	// Exports is how many lists may be streamed to callers with a key at the same time. Buyers and visitors have four times
 	// as many slots of their own.
 	Exports int
-	// FeedWaits is how many callers may wait at the same time for the feed, the ordered list of changed bookings. Further ones get a
-	// 503.
+	// FeedWaits is how many callers may wait at the same time for the feed. Further ones get a 503.
 	FeedWaits int
 	// OpenFiles is how many files and sockets the process may have open when Serve or ServeAPI accepts a connection. At that
 	// number, idle connections are closed and new callers wait. By default there is no limit.
@@ -161,7 +158,6 @@ func DefaultLimits() Limits {
 	}
 }
 
-// Fixed limits.
 const (
 	readHeaderTimeout = 3 * time.Second
 	idleTimeout       = 920 * time.Second // a proxy must close first: Google's do so after a fixed 600 s, and Cloudflare after 900 s
@@ -173,7 +169,6 @@ const (
 	maxStreamBytes    = 256 << 10 // bytes of those requests' bodies that have arrived and are not read yet
 )
 
-// withDefaults returns c with defaults in place of zero values.
 func (c Config) withDefaults() Config {
 	defaults := DefaultLimits()
 	if files := c.Limits.OpenFiles; files > 0 { // websockets leave an eighth of the files to HTTP calls
@@ -202,7 +197,6 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// checkOrigin returns an error, which names the field of Config, unless origin has the form in which browsers send an origin.
 func checkOrigin(field, origin string) error {
 	u, err := url.Parse(origin)
 	if err != nil || !isOrigin(u) {
@@ -214,7 +208,6 @@ func checkOrigin(field, origin string) error {
 	return nil
 }
 
-// isOrigin reports whether a URL has a scheme and a host, and neither a path nor a query.
 func isOrigin(u *url.URL) bool {
 	complete := u.Scheme != "" && u.Host != ""
 	return complete && u.Path == "" && u.RawQuery == ""
@@ -254,7 +247,6 @@ func (c Config) validateOptions() error {
 		}
 	}
 
-	// No limit may be negative, except for those in Limits.Callers.
 	l := c.Limits
 	for name, v := range map[string]int64{
 		"Connections": int64(l.Connections), "Subscriptions": int64(l.Subscriptions), "QueueBytes": int64(l.QueueBytes),

@@ -4,9 +4,6 @@ import (
 	"context"
 )
 
-// The go-live checks tell an operator whether a node is ready to face the public. The application runs them, in Config.Checkup. This
-// file defines their result.
-
 // Checkup is the result of a node's go-live checks. See Config.Checkup.
 type Checkup struct {
 	// Fit is false if a required finding is open.
@@ -34,7 +31,7 @@ const (
 	FindingDone    FindingState = "done"
 )
 
-// untyped adapts Config.Checkup for package api, which cannot import this one. It returns nil for nil.
+// untyped adapts Config.Checkup for package api, which cannot import this one.
 func untyped(examine func(context.Context) Checkup) func(context.Context) any {
 	if examine == nil {
 		return nil

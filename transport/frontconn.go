@@ -19,21 +19,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// The front (listener.Front) is a fast path that parses simple HTTP/1.1 requests itself, at about half the cost of net/http. It offers
-// each request to this file, which either serves the request through the API's pipeline, or sends nothing and so leaves it to
-// net/http. A client must not be able to tell the difference, so this file mirrors onMainPort and httpconn.go.
-//
-// The pipeline (package dispatch) authenticates, limits and routes every API request, whatever has carried it. A listener.Exchange is
-// one request and its response on the front. The front serves the main listener, and also the API-only listener, a second port that
-// has no streams.
+// The front (listener.Front) is a fast path that parses simple HTTP/1.1 requests at about half the cost of net/http. A request
+// that gets no response there goes to net/http. A client must not be able to tell the difference, so frontConn mirrors onMainPort
+// and httpConn.
 
-// serveFront is offered the requests of the main listener. It serves writes, the most frequent reads, and websocket handshakes. Wherever
-// it returns without a response, net/http gets the request.
+// serveFront serves the main listener's writes, most frequent reads and websocket handshakes.
 func (s *Server) serveFront(exchange *listener.Exchange) {
 	f := s.newFrontConn(exchange)
 	defer f.free()
 
-	// livePath is the path of the websocket. An upgrade for any other target is left to net/http.
 	if exchange.IsUpgrade() {
 		if exchange.Target == livePath && f.SetTarget(exchange.Target) && f.readHeader() {
 			r := f.httpRequest()
@@ -69,15 +63,15 @@ var hotReads = map[string]bool{
 	api.SeatsPath:                         true,
 }
 
-// frontConn is one request on the fast path. It contains the pipeline's Request, and is that request's [dispatch.Conn].
+// frontConn is the [dispatch.Conn] of one request on the fast path.
 type frontConn struct {
 	dispatch.Request
 	server   *Server
 	exchange *listener.Exchange
-	header   request.HeaderList // the request's headers, without Host
+	header   request.HeaderList // without Host
 	host     string
-	apiOnly  bool // the request has come to the API-only listener
-	// pageOrigin is the origin of the server's own page, if that differs from the request's host. It is "" on the main listener.
+	apiOnly  bool
+	// pageOrigin is as in authenticateDirect.
 	pageOrigin string
 }
 
@@ -92,13 +86,11 @@ func (s *Server) newFrontConn(exchange *listener.Exchange) *frontConn {
 	f.Method = exchange.Method
 	f.Header = &f.header
 
-	// The pipeline normally counts a long response against a memory budget before sending it. Here, Send first writes what the socket
-	// takes, and counts the response only if it has to wait for the client.
+	// Send first writes what the socket takes, and counts the response against the memory budget only if it has to wait for the client.
 	f.WritesFirst = true
 	return f
 }
 
-// free clears f, except for the memory of its header list, and returns it to the pool.
 func (f *frontConn) free() {
 	f.header.Reset()
 	f.Request = dispatch.Request{}
@@ -110,8 +102,7 @@ func (f *frontConn) free() {
 	frontConns.Put(f)
 }
 
-// match finds the request's resource. It returns false if the request must be left to net/http: its target is malformed or unknown, or
-// its route can stream.
+// match returns false if the request must be left to net/http.
 func (f *frontConn) match() bool {
 	if !f.SetTarget(f.exchange.Target) || !f.server.pipeline.Match(&f.Request) {
 		return false
@@ -119,17 +110,13 @@ func (f *frontConn) match() bool {
 	return !f.Resource.IsLong(f.Method)
 }
 
-// readHeader parses the request's headers. It returns false if the request must be left to net/http: it has no valid host, or it comes
-// from a console session or from a gateway (a server that relays calls to this one). Only the code behind net/http can authenticate
-// these two.
+// readHeader returns false if the request must be left to net/http, which alone can authenticate console sessions and gateways.
 func (f *frontConn) readHeader() (ok bool) {
 	f.host, ok = f.exchange.ReadHeader(&f.header)
 	return ok && f.header.Values(link.ClientHeader) == nil && f.header.Values(SessionHeader) == nil
 }
 
-// serve responds to a request that has been matched, and whose headers have been read.
 func (f *frontConn) serve() {
-	// A browser's CORS preflight gets only headers, and does not enter the pipeline.
 	if isPreflight := f.server.cors(&f.Request, f.pageOrigin, f.exchange.Add); isPreflight {
 		f.exchange.Add(observe.IDHeader, f.RequestID())
 		f.exchange.Send(http.StatusNoContent, nil, func() {})
@@ -143,11 +130,9 @@ func (f *frontConn) serve() {
 	f.server.pipeline.Serve(&f.Request)
 }
 
-// Host returns the host that the client has asked for.
 func (f *frontConn) Host() string { return f.host }
 
-// BaseContext returns a context that ends when the client has gone. The exception is a claim (a request to hold seats) on the API-only
-// listener: its context never ends, so the claim goes on even if its client disconnects.
+// BaseContext ends when the client has gone, except that a claim on the API-only listener goes on after a disconnect.
 func (f *frontConn) BaseContext() context.Context {
 	if f.apiOnly && f.Method == http.MethodPost && f.URL.Path == api.ClaimPath {
 		return context.Background()
@@ -155,14 +140,12 @@ func (f *frontConn) BaseContext() context.Context {
 	return f.exchange.Context()
 }
 
-// Authenticate returns the request's context with its caller.
 func (f *frontConn) Authenticate() (context.Context, error) {
 	ctx := f.BaseContext()
 	s := f.server
 	conn := f.exchange.Conn()
 	from := localIf(proxy.ArrivalOn(conn.RemoteAddr(), conn.LocalAddr(), f.host).IsLocal(f.header.Values))
 
-	// An application's own authentication, Config.Callers, needs a real http.Request.
 	if s.callers.check != nil {
 		r := f.httpRequest()
 		s.callers.describe(r, &f.Request)
@@ -170,45 +153,40 @@ func (f *frontConn) Authenticate() (context.Context, error) {
 		return s.callers.authenticateDirect(r, from, f.pageOrigin)
 	}
 
-	// Verify the key or token.
 	origin := request.First(f.header.Values("Origin"))
 	authorization := request.First(f.header.Values("Authorization"))
 	caller, err := s.callers.with(ctx, authorization, origin, from)
 
-	// Find the client's address, which a trusted proxy may have put in a header.
 	if addr, known := proxy.ClientAddrOfPeer(f.exchange.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
 		caller.Address = addr
 	}
 
-	// A web page whose origin only some venues allow may act only at those venues.
 	if err == nil && s.origins.confines(&f.header, f.host, f.pageOrigin) {
 		caller, err = s.origins.confine(caller, origin)
 	}
 	return engine.WithCaller(ctx, caller), err
 }
 
-// httpRequest converts the request, with its body, to an [http.Request].
 func (f *frontConn) httpRequest() *http.Request {
 	r := f.exchange.Request(f.BaseContext(), f.URL, f.host, &f.header)
 	r.ContentLength = f.exchange.Length()
 	if r.ContentLength > 0 {
-		// The body is read now, because an application may keep r after the exchange has been reused. An error can be ignored here,
-		// since the route gets it again when it reads the body.
+		// An application may keep r after the exchange has been reused, so the body is read now. The route gets any error again
+		// when it reads the body.
 		text, _ := f.exchange.ReadBody()
 		r.Body = io.NopCloser(strings.NewReader(text))
 	}
 	return r
 }
 
-// OpenBody returns a reader for the body, and its declared length.
 func (f *frontConn) OpenBody(int64) (io.Reader, int64) {
 	return &frontBody{exchange: f.exchange}, f.exchange.Length()
 }
 
-// frontBody reads a body that arrives later than its headers. The first Read waits for the whole body.
+// frontBody is a body that arrives after its headers. The first Read waits for all of it.
 type frontBody struct {
 	exchange *listener.Exchange
-	read     int // bytes that Read has returned so far
+	read     int
 }
 
 func (b *frontBody) Read(to []byte) (int, error) {
@@ -224,7 +202,6 @@ func (b *frontBody) Read(to []byte) (int, error) {
 // SetReadDeadline does nothing, because the front limits the time for a body.
 func (*frontConn) SetReadDeadline(time.Time) {}
 
-// Breaker returns a function that breaks off the response by closing the socket.
 func (f *frontConn) Breaker() func() {
 	socket := listener.Below(f.exchange.Conn())
 	return func() { _ = socket.Close() }
@@ -240,7 +217,6 @@ func (f *frontConn) CanStream() error {
 	return errFrontStream
 }
 
-// Send writes the response.
 func (f *frontConn) Send() error {
 	res := &f.Response
 	if res.Stream != nil || res.Chunks != nil {
@@ -253,13 +229,11 @@ func (f *frontConn) Send() error {
 	return nil
 }
 
-// addHeaders adds the response's headers to the exchange, which adds Content-Length itself. It returns the Cache-Control that the route
-// has chosen, or "" if there is none. The headers must be the same as those of [dispatch.Request.CopyHeaders].
+// addHeaders must add the same headers as [dispatch.Request.CopyHeaders]. The exchange adds Content-Length itself.
 func (f *frontConn) addHeaders() (cacheControl string) {
 	res := &f.Response
 	f.exchange.Add(observe.IDHeader, f.RequestID())
 
-	// Copy the route's headers, except for those that the response's fields replace.
 	for _, header := range f.Headers() {
 		for name, values := range header {
 			typeReplaced := name == "Content-Type" && res.Type != ""

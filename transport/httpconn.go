@@ -17,24 +17,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file connects net/http to the API's pipeline (package dispatch), which also serves batches, websocket frames and the fast path,
-// and so knows nothing of net/http's types.
-//
-// An httpConn adapts one request: the pipeline calls its methods to authenticate the caller, read the body and send the response. A
-// gateway is a server without an engine, which relays requests and describes their senders in link.ClientHeader. The base path is the
-// prefix under which a proxy or an application has mounted this server.
-
-// serveHTTP serves a request that net/http has read on the main listener.
 func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	s.serveConn(newHTTPConn(w, r, s.authenticate))
 }
 
-// serveConn serves a request for any resource of the main listener.
 func (s *Server) serveConn(c *httpConn) {
 	r := c.r
 	c.server = s
 
-	// Find the resource: a route of the API, the console, or the buyers' page. Any other path gets a 404 from the pipeline.
 	if s.pipeline.Match(&c.Request) {
 		s.callers.describe(r, &c.Request)
 	} else if s.console != nil && inConsole(r.URL.Path) {
@@ -48,10 +38,8 @@ func (s *Server) serveConn(c *httpConn) {
 	s.serveMatched(c)
 }
 
-// serveMatched serves a request whose Resource is set.
 func (s *Server) serveMatched(c *httpConn) {
-	// A browser's CORS preflight gets only headers, and does not enter the pipeline.
-	const sameOrigin = "" // the server's own page is on this listener
+	const sameOrigin = ""
 	if isPreflight := s.cors(&c.Request, sameOrigin, c.addHeader); isPreflight {
 		c.w.WriteHeader(http.StatusNoContent)
 		return
@@ -59,20 +47,20 @@ func (s *Server) serveMatched(c *httpConn) {
 	c.serve(s.pipeline)
 }
 
-// httpConn is one request of net/http. It contains the pipeline's Request, and is that request's [dispatch.Conn].
+// httpConn is the [dispatch.Conn] of one request of net/http.
 type httpConn struct {
 	dispatch.Request
 	w            http.ResponseWriter
 	r            *http.Request
 	authenticate func(*http.Request) (context.Context, error)
-	server       *Server      // nil on the operations listener
-	apiOnly      bool         // the request has come to the API-only listener
-	mapsOnly     bool         // it has come to MapHandler
+	server       *Server // nil on the operations listener
+	apiOnly      bool
+	mapsOnly     bool
 	mount        *calls.Mount // the way that its calls must take, if it opens a websocket or is a batch
 
 	// addHeader stores its values here, to save an allocation for each: the request ID, nosniff, and three headers of CORS.
 	values [5]string
-	used   int // how many of the values are taken
+	used   int
 }
 
 func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http.Request) (context.Context, error)) *httpConn {
@@ -87,7 +75,7 @@ func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http
 	return c
 }
 
-// serve runs the request through a pipeline. The request's Resource must be set.
+// serve needs the request's Resource to be set.
 func (c *httpConn) serve(p *dispatch.Pipeline) {
 	c.addHeader("X-Content-Type-Options", "nosniff")
 	if c.r.ContentLength != 0 {
@@ -99,12 +87,10 @@ func (c *httpConn) serve(p *dispatch.Pipeline) {
 
 func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
 
-// Host returns the host that the client has asked for.
 func (c *httpConn) Host() string { return c.r.Host }
 
-// Base returns the base path that the client has used. For an API call that a gateway has relayed, the gateway reports it in a header.
-// The header is ignored for pages and files, because a cache could store the result and give it to other clients. API responses that
-// contain URLs are never cached.
+// Base returns the base path that the client has used. A gateway's header for it is ignored for pages and files, which a cache
+// could give to other clients. API responses that contain URLs are never cached.
 func (c *httpConn) Base() string {
 	if c.r.Header[link.ClientHeader] == nil || outsideAPI(&c.Request) {
 		return proxy.BasePath(c.r)
@@ -115,11 +101,9 @@ func (c *httpConn) Base() string {
 	return ""
 }
 
-// Authenticate returns the request's context with its caller.
 func (c *httpConn) Authenticate() (context.Context, error) {
-	// A gateway can mark a read as already counted, which exempts the read from the rate limit here. Any client could send that
-	// header. But a request with link.ClientHeader passes authentication only if it comes from a gateway, so the mark counts only
-	// if authentication succeeds.
+	// Any client could claim that a gateway has already counted its read against the rate limit. But a request with
+	// link.ClientHeader passes authentication only if it comes from a gateway.
 	namesClient := c.r.Header[link.ClientHeader] != nil
 	saysCounted := namesClient && c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil
 	ctx, err := c.authenticate(c.r)
@@ -127,7 +111,6 @@ func (c *httpConn) Authenticate() (context.Context, error) {
 	return ctx, err
 }
 
-// OpenBody returns a reader for the body, and its declared length, or -1 if none was declared.
 func (c *httpConn) OpenBody(limit int64) (io.Reader, int64) {
 	if c.r.ContentLength < 0 { // this reader tells net/http not to wait for the rest of a body that is too long
 		return http.MaxBytesReader(c.w, c.r.Body, limit), c.r.ContentLength
@@ -135,7 +118,7 @@ func (c *httpConn) OpenBody(limit int64) (io.Reader, int64) {
 	return c.r.Body, c.r.ContentLength
 }
 
-// SetReadDeadline limits the time for reading the body. It does nothing if the writer has no deadlines, such as a test's recorder.
+// SetReadDeadline does nothing if the writer has no deadlines, such as a test's recorder.
 func (c *httpConn) SetReadDeadline(t time.Time) {
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(t)
@@ -144,15 +127,12 @@ func (c *httpConn) SetReadDeadline(t time.Time) {
 	}
 }
 
-// Breaker returns a function that breaks off the response, by making its writes time out.
 func (c *httpConn) Breaker() func() {
 	return func() { _ = http.NewResponseController(c.w).SetWriteDeadline(longAgo) }
 }
 
-// longAgo is a deadline that has passed.
 var longAgo = time.Unix(1, 0)
 
-// CanStream returns an error on the API-only listener, which sends no streams.
 func (c *httpConn) CanStream() error {
 	if c.apiOnly {
 		return c.server.notOnAPIPort(c.r.Host)
@@ -160,7 +140,6 @@ func (c *httpConn) CanStream() error {
 	return nil
 }
 
-// Send writes the response.
 func (c *httpConn) Send() error {
 	err := c.write()
 	// With HTTP/2, net/http would wait for a slow client after the handler has returned. Wait here instead, where the response still
@@ -171,24 +150,22 @@ func (c *httpConn) Send() error {
 	return err
 }
 
-// write sends the status, the headers and the body, or runs the stream. Only a stream can cause an error.
+// write fails only if a stream does.
 func (c *httpConn) write() error {
 	res := &c.Response
 	if res.Stream != nil && c.apiOnly {
 		return c.CanStream()
 	}
 
-	// Set the headers, with the base path in front of the response's URLs.
 	res.MoveBelow(c.Base())
 	if res.Type == problem.Type {
 		problem.ResetHeader(c.w.Header())
 	}
 	c.CopyHeaders(c.w.Header())
 
-	// A stream writes its own status and body.
 	if res.Stream != nil {
 		r := c.r
-		if ctx := c.Context(); ctx != nil { // this context carries the caller, if the request was authenticated
+		if ctx := c.Context(); ctx != nil { // this context carries the caller
 			r = r.WithContext(ctx)
 		}
 		return res.Stream(statusWriter{c.w, c}, r)
@@ -205,7 +182,6 @@ func (c *httpConn) write() error {
 	return nil
 }
 
-// begin records the response's status and completes its headers. Only the first call counts.
 func (c *httpConn) begin(status int) {
 	if c.Sent != 0 {
 		return
@@ -217,7 +193,6 @@ func (c *httpConn) begin(status int) {
 	}
 }
 
-// statusWriter is the writer that a stream gets. It records the status that the stream sends.
 type statusWriter struct {
 	http.ResponseWriter
 	conn *httpConn
@@ -233,7 +208,6 @@ func (w statusWriter) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
-// Unwrap gives http.ResponseController the inner writer.
 func (w statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // Hijack is for the websocket library, which does not use Unwrap.
@@ -242,8 +216,7 @@ func (w statusWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 
-// addHeader sets a response header. It replaces a value that an application's middleware has set, except that it adds to Vary.
-// name must be in canonical form.
+// addHeader replaces a value that a middleware has set, except that it adds to Vary. name must be in canonical form.
 func (c *httpConn) addHeader(name, value string) {
 	switch h := c.w.Header(); {
 	case name == "Vary" && h[name] != nil:

@@ -14,10 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file is what the public listeners do about HTTPS: they speak TLS, explain it to clients that do not, and tell browsers to insist on
-// it. The main listener's outermost handler, which sets that header, also watches for proxies that are not trusted.
-
-// checkTLS refuses a configuration with which every handshake would fail.
 func checkTLS(c *tls.Config) error {
 	if c == nil {
 		return nil
@@ -29,7 +25,6 @@ func checkTLS(c *tls.Config) error {
 	return nil
 }
 
-// secured returns l with TLS if Config.TLS says so. protocols lists the HTTP versions that clients can choose, by their ALPN names.
 func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 	if s.tls == nil {
 		return l
@@ -44,7 +39,6 @@ func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 	}
 	config.NextProtos = protocols
 
-	// Guard the application's function, which may panic.
 	if given := config.GetCertificate; given != nil {
 		config.GetCertificate = func(hello *tls.ClientHelloInfo) (cert *tls.Certificate, err error) {
 			err = s.guard.Run("Config", "TLS.GetCertificate", func() (err error) {
@@ -57,8 +51,8 @@ func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 	return listener.TLS(l, config, respondToPlainHTTP)
 }
 
-// respondToPlainHTTP responds to a request that was sent to an HTTPS port without TLS. Browsers are redirected. Other clients get an
-// error, since a redirect would hide that they send their secrets in the clear.
+// respondToPlainHTTP redirects only browsers to HTTPS. For other clients, a redirect would hide that they send their secrets in
+// the clear.
 func respondToPlainHTTP(r *http.Request) *http.Response {
 	header := http.Header{"Cache-Control": {"no-store"}}
 	isBrowser := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
@@ -73,8 +67,7 @@ func respondToPlainHTTP(r *http.Request) *http.Response {
 	return &http.Response{StatusCode: p.Status, Header: header, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body))}
 }
 
-// onMainPort wraps the handler of the main listener. Handler does not include these steps, because an application that mounts Handler
-// decides itself about TLS and proxies.
+// onMainPort adds the steps that Handler omits, because an application that mounts Handler decides itself about TLS and proxies.
 func (s *Server) onMainPort(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.unlisted.observe(r, s.trusted)
@@ -83,18 +76,16 @@ func (s *Server) onMainPort(h http.Handler) http.Handler {
 	})
 }
 
-// requireHTTPS adds the header that makes browsers insist on HTTPS, where that is safe.
 func (s *Server) requireHTTPS(host string, add func(name, value string)) {
 	if s.tls != nil && onDefaultPort(host) {
 		add("Strict-Transport-Security", strictTransport)
 	}
 }
 
-// strictTransport makes browsers use only HTTPS for this host, for 30 days after each visit. Browsers apply it to all ports of the
-// host. So it is sent only if the client has reached this server on the default HTTPS port.
+// strictTransport lasts 30 days. Browsers apply it to all ports of the host, so it is sent only to clients of the default HTTPS port.
 const strictTransport = "max-age=2592000"
 
-// onDefaultPort reports whether a Host header has a domain without a port. Browsers ignore the header for IP addresses.
+// onDefaultPort reports whether host is a domain without a port. Browsers ignore Strict-Transport-Security for IP addresses.
 func onDefaultPort(host string) bool {
 	return strings.Contains(host, ".") && !strings.Contains(host, ":")
 }

@@ -24,7 +24,6 @@ type Call struct {
 	Request any
 }
 
-// interceptor returns c.Intercept as the packages below this one know it.
 func (c *Config) interceptor() dispatch.Interceptor {
 	intercept := c.Intercept
 	if intercept == nil {

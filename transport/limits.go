@@ -6,9 +6,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// This file defines the rate limits for callers. A limit's name says what is counted together: a Holder is one buyer, an Address is a
-// client's network address, a Key is an API key, and a Recipient is a mailbox.
-
 // CallerLimits sets the rate limits per caller, so that a few callers cannot starve the rest. Zero means the default,
 // and a negative value means no limit. The limits are per process. Fully trusted callers are not limited.
 //
@@ -36,7 +33,6 @@ func (l *CallerLimits) Set(name string, figure int) error {
 	return nil
 }
 
-// fields maps each limit to its field in l.
 func (l *CallerLimits) fields() map[limits.Limit]*int {
 	return map[limits.Limit]*int{
 		limits.HolderCalls: &l.HolderCalls, limits.AddressCalls: &l.AddressCalls, limits.KeyCalls: &l.KeyCalls,
@@ -49,7 +45,6 @@ func (l *CallerLimits) fields() map[limits.Limit]*int {
 	}
 }
 
-// values returns the limits as package limits takes them.
 func (l CallerLimits) values() (v limits.Rates) {
 	for limit, field := range l.fields() {
 		v[limit] = *field

@@ -9,16 +9,14 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// A request can be rejected while its client is still sending the body. Closing a socket with unread input resets the connection, and
-// the client could lose the response. So the API-only listener lingers: it reads and discards input for a short time before it closes.
+// Closing a socket with unread input resets the connection, and a client that is still sending a rejected body could lose the
+// response. So the API-only listener discards input for up to lingerTime before it closes.
 
-// linger discards what still arrives on a connection, for up to lingerTime.
 func (s *Server) linger(c net.Conn) {
 	_ = c.SetReadDeadline(time.Now().Add(lingerTime))
 	discardPaced(c, s.discards)
 }
 
-// lingerTime is how long a client may go on sending a body that is not read.
 const lingerTime = 2 * time.Second
 
 // A server discards at most discardRate bytes per second, in steps of discardStep. Without a limit, rejected bodies would keep all
@@ -28,7 +26,6 @@ const (
 	discardStep = 64 << 10
 )
 
-// discardPaced discards input until reading fails, or until pace would delay the next step beyond lingerTime.
 func discardPaced(input io.Reader, pace *rate.Limiter) {
 	ctx, cancel := context.WithTimeout(context.Background(), lingerTime)
 	defer cancel()

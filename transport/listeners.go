@@ -14,10 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/listener"
 )
 
-// This file runs a Server's listeners and shuts them down. The main listener is for the public, and the operations listener is for
-// operators. A listener.Tracker knows the open connections of a listener, and its method Shed closes some of them to make room for new
-// clients.
-
 // Serve serves requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
 // then stops accepting connections, closes the websockets, and waits up to Limits.Drain for the requests in flight.
 // When it returns, the listeners are closed and all goroutines have ended. It returns nil if ctx ended, otherwise the
@@ -27,8 +23,7 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		return errors.New("transport: Serve: l is nil: it needs a listener")
 	}
 
-	// Set up the main listener. The front, a fast path that bypasses net/http, is left out with Config.Callers, because that function may
-	// look at anything in an http.Request.
+	// Config.Callers rules out the fast path, because that function may look at anything in an http.Request.
 	l = s.bounded(s.accepting("the listener", l))
 	stopWatching := watchConns(s.conns)
 	defer stopWatching()
@@ -40,7 +35,6 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
 
-	// Set up the operations listener, which has its own limit on connections.
 	if ops != nil {
 		// A profile takes as long as the operator asks, and is sent only at its end.
 		private := s.httpServer(s.ops, 5*time.Minute)
@@ -52,7 +46,6 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
 	}
 
-	// Serve until ctx ends or one of the listeners fails.
 	s.addresses.main.Store(tcpAddr(l))
 	defer s.addresses.main.Store(nil)
 	failed := make(chan error, len(servers))
@@ -66,7 +59,6 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	case err = <-failed:
 	}
 
-	// Shut everything down, and wait for it.
 	s.stop()
 	s.drain(servers)
 	running.Wait()
@@ -76,14 +68,12 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	return err
 }
 
-// portServer is an [http.Server], or a [listener.Front] around one.
 type portServer interface {
 	Serve(net.Listener) error
 	Shutdown(context.Context) error
 	Close() error
 }
 
-// drain shuts the HTTP servers down and closes the websockets.
 func (s *Server) drain(servers []portServer) {
 	var ending sync.WaitGroup
 	for _, server := range servers {
@@ -91,11 +81,10 @@ func (s *Server) drain(servers []portServer) {
 	}
 	s.closeSockets() // http.Server does not close hijacked connections
 	ending.Wait()
-	s.mirrors.Close() // a gateway's copies of its upstream's state; nil on a node
+	s.mirrors.Close()
 	s.pipeline.Observer.Close()
 }
 
-// shutDown waits up to Limits.Drain for the requests in flight, and then cuts them off.
 func (s *Server) shutDown(server portServer) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
 	defer cancel()
@@ -105,7 +94,6 @@ func (s *Server) shutDown(server portServer) {
 	}
 }
 
-// httpServer returns an HTTP server with Usher's limits and timeouts. write is the time allowed for a whole response.
 func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
 	return &http.Server{
 		Handler:           h,
@@ -120,7 +108,7 @@ func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
 	}
 }
 
-// accepting returns a listener that neither panics nor ends when one Accept fails. name identifies it in errors and in the log.
+// accepting returns a listener that neither panics nor ends when one Accept fails.
 func (s *Server) accepting(name string, l net.Listener) net.Listener {
 	return guard.Retrying(s.guard.Listener(name, l), func(err error) {
 		s.log.Error("a connection could not be accepted; retrying", "listener", name, "error", err)
@@ -130,7 +118,6 @@ func (s *Server) accepting(name string, l net.Listener) net.Listener {
 	})
 }
 
-// bounded applies Limits.OpenFiles to a public listener.
 func (s *Server) bounded(l net.Listener) net.Listener {
 	if s.files == nil {
 		return l
@@ -138,13 +125,11 @@ func (s *Server) bounded(l net.Listener) net.Listener {
 	return s.files.Bound(l)
 }
 
-// boundedOps limits the connections of the operations listener. They have their own bound, so that operators can connect while
-// the public listeners are full.
+// boundedOps gives the operations listener its own bound, so that operators can connect while the public listeners are full.
 func boundedOps(l net.Listener, t *listener.Tracker) net.Listener {
 	return (&listener.FileLimit{Most: t.Most, Count: t.Len, Full: t.Shed}).Bound(l)
 }
 
-// watchConns runs a tracker until stop is called.
 func watchConns(t *listener.Tracker) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -155,7 +140,6 @@ func watchConns(t *listener.Tracker) (stop func()) {
 	}
 }
 
-// trackConns returns the ConnState hook that tells a tracker about the connections of an http.Server.
 func trackConns(t *listener.Tracker) func(net.Conn, http.ConnState) {
 	return func(c net.Conn, state http.ConnState) {
 		switch state {

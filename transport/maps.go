@@ -15,7 +15,6 @@ import (
 // credentials it sends, so the handler needs neither keys nor Config.Callers. All other requests get 404.
 func (s *Server) MapHandler() http.Handler { return http.HandlerFunc(s.serveMaps) }
 
-// mapReads lists the resources that MapHandler serves.
 var mapReads = map[string]bool{
 	livePath:                     true,
 	"/v1/caller":                 true,
@@ -47,7 +46,6 @@ func (s *Server) serveMaps(w http.ResponseWriter, r *http.Request) {
 	s.serveMatched(c)
 }
 
-// asVisitor returns the request's context with an anonymous visitor as its caller.
 func (c *callers) asVisitor(r *http.Request) (context.Context, error) {
 	caller := engine.BuyerCaller("")
 	if addr, known := proxy.ClientAddr(r, c.proxies); known {

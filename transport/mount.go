@@ -15,7 +15,7 @@ import (
 // that your router and middleware allow: see Config.DirectCalls. For seat maps alone, mount [Server.MapHandler] instead.
 func (s *Server) Handler() http.Handler { return mounted{s} }
 
-// mounted is the result of [Server.Handler]. Unlike a function it is comparable, so a router can be asked whether a path leads to it.
+// mounted is comparable, unlike a function, so a router can be asked whether a path leads to it.
 type mounted struct{ server *Server }
 
 func (m mounted) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -31,7 +31,6 @@ func (m mounted) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.serveConn(c)
 }
 
-// mountOf returns the way by which a websocket's or a batch's request has come through an application's server, or nil.
 func mountOf(r *dispatch.Request) *calls.Mount {
 	if c, ok := r.Conn.(*httpConn); ok {
 		return c.mount
@@ -39,8 +38,7 @@ func mountOf(r *dispatch.Request) *calls.Mount {
 	return nil
 }
 
-// gatewayBatchRoute returns a gateway's route for batches. It forwards a batch unread, unless the calls must pass an application's
-// server first. Those are forwarded one by one, like the calls of a websocket.
+// gatewayBatchRoute forwards a batch unread, unless its calls must pass an application's server first. Those are forwarded one by one.
 func (s *Server) gatewayBatchRoute() dispatch.Route {
 	forwarder := s.forwarder()
 	s.calls.BatchCaller = func(r *dispatch.Request) context.Context {

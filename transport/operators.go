@@ -19,24 +19,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// The operations listener is a separate port for operators: probes, metrics, backups, profiles and the management of keys. This file
-// decides who may use it.
-//
-// A local request by this process's user or by root counts as an admin's: both could read the data directory anyway. Any other request
-// needs the permission access.Govern. A gateway, which is a server without an engine, cannot verify keys, and so accepts no others.
-
-// forOperators wraps the handler of the operations listener. Operators may use all of h. Everybody else gets only the probes and the
-// metrics, without the names of nodes.
+// forOperators lets operators use all of h. Everybody else gets only the probes and the metrics, without the names of nodes.
 func (s *Server) forOperators(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		start := time.Now()
-		pattern := "" // serve sets this to the route that has matched, for the log
+		pattern := ""
 		serve := func(w http.ResponseWriter, r *http.Request) (err error) {
 			pattern, err = s.serveOperation(h, w, r)
 			return err
 		}
 
-		// The request is run as a stream of the API's pipeline, only so that errors and panics get the same JSON responses as there.
+		// The pipeline runs the request only so that errors and panics get the API's JSON responses.
 		c := newHTTPConn(w, r, nil)
 		s.pipeline.Run(&c.Request, func(*dispatch.Request) (dispatch.Response, error) {
 			return dispatch.Response{Stream: serve}, nil
@@ -45,10 +38,9 @@ func (s *Server) forOperators(h http.Handler) http.Handler {
 	})
 }
 
-// serveOperation authorizes a request, and serves it with h. It returns the pattern of the [http.ServeMux] route that has matched.
 func (s *Server) serveOperation(h http.Handler, w http.ResponseWriter, r *http.Request) (pattern string, _ error) {
 	isProbe := r.URL.Path == "/livez" || r.URL.Path == "/readyz" || r.URL.Path == "/metrics"
-	if isProbe && r.URL.RawQuery == "" { // the same for everybody, so the costly search for the caller's user is saved
+	if isProbe && r.URL.RawQuery == "" { // saves the costly search for the caller's user
 		h.ServeHTTP(w, r)
 		return r.Pattern, nil
 	}
@@ -70,8 +62,6 @@ func (s *Server) serveOperation(h http.Handler, w http.ResponseWriter, r *http.R
 	return r.Pattern, nil
 }
 
-// logOperation logs a request on the operations listener, if it was slow or has failed. pattern is the route of an [http.ServeMux],
-// such as "GET /backup".
 func (s *Server) logOperation(r *dispatch.Request, pattern string, took time.Duration) {
 	// The routes for keys, which are behind "/", log themselves. And a probe's 503 is a result, not a failure.
 	_, route, hasMethod := strings.Cut(pattern, " ")
@@ -79,9 +69,8 @@ func (s *Server) logOperation(r *dispatch.Request, pattern string, took time.Dur
 		return
 	}
 
-	// LogRequest never reports a stream as slow, and forOperators has made every response a stream. That suits backups and profiles,
-	// which are expected to take long. For all other routes, clear the stream so that a slow request is logged. The patterns of
-	// profiles are the ones without a method.
+	// LogRequest never reports a stream as slow, and forOperators has made every response one. That suits only backups and
+	// profiles. The patterns of profiles have no method.
 	if hasMethod && route != "/backup" {
 		r.Response.Stream = nil
 	}
@@ -96,7 +85,8 @@ func withoutQuery(r *http.Request) *http.Request {
 	return plain
 }
 
-// operator returns who makes a request on the operations listener. Config.TrustCallers applies only to the API.
+// operator authenticates a request on the operations listener. A local request by this process's user or by root counts as an
+// admin's, since both could read the data directory anyway. Config.TrustCallers applies only to the API.
 func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 	distrust := c.checkOwner(r)
 	if distrust == nil {
@@ -110,7 +100,6 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 		return engine.Caller{}, err
 	}
 
-	// Authenticate as the API does a remote caller, but without Config.TrustCallers.
 	strict := *c
 	strict.trust = false
 	caller, err := strict.of(r, engine.RemoteCaller)
@@ -123,7 +112,6 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 
 var errNotLocal = errors.New("the request does not come directly from this machine")
 
-// checkOwner returns nil if a request is local, and comes from this process's user or from root. Otherwise it says why not.
 func (c *callers) checkOwner(r *http.Request) error {
 	if !proxy.IsLocal(r) {
 		return errNotLocal
@@ -132,7 +120,6 @@ func (c *callers) checkOwner(r *http.Request) error {
 	return c.checkUser(arrival.Peer, arrival.Own)
 }
 
-// admin returns the caller of a request that has passed checkOwner. If it has an API key, the caller gets that key's name.
 func (c *callers) admin(r *http.Request) engine.Caller {
 	addr, _ := proxy.ClientAddr(r, nil)
 	caller := engine.Caller{Address: addr, Locality: engine.LocalCaller}
@@ -166,8 +153,7 @@ func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	keyPipeline.Add(s.api.KeyRoutes()...)
 	keyPipeline.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
 
-	// forOperators has authenticated the caller already. It remains to check that a write has OperatorHeader, a header that web pages
-	// of other sites cannot make a browser send.
+	// forOperators has authenticated the caller. A write also needs OperatorHeader, which other sites cannot make a browser send.
 	checkOperator := func(r *http.Request) (context.Context, error) {
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {
 			return r.Context(), nil

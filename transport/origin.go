@@ -14,8 +14,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// origins decides which web pages may call the API and open the websocket. Even a server on loopback needs this, since a browser connects
-// to loopback for any page, and only the Origin header shows which page it is. There are two kinds of allowed pages:
+// origins decides which web pages may call the API and open the websocket. Even a server on loopback needs this, since a browser
+// connects to loopback for any page. There are two kinds of allowed pages:
 //
 //   - A trusted page may act at all venues. It is on this server's own host, or at an origin in Config.AllowedOrigins.
 //   - A confined page is at an origin that some venues allow in their settings. Its caller may act only at those venues.
@@ -24,7 +24,6 @@ type origins struct {
 	venues func(origin string) (venues []string, anyOrigin bool) // may be nil
 }
 
-// noOrigin is the origin of a request that no web page has sent.
 const noOrigin = ""
 
 func newOrigins(list []string, venues *integration.Service) *origins {
@@ -38,7 +37,7 @@ func newOrigins(list []string, venues *integration.Service) *origins {
 	return o
 }
 
-// venuesOf returns the venues that allow an origin. anyOrigin reports whether any venue allows any origin at all.
+// venuesOf returns the venues that allow an origin, and whether any venue allows any origin at all.
 func (o *origins) venuesOf(origin string) (venues []string, anyOrigin bool) {
 	if o.venues == nil {
 		return nil, false
@@ -46,32 +45,27 @@ func (o *origins) venuesOf(origin string) (venues []string, anyOrigin bool) {
 	return o.venues(origin)
 }
 
-// allow reports whether a request may open a websocket, judging by its origin. A request without an origin is accepted, because no web
-// page has sent it.
 func (o *origins) allow(r *http.Request) bool {
 	if o.trusts(r.Header, r.Host) {
 		return true
 	}
 
-	// Any other page must be allowed by a venue.
 	if venues, _ := o.venuesOf(r.Header.Get("Origin")); len(venues) == 0 {
 		return false
 	}
 
-	// The caller must be confined to that venue, or be anonymous. Authentication normally sees to that. But the venue may have added
-	// the origin just after this request was authenticated. The caller is then not confined, and is refused.
+	// The venue may have added the origin just after this request was authenticated. The caller is then not confined, and is refused.
 	identity := engine.CallerFrom(r.Context()).Identity
-	if identity == nil { // the caller has full access
+	if identity == nil {
 		return false
 	}
-	isConfined := identity.Page != "" // confine sets Page
+	isConfined := identity.Page != ""
 	isAnonymous := identity.Role == access.Nobody
 	return isConfined || isAnonymous
 }
 
-// judge reports whether pages of an origin may call the API. origin is "" for a request without one. pageOrigin is the origin of the
-// server's own page if that differs from the request's host, and otherwise "". matters is false if no other origin is allowed at all,
-// so that the response is the same for every origin.
+// judge reports whether pages of an origin may call the API. matters is false if no other origin is allowed at all. pageOrigin is
+// as in authenticateDirect.
 func (o *origins) judge(origin, pageOrigin string) (matters, allowed bool) {
 	venues, someVenueHasOrigins := o.venuesOf(origin)
 	if len(o.listed) == 0 && pageOrigin == "" && !someVenueHasOrigins {
@@ -83,7 +77,6 @@ func (o *origins) judge(origin, pageOrigin string) (matters, allowed bool) {
 	return true, origin == pageOrigin || len(venues) > 0 || o.listed[canonicalOrigin(origin)]
 }
 
-// trusts reports whether a request comes from a trusted page, or from no page at all.
 func (o *origins) trusts(h request.Header, host string) bool {
 	origin := h.Values("Origin")
 	if len(origin) == 0 {
@@ -95,13 +88,12 @@ func (o *origins) trusts(h request.Header, host string) bool {
 		return true
 	}
 
-	// Otherwise compare the hosts. The schemes may differ: behind a proxy that ends TLS, the page is https and the request is http.
+	// The schemes may differ, behind a proxy that ends TLS.
 	u, err := url.Parse(origin[0])
 	return err == nil && u.Host != "" && hostWithoutDefaultPort(u.Host) == hostWithoutDefaultPort(host)
 }
 
-// confines reports whether a request is from a page that is allowed only because some venues allow it. pageOrigin is the origin of the
-// server's own page if that differs from host, and otherwise "".
+// confines reports whether a request is from a confined page. pageOrigin is as in authenticateDirect.
 func (o *origins) confines(h request.Header, host, pageOrigin string) bool {
 	origin := request.First(h.Values("Origin"))
 	if origin == "" || origin == pageOrigin {
@@ -113,7 +105,7 @@ func (o *origins) confines(h request.Header, host, pageOrigin string) bool {
 
 // confine limits the caller on a page to the venues that allow the page's origin. After an error, only the caller's address is set.
 func (o *origins) confine(caller engine.Caller, origin string) (engine.Caller, error) {
-	// Work on a copy of the identity. A trusted caller has none, and gets the role that can do everything at a venue.
+	// A trusted caller has no identity, and gets the role that can do everything at a venue.
 	identity := access.Identity{Role: access.Shop}
 	if caller.Identity != nil {
 		identity = *caller.Identity
@@ -122,7 +114,6 @@ func (o *origins) confine(caller engine.Caller, origin string) (engine.Caller, e
 		return caller, nil
 	}
 
-	// If the key or token is already limited to some venues, keep only those that allow the origin too.
 	venues, _ := o.venuesOf(origin)
 	if len(identity.Venues) > 0 {
 		venues = slices.DeleteFunc(slices.Clone(identity.Venues), func(v string) bool { return !slices.Contains(venues, v) })
@@ -137,7 +128,6 @@ func (o *origins) confine(caller engine.Caller, origin string) (engine.Caller, e
 	return caller, nil
 }
 
-// stillAllow returns an error if one of a confined caller's venues no longer allows the caller's page.
 func (o *origins) stillAllow(identity *access.Identity) error {
 	venues, _ := o.venuesOf(identity.Page)
 	for _, venue := range identity.Venues {
@@ -152,8 +142,7 @@ func errOtherPage(origin string) error {
 	return fmt.Errorf("%w: the venue of the key or token does not allow pages of %q", access.ErrUnauthenticated, origin)
 }
 
-// hostWithoutDefaultPort returns a host in lower case, without the default port of HTTP or HTTPS. Some proxies add that
-// port, but browsers never do.
+// hostWithoutDefaultPort drops :80 and :443, which some proxies add, but browsers never do.
 func hostWithoutDefaultPort(host string) string {
 	host = strings.ToLower(host)
 	name, port, err := net.SplitHostPort(host)
@@ -161,7 +150,7 @@ func hostWithoutDefaultPort(host string) string {
 	if err != nil || !isDefaultPort {
 		return host
 	}
-	if strings.Contains(name, ":") { // an IPv6 address gets its brackets back
+	if strings.Contains(name, ":") {
 		return "[" + name + "]"
 	}
 	return name

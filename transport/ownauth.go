@@ -17,12 +17,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file normalizes the results of an application's own authentication (Config.Callers, or a middleware). It fills in a
-// buyer's missing fields, and keeps the text of the application's errors from clients.
-//
-// A caller without an Identity is trusted with everything, and the role Nobody is an anonymous visitor.
-
-// ownCheck wraps Config.Callers, so that its callers are completed and its errors are logged and hidden. It returns nil if check is nil.
+// ownCheck wraps Config.Callers to complete its callers, and to log and hide its errors.
 func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger) func(*http.Request) (engine.Caller, error) {
 	if check == nil {
 		return nil
@@ -44,9 +39,8 @@ func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger
 	}
 }
 
-// narrowed lets an application's middleware restrict a request. caller is what Usher's own authentication has found, and fromContext is
-// what the middleware may have put in the request's context. fromContext is used only if it is a buyer or an anonymous visitor, and no key
-// decides instead: the caller is trusted, or the server has no keys. So a context never grants more than a buyer's permissions.
+// narrowed lets a middleware restrict a request through the context. fromContext replaces caller only if it is a buyer or an
+// anonymous visitor, and no key decides instead, so a context never grants more than a buyer's permissions.
 func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, error) {
 	keysDecide := caller.Identity != nil && caller.Identity != dispatch.Stranger
 	if keysDecide || c.upstream != nil { // on a gateway, the decision is left to the node
@@ -73,8 +67,6 @@ var errTwoHolders = errors.New("a buyer's Caller.Holder and Identity.Holder diff
 
 var errReservedHolder = errors.New("a buyer's holder is reserved for Usher's own use")
 
-// accepted completes an application's caller. A holder is the ID under which a buyer holds seats. accepted returns an error if the
-// caller and its Identity name different holders, which ActsFor checks, or if the caller is a buyer with a reserved holder ID.
 func accepted(caller engine.Caller) (engine.Caller, error) {
 	caller = canonical(caller)
 	if !caller.Identity.ActsFor(caller.Holder) {
@@ -88,7 +80,6 @@ func accepted(caller engine.Caller) (engine.Caller, error) {
 
 // canonical fills in what an application has left out of a caller. It does not modify the application's Identity.
 func canonical(caller engine.Caller) engine.Caller {
-	// Work on a copy of the identity. A caller with only a holder is a buyer, and a caller with neither is trusted.
 	given := caller.Identity
 	identity := access.Identity{Role: access.Buyer}
 	if given != nil {
@@ -97,15 +88,13 @@ func canonical(caller engine.Caller) engine.Caller {
 		return caller
 	}
 
-	// Holders get the form in which the engine compares them. An organizer is a tenant, with its own share of the limits; if the
-	// identity names none, its list of venues serves as one.
+	// If the identity names no organizer, its venues share the limits as one.
 	caller.Holder = canonicalHolder(caller.Holder)
 	identity.Holder = canonicalHolder(identity.Holder)
 	if identity.Organizer == "" && len(identity.Venues) > 0 {
 		identity.Organizer = strings.Join(slices.Sorted(slices.Values(identity.Venues)), ",")
 	}
 
-	// A buyer gets all the fields that engine.BuyerCaller sets. A buyer without a holder is only a visitor.
 	if identity.Role == access.Buyer {
 		caller.Holder = cmp.Or(caller.Holder, identity.Holder)
 		identity.Holder = cmp.Or(identity.Holder, caller.Holder)
@@ -113,27 +102,24 @@ func canonical(caller engine.Caller) engine.Caller {
 		case identity.Holder == "":
 			identity.Role = access.Nobody
 		case caller.Name == "":
-			// Idempotency keys are stored under the caller's Name, so that callers cannot collide. The application has given no name,
-			// so use the holder. Keys that release 0.1.0 wrote for this buyer are stored without a name. MayRepeatKeyless makes a
-			// retry look there too.
+			// Idempotency keys are stored under the caller's Name, but release 0.1.0 stored this buyer's without one.
+			// MayRepeatKeyless makes a retry look there too.
 			caller.Name = identity.Holder
 			caller.MayRepeatKeyless = true
 		}
 	}
 
-	// Allocate a new identity only if something has changed.
 	if given == nil || completedFieldsDiffer(given, &identity) {
 		caller.Identity = new(identity)
 	}
 	return caller
 }
 
-// completedFieldsDiffer reports whether two identities differ in one of the fields that canonical can change.
 func completedFieldsDiffer(a, b *access.Identity) bool {
 	return a.Role != b.Role || a.Holder != b.Holder || a.Organizer != b.Organizer
 }
 
-// canonicalHolder returns a holder's ID in the form in which the engine compares IDs. It leaves an invalid ID as it is, for the engine to reject.
+// canonicalHolder leaves an invalid ID for the engine to reject.
 func canonicalHolder(holder string) string {
 	if holder != "" {
 		if id, err := engine.CanonicalHolderID(holder); err == nil {
@@ -143,8 +129,7 @@ func canonicalHolder(holder string) string {
 	return holder
 }
 
-// withoutText returns a problem with the status and code of an application's error. It does not wrap that error, which may name
-// the application's hosts or users.
+// withoutText keeps the status and code of an application's error, but does not wrap it: it may name the application's hosts or users.
 func withoutText(err error) error {
 	cause := access.ErrUnauthenticated
 	if errors.Is(err, engine.ErrForbidden) && !errors.Is(err, cause) {
@@ -154,20 +139,18 @@ func withoutText(err error) error {
 	return &problem.Problem{Kind: p.Kind, Detail: "the application has not accepted the caller", RetryAfter: p.RetryAfter, Cause: cause}
 }
 
-// rejectionsPerMinute is how many different errors a rejectionLog writes in a minute.
 const rejectionsPerMinute = 20
 
-// rejectionLog logs each error of Config.Callers once a minute. With only a limit on the number of messages, the frequent
-// errors of visitors without a session would hide a rare one, such as that the session store is down.
+// rejectionLog logs each distinct error of Config.Callers once a minute. Under a plain rate limit, frequent errors of visitors
+// would hide a rare one, such as that the session store is down.
 type rejectionLog struct {
 	log *slog.Logger
 
 	mu     sync.Mutex
-	since  time.Time // the start of the current minute
-	logged []string  // the errors that were logged in it
+	since  time.Time
+	logged []string
 }
 
-// add logs err, unless it has been logged in this minute or the minute's limit is reached.
 func (l *rejectionLog) add(err error) {
 	text := fmt.Sprintf("%.1000v", err) // truncated, since it may quote the request; fmt also survives an Error method that panics
 	l.mu.Lock()

@@ -10,13 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// The server serves the buyers' web page, Config.Page, at /. This file makes that page load faster in two ways, if the page supports
-// them. It tells the browser which API calls to start early, and it directs the page's reads to the API-only listener, a second port
-// that serves short calls more cheaply.
-
-// servePage returns the handler for the page and its files.
 func (s *Server) servePage(page http.Handler) handler {
-	// All abilities are optional, so each of these assertions may give nil.
 	asEager, _ := page.(eagerPage)
 	forStrangers := page
 	if asTrial, ok := page.(trialPage); ok {
@@ -43,8 +37,8 @@ func (s *Server) servePage(page http.Handler) handler {
 	}
 }
 
-// addPreloadLinks adds a Link header for each URL that the page will request first. readOrigin is the origin of the API-only listener,
-// or "" if the page does not read from there.
+// addPreloadLinks adds a Link header for each URL that the page will request first. readOrigin is "" unless the page reads from
+// the API-only listener.
 func (s *Server) addPreloadLinks(w http.ResponseWriter, r *http.Request, page eagerPage, readOrigin string) {
 	event, ok := s.shownEvent(r)
 	if !ok || event.Unpublished { // the page is the same for all callers, so it must not reveal an unpublished event
@@ -59,27 +53,21 @@ func (s *Server) addPreloadLinks(w http.ResponseWriter, r *http.Request, page ea
 	}
 }
 
-// eagerPage is a page that knows which URLs its scripts will request first. The Server sends these URLs with the page.
-// So browsers load them together with the scripts and not after them, which saves seconds on a phone.
+// eagerPage knows which URLs its scripts will request first. Preloading them together with the scripts saves seconds on a phone.
 type eagerPage interface {
 	http.Handler
-	// First returns the URLs that are needed to show an event.
 	First(eventID, chartID, chartSHA256 string) []string
 }
 
-// readingPage is a page that can read from the API-only listener.
 type readingPage interface {
 	// ReadingFrom returns a version of the page whose headers allow its scripts to connect to origin.
 	ReadingFrom(origin string) http.Handler
 }
 
-// trialPage is a page on which buyers may pay with the sandbox.
 type trialPage interface {
-	// WithoutSandbox returns a version of the page that does not offer it.
 	WithoutSandbox() http.Handler
 }
 
-// withholdsSandbox reports whether the engine would refuse this caller's payments with the sandbox.
 func (c *callers) withholdsSandbox(caller engine.Caller) bool {
 	if caller.Locality == engine.LocalCaller {
 		return false
@@ -93,7 +81,7 @@ func (c *callers) withholdsSandbox(caller engine.Caller) bool {
 // eventList is the first call of the page. It always goes to the main listener, whose response says where to make the other calls.
 const eventList = "/v1/events?"
 
-// readURL returns the origin at which the server's page finds the API-only listener, "" if there is none.
+// readURL returns the origin of the API-only listener for the page, or "".
 func (s *Server) readURL(r *http.Request) string {
 	if s.givenReadURL != "" {
 		return s.givenReadURL
@@ -108,12 +96,10 @@ func (s *Server) announceReadURL(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// nearEvents is how many coming events are searched for the one that the page shows.
 const nearEvents = 10
 
-// shownEvent predicts which event the page will show. It returns false if the page shows none, or if the event is not known.
+// shownEvent predicts which event the page will show.
 func (s *Server) shownEvent(r *http.Request) (engine.Event, bool) {
-	// The page's URL can name an event, or a venue. A venue's page shows no event.
 	if id := r.URL.Query().Get("event"); id != "" {
 		if !s.mayPreload(r, dispatch.Call{Name: "GET /v1/events/{event_id}", IDs: map[string]string{"event_id": id}}) {
 			return engine.Event{}, false
@@ -125,7 +111,6 @@ func (s *Server) shownEvent(r *http.Request) (engine.Event, bool) {
 		return engine.Event{}, false
 	}
 
-	// Otherwise the page shows the next event that has seats and is not past.
 	now := time.Now()
 	twoDaysAgo := now.UTC().AddDate(0, 0, -2).Format(time.DateOnly)
 	near, err := s.reader.Events(r.Context(), engine.EventFilter{From: twoDaysAgo, Limit: nearEvents})
@@ -139,11 +124,10 @@ func (s *Server) shownEvent(r *http.Request) (engine.Event, bool) {
 			return *event, true
 		}
 	}
-	if near.Next != "" { // such an event may follow later in the list
+	if near.Next != "" { // the next event with seats may follow later in the list
 		return engine.Event{}, false
 	}
 
-	// If there is no such event, the page shows the first of all events.
 	all, err := s.reader.Events(r.Context(), engine.EventFilter{Limit: 1})
 	if err != nil || len(all.Items) == 0 {
 		return engine.Event{}, false
@@ -156,7 +140,7 @@ func (s *Server) mayPreload(r *http.Request, read dispatch.Call) bool {
 	return s.pipeline.Intercept.Allow(r.Context(), read) == nil
 }
 
-// isPast reports whether an event's sale has ended, or it began over a day ago. It must agree with isPast in web/static/app.js.
+// isPast must agree with isPast in web/static/app.js.
 func isPast(e *engine.Event, now time.Time) bool {
 	saleEnded := e.OffsaleAt != nil && !now.Before(*e.OffsaleAt)
 	return saleEnded || e.StartsAt.Add(24*time.Hour).Before(now)

@@ -11,9 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// unlistedProxy detects a proxy that is missing from Config.TrustedProxies. All clients of such a proxy
-// seem to have its address, and so share one rate limit. The sign of it is that X-Forwarded-For names a further address before the
-// supposed client. Clients can forge that sign, so the detector only reports, and changes no address or limit.
+// unlistedProxy detects a proxy that is missing from Config.TrustedProxies, whose clients all share one rate limit. The sign is
+// that X-Forwarded-For names a further address before the supposed client. Clients can forge that, so the detector only reports.
 type unlistedProxy struct {
 	log   *slog.Logger
 	found prometheus.Gauge
@@ -21,7 +20,7 @@ type unlistedProxy struct {
 
 	mu      sync.Mutex
 	reads   int // forwarded reads in the current sample
-	relayed int // how many of these reads have shown the sign
+	relayed int // those that have shown the sign
 }
 
 // A proxy is reported if proxyQuorum of proxySample reads show the sign. A few reads always do, such as those from offices.
@@ -37,7 +36,7 @@ func newUnlistedProxy(log *slog.Logger) *unlistedProxy {
 	})}
 }
 
-// observe adds a request to the sample. Only forwarded reads count, so that claims do not pay for the detector.
+// observe samples only forwarded reads, so that claims do not pay for the detector.
 func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	if r.Method != http.MethodGet || r.Header["X-Forwarded-For"] == nil {
 		return
@@ -46,7 +45,6 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	// Report as soon as the quorum is reached.
 	if addr != proxy.AllegedAddr(r) {
 		u.relayed++
 		if u.relayed == proxyQuorum {
@@ -57,7 +55,6 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 		}
 	}
 
-	// At the end of a sample, withdraw the report if the quorum was missed, and start the next sample.
 	u.reads++
 	if u.reads == proxySample {
 		if u.relayed < proxyQuorum {

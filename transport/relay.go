@@ -17,17 +17,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway is a server without an engine. It forwards its clients' calls to its upstream, which is a node or another gateway, mostly over
-// a long-lived connection called a link. A gateway cannot verify keys or tokens. It therefore describes the sender of each call as a
-// [link.Client], and the upstream authenticates that description.
-//
-// This file is the gateway's end, and the opening of a link. relay_callers.go is the upstream's authentication.
-//
-// Mirrors are a gateway's local copies of seat maps and waiting rooms. s.mirrors is nil on a node, which is a server with an engine.
+// A gateway is a server without an engine. It forwards calls to its upstream, a node or another gateway, mostly over a long-lived
+// connection called a link. It cannot verify keys or tokens, so it describes each call's sender as a [link.Client], which the
+// upstream authenticates (relayedCallers).
 
-// forwarder returns the component that serves a gateway's routes, from its mirrors or by forwarding the calls.
 func (s *Server) forwarder() *upstream.Forwarder {
-	// The gateway serves seat maps itself, with the ordinary route, which reads from the mirrors.
 	routes := s.api.Routes()
 	seatsRoute := slices.IndexFunc(routes, func(route dispatch.Route) bool { return route.Pattern == api.SeatsPath })
 
@@ -42,8 +36,7 @@ func (s *Server) forwarder() *upstream.Forwarder {
 	}
 }
 
-// clientOf describes the sender of a request that this gateway has received. If an application authenticates callers itself, it may
-// need any header, so all are included.
+// clientOf includes all headers if an application authenticates callers itself, because it may need any of them.
 func (c *callers) clientOf(h request.Header, host string, sender engine.Caller) link.Client {
 	client := link.Client{
 		Authorization: request.First(h.Values("Authorization")), Origin: request.First(h.Values("Origin")),
@@ -56,8 +49,7 @@ func (c *callers) clientOf(h request.Header, host string, sender engine.Caller) 
 	return client
 }
 
-// identified wraps the handler of a websocket, so that it gets a verified caller. On a gateway the pipeline has only presumed a caller, so
-// the upstream is asked. On a node, h is returned unchanged.
+// identified gives a websocket's handler a verified caller. On a gateway the pipeline has only presumed one, so the upstream is asked.
 func (s *Server) identified(h handler) handler {
 	if s.mirrors == nil {
 		return h
@@ -67,8 +59,6 @@ func (s *Server) identified(h handler) handler {
 		caller := engine.CallerFrom(r.Context())
 		client := s.callers.clientOf(r.Header, r.Host, caller)
 
-		// A client without credentials needs no verification, unless an application on the upstream authenticates callers itself
-		// (OwnAuth).
 		if client.Authorization != "" || source.Policy().OwnAuth {
 			caller, err = source.Identify(r.Context(), client)
 			if err != nil {
@@ -76,7 +66,7 @@ func (s *Server) identified(h handler) handler {
 			}
 		}
 
-		// Store the encoded link.Client in the caller's Name, where the calls that are later forwarded from this websocket find it.
+		// The calls that are later forwarded from this websocket find the client in the caller's Name.
 		client.Socket = true
 		caller.Locality = localIf(client.Local)
 		caller.Name = client.Encode()
@@ -86,17 +76,14 @@ func (s *Server) identified(h handler) handler {
 
 // newRelay returns the component that serves the gateways in front of this server.
 func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
-	// Decide who may act as a gateway. With Config.NoCalls, nobody may.
 	callers := relayedCallers{callers: s.callers}
 	callers.gateway = callers.checkGateway
 	if cfg.NoCalls {
 		callers.gateway = func(context.Context) error { return errNoGateway }
 	}
 
-	// Gateways can be chained, so this server may itself be a gateway. It then serves the waiting rooms (Lines) from its mirrors.
-	//
-	// CatchUp must wait until this server's reads show all acknowledged writes. A gateway does that in two steps. It asks its own
-	// upstream to catch up, and then calls Invalidate, so that later reads are as fresh as the upstream.
+	// Gateways can be chained. CatchUp must wait until this server's reads show all acknowledged writes, so a gateway has its own
+	// upstream catch up, and then calls Invalidate.
 	config := relay.Config{Pipeline: s.pipeline, Live: s.live, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
 	if mirrors := s.mirrors; mirrors != nil {
 		config.Lines = mirrors.Lines
@@ -106,7 +93,6 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 			return err
 		}
 	} else if cfg.Callers == nil && cfg.Intercept == nil {
-		// Batches lets a node serve several relayed calls together.
 		config.Batches = s.api
 	}
 	return relay.New(config)
@@ -117,8 +103,8 @@ var errNoGateway = &problem.Problem{Kind: problem.Forbidden, Detail: "only a gat
 // errUnknownGatewayKey refuses a gateway that expects a server that checks keys. This one may have been started on the wrong directory.
 var errUnknownGatewayKey = &problem.Problem{Kind: problem.Unauthenticated, Detail: "the gateway has a key, but this server does not know it and needs none: is it the right cluster?"}
 
-// openLink serves a gateway's request for a link. The gateway's permission is checked now, and can be checked again while the link is
-// open, so the check's context does not end with the request.
+// openLink checks the gateway's permission with a context that outlives the request, because the check is repeated while the link
+// is open.
 func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 	ctx := engine.WithCaller(context.Background(), engine.CallerFrom(r.Context()))
 	identity := engine.CallerFrom(ctx).Identity

@@ -22,31 +22,23 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway is a server without an engine, which relays its clients' calls to this server. With each call it sends a description of the
-// client, a [link.Client]. This file authenticates both: the gateway by its own key, and the client by that description.
-//
-// Two cases recur. If an application authenticates callers itself (Config.Callers, here c.check), the client's HTTP request is rebuilt
-// for it. And if this server is a gateway too (c.upstream is set), it forwards the question to its own upstream.
-//
-// A link is the long-lived connection over which a gateway sends most calls. A caller without an Identity has full access.
-
-// relayedCallers authenticates gateways and their clients. It implements [relay.Callers].
+// relayedCallers authenticates a gateway by its own key, and its clients by the [link.Client] that comes with each call. If this
+// server is a gateway too, it asks its own upstream.
 type relayedCallers struct {
 	*callers
 	gatewayIsLocal bool
 }
 
-// decodeClient reads a gateway's description of a client. The client is local only if every hop from it to this server is.
+// decodeClient counts a client as local only if every hop from it to this server is.
 func (c relayedCallers) decodeClient(encoded string) (link.Client, error) {
 	client, err := link.DecodeClient(encoded)
 	client.Local = client.Local && c.gatewayIsLocal
 	return client, err
 }
 
-// checkGateway returns an error unless the caller in ctx is still authenticated, and may relay calls.
 func (c relayedCallers) checkGateway(ctx context.Context) error {
-	// If an application authenticates callers, it must give a gateway the gateway's role explicitly. Full access is not enough. A
-	// gateway supplies all headers of the calls that it relays, so it could pose as anybody to the application's check.
+	// With Config.Callers, a gateway needs its role explicitly, and full access is not enough. It supplies all headers of relayed
+	// calls, so it could pose as anybody to the application's check.
 	identity := engine.CallerFrom(ctx).Identity
 	if identity == nil && c.ownAuth() {
 		return errNoGateway
@@ -58,12 +50,11 @@ func (c relayedCallers) checkGateway(ctx context.Context) error {
 		return errNoGateway
 	}
 
-	// A link lives as long as a websocket, so the gateway's key may have been revoked since the link was opened.
+	// The gateway's key may have been revoked since the link was opened.
 	return socketCallers{callers: c.callers}.still(ctx)
 }
 
-// ofRequest authenticates a call that a gateway has sent as an HTTP request, and not over its link. It returns the request's context with
-// the gateway's client as the caller.
+// ofRequest authenticates the client of a call that a gateway has sent as an HTTP request, and not over its link.
 func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	// A request that is refused before its client is known counts as coming from the gateway's address.
 	gateway, err := c.gatewayOf(r)
@@ -74,7 +65,6 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 		return refuse(err)
 	}
 
-	// Decode the description of the client.
 	c.gatewayIsLocal = proxy.IsLocal(r)
 	encoded, base64Err := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
 	client, clientErr := c.decodeClient(string(encoded))
@@ -82,8 +72,7 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 		return refuse(problem.BadField(link.ClientHeader, "is malformed"))
 	}
 
-	// Authenticate the client. asSent is nil unless an application checks callers. That check may change the headers or replace the
-	// body of asSent, and the route must see these changes.
+	// Config.Callers may change the headers or replace the body of asSent, and the route must see these changes.
 	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
 	caller, err := c.ofClient(r.Context(), &client, asSent)
 	if asSent != nil {
@@ -95,8 +84,7 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	return engine.WithCaller(r.Context(), caller), err
 }
 
-// gatewayOf authenticates the gateway that has sent a request, as if it had asked to open a link with its key. It returns an error
-// unless that caller may relay calls.
+// gatewayOf authenticates a request's gateway as if it had asked to open a link.
 func (c relayedCallers) gatewayOf(r *http.Request) (engine.Caller, error) {
 	asGateway := r.Clone(r.Context())
 	asGateway.Method = http.MethodGet
@@ -107,8 +95,7 @@ func (c relayedCallers) gatewayOf(r *http.Request) (engine.Caller, error) {
 	asGateway.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
 	caller, err := c.of(asGateway, localityOf(r))
 
-	// If this server is a gateway too, c.of has only guessed the caller from the form of the key. That does not work for an
-	// application's own keys, so ask the upstream.
+	// On a gateway, c.of has only guessed the caller from the form of the key, which does not work for an application's own keys.
 	if c.upstream != nil && c.ownAuth() {
 		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: asGateway.Header.Get("Authorization"), Address: caller.Address})
 	}
@@ -137,7 +124,6 @@ func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.
 	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
 }
 
-// OfSocket authenticates the client of a websocket that is open on a gateway.
 func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Caller, error) {
 	client, err := c.decodeClient(encoded)
 	if err != nil {
@@ -149,8 +135,8 @@ func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Ca
 	asSent := c.requestOf(ctx, &client, socketRequest)
 	caller, err := c.ofClient(ctx, &client, asSent)
 
-	// An application's check can limit a websocket to one holder, the buyer for whom it acts, by setting a header. Subscriptions that
-	// are relayed have no headers, so the caller has to carry that holder.
+	// Config.Callers can limit a websocket to one holder by setting a header. Relayed subscriptions have no headers, so the
+	// caller has to carry that holder.
 	if asSent != nil && caller.Holder == "" {
 		caller.Holder = holderIn(asSent.Header)
 	}
@@ -160,7 +146,6 @@ func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Ca
 // impossibleHolder is a holder that no subscription can name.
 const impossibleHolder = "\x00"
 
-// holderIn returns the holder that the headers name, or "" if they name none. If the header is malformed, it returns impossibleHolder.
 func holderIn(h http.Header) string {
 	holder, err := dispatch.SocketHolder("", h[dispatch.HolderHeader], "")
 	if err != nil {
@@ -169,13 +154,12 @@ func holderIn(h http.Header) string {
 	return holder
 }
 
-// socketRequest returns the request that opens a websocket, without headers.
 func socketRequest() *http.Request {
 	return &http.Request{Method: http.MethodGet, URL: &url.URL{Path: livePath}, Pattern: livePath, Body: http.NoBody}
 }
 
-// requestOf rebuilds a client's request for Config.Callers. It returns nil if that function is not set. call builds the request without
-// its headers, which come from client. For a call on a websocket, the websocket's opening request is rebuilt instead.
+// requestOf rebuilds a client's request for Config.Callers, or returns nil if that is not set. call builds the request without
+// its headers.
 func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call func() *http.Request) *http.Request {
 	if c.check == nil {
 		return nil
@@ -186,11 +170,10 @@ func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call
 	return client.Complete(ctx, call())
 }
 
-// adoptHeader copies into h, a call's headers, what Config.Callers has changed in the request that it has checked. The route then sees the
-// same headers as on a direct connection. It returns h.
+// adoptHeader copies into h what Config.Callers has changed in checked, so that the route sees the same headers as on a direct
+// connection.
 func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http.Header {
-	// For a call on a websocket, the checked request is the websocket's opening request, and only its holder header is copied. If the
-	// call itself names a different holder, it ends up with two values, and is rejected.
+	// checked is the websocket's opening request. A call that names a different holder ends up with two values, and is rejected.
 	if client.Socket {
 		if holder := checked.Header[dispatch.HolderHeader]; !slices.Equal(holder, h[dispatch.HolderHeader]) {
 			h[dispatch.HolderHeader] = append(h[dispatch.HolderHeader], holder...)
@@ -198,8 +181,7 @@ func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http
 		return h
 	}
 
-	// Remove the headers that the gateway has forwarded from the client (link.Travels), since the check may have deleted some of them.
-	// client.Header is nil if the gateway makes the call on its own behalf.
+	// The check may have deleted some of the client's headers. client.Header is nil if the gateway makes the call on its own behalf.
 	if client.Header != nil {
 		maps.DeleteFunc(h, func(name string, _ []string) bool { return link.Travels(name) })
 	}
@@ -207,7 +189,6 @@ func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http
 	return h
 }
 
-// ofClient authenticates a client. asSent is the client's request for Config.Callers, or nil if Usher's own keys apply.
 func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSent *http.Request) (caller engine.Caller, err error) {
 	from := localIf(client.Local)
 	if asSent != nil {
@@ -217,14 +198,13 @@ func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSen
 	}
 	caller.Address = client.Address
 
-	// If this server is a gateway too, it keeps the client's description in the caller's Name, to forward it later.
+	// A gateway keeps the client in the caller's Name, to forward it later.
 	if c.upstream != nil {
 		caller.Name = client.Encode()
 		return caller, err
 	}
 
-	// A web page whose origin the gateway does not trust (client.Foreign) is limited to the venues that allow that origin. A websocket
-	// stays limited even if no venue allows its origin any longer.
+	// A websocket stays confined even if no venue allows its origin any longer.
 	if err == nil && client.Foreign {
 		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket {
 			return c.origins.confine(caller, client.Origin)
@@ -233,22 +213,18 @@ func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSen
 	return caller, err
 }
 
-// Policy tells a gateway what it needs to know to serve clients itself: whether this server is ready, how it authenticates, which
-// origins it allows, and which of the keys that the gateway asks about are no longer valid.
+// Policy tells a gateway what it needs to know to serve clients itself.
 func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
 	if c.upstream != nil {
 		return c.upstream.PolicyFor(ctx, r)
 	}
 
-	// A lineage is the history of a cluster's restores from backup. The gateway sends the lineages that it knows, and Meet compares
-	// them with this cluster's. If one of them shows that a restored cluster has replaced this cluster, the engine stops selling, and
-	// the policy reports that.
+	// If a lineage that the gateway knows shows that a restored cluster has replaced this one, Meet makes the engine stop selling.
 	lineage := c.backend.Node.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
 	if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Engine.Ready()); ok && !why.ReplacedAt.IsZero() {
 		return link.Policy{Lineage: &lineage, Replaced: true, NotReady: problem.Trimmed(why)}, nil
 	}
 
-	// Describe how this server authenticates, and which origins its venues allow.
 	if err := c.knowsKeys(); err != nil {
 		return link.Policy{}, err
 	}
@@ -262,7 +238,6 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		return policy, nil
 	}
 
-	// Report on Usher's own keys.
 	for _, id := range r.KeyIDs[:min(len(r.KeyIDs), link.MaxKeyIDs)] {
 		if err := c.access.CheckKey(id); errors.Is(err, access.ErrUnauthenticated) {
 			policy.InvalidKeys[id] = problem.Trimmed(err)

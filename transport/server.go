@@ -29,46 +29,41 @@ import (
 	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
-// This file creates a Server and wires its components together. A Server is either a node, which has an engine, or a gateway, which
-// has none and relays calls to an upstream server.
-
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	reader   backend.Reader    // reads events, for the page
+	reader   backend.Reader
 	mirrors  *upstream.Mirrors // a gateway's copies of seats and waiting rooms; nil on a node
 	relay    *relay.Server     // serves the gateways in front of this server
 	limits   Limits
 	log      *slog.Logger
-	guard    *guard.Guard       // catches panics in the application's functions
-	pipeline *dispatch.Pipeline // serves every API request
-	live     *live.Server       // serves the websockets
-	calls    *calls.Server      // serves the calls in batches and websocket frames; nil with Config.NoCalls
-	origins  *origins           // knows which web pages may call the API
-	callers  *callers           // authenticates requests
-	sessions *sessions.Service  // signs staff in to the console
-	api      *api.API           // the routes under /v1
+	guard    *guard.Guard
+	pipeline *dispatch.Pipeline
+	live     *live.Server
+	calls    *calls.Server // nil with Config.NoCalls
+	origins  *origins
+	callers  *callers
+	sessions *sessions.Service
+	api      *api.API
 
-	// These fields belong to the listeners.
 	addresses listenerAddresses
 	conns     *listener.Tracker   // the connections of the public listeners
 	files     *listener.FileLimit // nil without Limits.OpenFiles
-	discards  *rate.Limiter       // limits how fast the bodies of rejected requests are discarded
+	discards  *rate.Limiter
 
-	// These fields say how clients reach the server.
 	givenReadURL string // Config.ReadURL
 	directCalls  bool   // Config.DirectCalls
 	tls          *tls.Config
 	trusted      []netip.Prefix // Config.TrustedProxies
-	unlisted     *unlistedProxy // detects a proxy that is missing from trusted
+	unlisted     *unlistedProxy
 
 	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once
 	page         *dispatch.Resource                           // the buyers' page, or else the documentation
 	onlyDocs     bool                                         // Config.Page is nil
 	console      *dispatch.Resource                           // nil without Config.Console
 	public, ops  http.Handler                                 // of the main listener and of the operations listener
-	stopping     chan struct{}                                // closed when the Server starts to stop
-	stop         func()                                       // closes stopping, once
+	stopping     chan struct{}
+	stop         func()
 }
 
 // New returns a Server for an engine, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
@@ -80,7 +75,6 @@ func New(cfg Config) (*Server, error) {
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
 
-	// Create the server with its settings and its limits on connections.
 	panicGuard := guard.New(cfg.Logger, func() {})
 	s := &Server{
 		discards: rate.NewLimiter(discardRate, discardStep),
@@ -113,7 +107,7 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// assemble creates the server's components. The only errors are the Registerer's.
+// assemble fails only if the Registerer does.
 func (s *Server) assemble(cfg *Config) error {
 	b := cfg.Engine.backend
 
@@ -128,7 +122,7 @@ func (s *Server) assemble(cfg *Config) error {
 	}
 	s.reader = b.Reader
 
-	// Create what guards the API: authentication, rate limits, bot protection, and the budget of memory and CPU that callers share.
+	// Create what guards the API.
 	s.origins = newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
 	s.callers.localSandbox = cfg.Upstream == nil && b.Node.SandboxIsLocal()
@@ -151,8 +145,7 @@ func (s *Server) assemble(cfg *Config) error {
 	s.authenticate = s.callers.authenticate
 	onSockets := socketCallers{s.callers, limiter}
 
-	// Create the pipeline, and the API whose routes it serves. The pipeline calls Subject to check that what a path names exists for
-	// the caller, and Served after each response. onSockets.still returns an error once a caller's credentials are no longer valid.
+	// Create the pipeline, and the API whose routes it serves.
 	s.pipeline = dispatch.New(dispatch.Config{
 		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: budget, Closed: s.callers.isClosed, Subject: scope.Subject,
 		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite, Intercept: cfg.interceptor(),
@@ -165,8 +158,7 @@ func (s *Server) assemble(cfg *Config) error {
 		VersionWait: s.limits.VersionWait,
 	})
 
-	// Create the other ways into the pipeline: batches, websockets, and the links of gateways. onSockets.resumed counts the calls
-	// without a key that arrive in a batch or a websocket frame.
+	// Create the other ways into the pipeline: batches, websockets and links.
 	if !cfg.NoCalls {
 		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed, MountOf: mountOf}
 	}
@@ -186,8 +178,7 @@ func (s *Server) assemble(cfg *Config) error {
 	s.relay = s.newRelay(cfg, b)
 	s.addRoutes(cfg.Page, cfg.Console)
 
-	// Create the handlers of the two listeners. A gateway also points its authentication, its allowed origins and its relayed
-	// subscriptions (Tunnels) at its upstream.
+	// Create the handlers of the two listeners, and point a gateway at its upstream.
 	operators := ops.New(b, s.pipeline.Intercept, s.log, s.stopping)
 	s.public = http.HandlerFunc(s.serveHTTP)
 	if s.mirrors != nil {
@@ -200,7 +191,6 @@ func (s *Server) assemble(cfg *Config) error {
 		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(operators.Handler(cfg.Gatherer, untyped(cfg.Checkup)))))
 	}
 
-	// Register the metrics that no component has registered itself.
 	if r := cfg.Registerer; r != nil {
 		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.pipeline.Observer.Requests), r.Register(s.callers.keyless), r.Register(s.unlisted.found),
 			r.Register(s.relay.Links), r.Register(s.readiness(operators.NotReady)))
@@ -241,7 +231,6 @@ func (s *Server) Close() {
 	s.pipeline.Observer.Close()
 }
 
-// closeSockets closes the websockets of clients and of gateways.
 func (s *Server) closeSockets() {
 	var links sync.WaitGroup
 	links.Go(s.relay.Close)
@@ -249,7 +238,6 @@ func (s *Server) closeSockets() {
 	links.Wait()
 }
 
-// readiness returns a metric that is 1 while /readyz responds with 200.
 func (s *Server) readiness(notReady func() error) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "usher_ready", Help: "1 while /readyz is 200."}, func() float64 {
 		if notReady() != nil {

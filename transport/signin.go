@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
-// Staff sign in to the console, the back office, and then have a session. This file configures sessions, and authenticates the
-// requests that name one.
-
 // SessionHeader names the session whose cookie authenticates a request. Without it, the cookie is ignored.
 const SessionHeader = sessions.Header // "Usher-Session"
 
@@ -62,12 +59,10 @@ func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Ser
 	return s
 }
 
-// hasSessions reports whether staff can sign in. That needs Usher's own authentication: the engine manages API keys (c.access), and
-// the application has not set Config.Callers (c.check).
 func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
 
-// inSession returns the caller of a request that names a session. The caller's Address is not set. The session is checked even if the
-// server has no API keys yet, when a local caller would be trusted anyway. That way the audit log names the person.
+// inSession returns the caller of a session, without an Address. It checks the session even where a local caller would be trusted
+// anyway, so that the audit log names the person.
 func (c *callers) inSession(ctx context.Context, h request.Header, id string) (engine.Caller, error) {
 	secret, err := sessions.Secret(h, id)
 	if err != nil {
@@ -93,25 +88,24 @@ func (c *callers) keylessMay(ctx context.Context) (string, error) {
 		return beforeFirstKey, nil
 	}
 
-	// The result depends on whether a key exists. knowsKeys returns an error while that is unknown, because the engine is starting.
 	startingErr := c.knowsKeys()
 	hasKeys, readErr := c.access.HasKeys()
 	if err := cmp.Or(startingErr, readErr); err != nil {
 		return "", err
 	}
 	switch {
-	case !hasKeys && c.closed: // Config.ClosedWithoutKeys
+	case !hasKeys && c.closed:
 		return sessions.Nothing, nil
 	case !hasKeys:
 		return beforeFirstKey, nil
-	case c.trust: // Config.TrustCallers
+	case c.trust:
 		return sessions.Everything, nil
 	}
 	return sessions.OnlyPublic, nil
 }
 
-// consoleBeside guesses the console's origin, for a sign-in link that is requested on the operators' listener. The console is on the
-// main listener. If that listens on all addresses, the request's host name is used. The result is "" if Serve is not running.
+// consoleBeside guesses the console's origin, for a sign-in link that is requested on the operations listener. The result is ""
+// if Serve is not running.
 func (s *Server) consoleBeside(r *dispatch.Request) string {
 	main := s.addresses.main.Load()
 	if main == nil {

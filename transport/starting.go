@@ -23,7 +23,6 @@ func Starting(why func() string) (api, ops http.Handler) {
 	return withRequestID(besideDocumentation(starting)), withRequestID(withDocumentation(operators.Starting(why, starting)))
 }
 
-// withRequestID gives each response of h the header with the request's ID.
 func withRequestID(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(observe.IDHeader, observe.ID(r.Header))

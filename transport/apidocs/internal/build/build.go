@@ -21,18 +21,12 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// The descriptions are trees of yaml.Nodes, which the helpers in yaml.go edit: member looks a key up, remove deletes a key and returns
-// its value, set assigns a key, object builds a mapping, and merge adds one mapping to another.
-
-// Output holds the generated files.
 type Output struct {
 	OpenAPI, AsyncAPI []byte
 	Pages             map[string]string // Markdown, keyed by file name in docs/api
 }
 
-// Build reads the YAML sources, expands their shorthands, and returns the generated files.
 func Build(sources fs.FS) (*Output, error) {
-	// Read the descriptions of the errors, of the HTTP API and of the websocket.
 	errors, err := readErrors(sources)
 	if err != nil {
 		return nil, err
@@ -49,7 +43,6 @@ func Build(sources fs.FS) (*Output, error) {
 		return nil, err
 	}
 
-	// Write the two JSON documents, and then the Markdown pages.
 	out := &Output{Pages: map[string]string{}}
 	out.OpenAPI, err = fileOf(api)
 	if err != nil {
@@ -86,13 +79,11 @@ func readYAML(sources fs.FS, name string) (*yaml.Node, error) {
 	return copyOf(doc.Content[0]), nil
 }
 
-// source is one of the files that openapi.yaml lists.
 type source struct {
 	name string     // of the file and its page, without extension
 	own  *yaml.Node // this file's own content, before merging
 }
 
-// readOpenAPI merges all files of the OpenAPI description, and expands x-errors.
 func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 	api, err := readYAML(sources, "openapi.yaml")
 	if err != nil {
@@ -106,7 +97,6 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 		return nil, nil, fmt.Errorf("openapi.yaml: %w", err)
 	}
 
-	// Read each listed file, and expand its errors.
 	var pages []source
 	for _, name := range names {
 		own, err := readYAML(sources, name+".yaml")
@@ -126,7 +116,6 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 		}
 	}
 
-	// Expand x-extends, in the merged description and in each page.
 	schemas := member(member(api, "components"), "schemas")
 	if err := extend(schemas, schemas); err != nil {
 		return nil, nil, err
@@ -137,20 +126,17 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 		}
 	}
 
-	// Add the security requirements, and an example of each error.
 	if err := rights(api); err != nil {
 		return nil, nil, err
 	}
 	return api, pages, merge(api, object("components", object("examples", errors.examples())), "")
 }
 
-// extend copies into each schema with x-extends the fields of its base schema, which it looks up in all.
 func extend(schemas, all *yaml.Node) error {
 	if schemas == nil {
 		return nil
 	}
 
-	// A YAML mapping's Content alternates keys and values, so this visits the values.
 	for i := 1; i < len(schemas.Content); i += 2 {
 		derived := schemas.Content[i]
 		name := remove(derived, "x-extends")
@@ -175,7 +161,6 @@ func extend(schemas, all *yaml.Node) error {
 	return nil
 }
 
-// inherit puts the fields of base, except those named in without, in front of the fields of derived. baseName is for error messages.
 func inherit(derived, base *yaml.Node, baseName string, without []string) error {
 	for _, list := range []string{"properties", "required"} {
 		own := remove(derived, list)
@@ -196,8 +181,7 @@ func inherit(derived, base *yaml.Node, baseName string, without []string) error 
 	return nil
 }
 
-// copyOf copies the mappings and lists of a node, so that merging does not change the original. Aliases are expanded in
-// the copy.
+// copyOf returns a deep copy, with aliases expanded.
 func copyOf(n *yaml.Node) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
@@ -223,7 +207,7 @@ func borrowSchemas(live, api *yaml.Node) error {
 		return err
 	}
 
-	// Walk the tree, and make each reference local. A schema that is copied is walked too, since it may refer to further schemas.
+	// A copied schema is walked too, since it may refer to further schemas.
 	var borrow func(n *yaml.Node) error
 	borrow = func(n *yaml.Node) error {
 		if ref := member(n, "$ref"); ref != nil {
@@ -265,7 +249,7 @@ func withoutSiblings(n *yaml.Node) *yaml.Node {
 	return n
 }
 
-// fileOf returns a description as a JSON file, indented to keep diffs readable.
+// fileOf indents the JSON, to keep diffs readable.
 func fileOf(n *yaml.Node) ([]byte, error) {
 	flat, err := appendJSON(nil, n, "")
 	if err != nil {
