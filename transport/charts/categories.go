@@ -8,23 +8,20 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// fillCategories gives a category to the seats and areas of a third-party plan that have none. It always creates a new category, so
-// that these seats do not get the price of other seats unnoticed.
+// fillCategories puts seats and areas without a category into a new one, so that they do not get the price of other seats unnoticed.
 func (d *draft) fillCategories() {
 	c := d.chart
 
-	// Choose a name that no category has.
 	name := defaultCategory
 	taken := map[string]bool{}
 	for _, category := range c.Categories {
 		taken[strings.ToLower(category.Name)] = true
 	}
-	others := rowNames{} // each call of makeUnique returns another variant of the name
+	others := rowNames{}
 	for taken[strings.ToLower(name)] {
 		name = others.makeUnique("No category")
 	}
 
-	// Assign the name to every seat and area without a category.
 	filled := 0
 	all := c.Seats() + len(c.Areas)
 	fill := func(category *string) {
@@ -47,7 +44,6 @@ func (d *draft) fillCategories() {
 		return
 	}
 
-	// Add the category to the chart, and put a warning first in the list.
 	c.Categories = append(c.Categories, chart.Category{Name: name, Color: colorOf(len(c.Categories))})
 	problem := fmt.Sprintf("no seat has a category: all are in %q", name)
 	if filled < all {

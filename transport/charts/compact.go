@@ -9,17 +9,15 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// compactChart has the same content as a chart in Usher's own format, in a tenth of the bytes. What the seats of a row
-// have in common is written once. Coordinates are integers in hundredths. Each is written as its difference from the
-// point that the two seats before it predict, which is nearly always 0 along a straight or evenly curved row.
-// client/chart.js of the page reads this format.
+// compactChart has the content of a chart in a tenth of the bytes: what a row's seats have in common is written once, and
+// coordinates as by coordinateSteps. The page's client/chart.js reads this format.
 type compactChart struct {
 	Name        string            `json:"name"`
 	Categories  []compactCategory `json:"categories"`
 	Sections    []compactSection  `json:"sections"`
 	Areas       []compactArea     `json:"areas"`
 	FocalPoints []compactPoint    `json:"focal_points,omitempty"`
-	Drawings    []chart.Drawing   `json:"drawings,omitempty"` // as in Usher's own format
+	Drawings    []chart.Drawing   `json:"drawings,omitempty"`
 }
 
 type compactCategory struct {
@@ -56,7 +54,7 @@ type compactSection struct {
 type compactRow struct {
 	Name  string `json:"name"`
 	Kind  string `json:"kind,omitempty"`
-	Whole bool   `json:"whole,omitempty"` // its seats are sold together
+	Whole bool   `json:"whole,omitempty"`
 	View  string `json:"view,omitempty"`
 	Count int    `json:"n"`
 	// Numbers is the first seat's number if the numbers go up by one, otherwise a list of all.
@@ -71,7 +69,7 @@ type compactRow struct {
 	Marked map[string]int `json:"marked,omitempty"`
 	X      []int64        `json:"x,omitempty"`
 	Y      []int64        `json:"y,omitempty"`
-	// Views maps a seat's index in the row to the URL of its view, for seats that have a view of their own.
+	// Views has the URLs of the seats' own views, by index in the row.
 	Views map[string]string `json:"views,omitempty"`
 }
 
@@ -81,7 +79,7 @@ type compactRow struct {
 func Compact(canonical []byte) []byte {
 	c, err := chart.Decode(canonical)
 	if err != nil {
-		panic(err) // the chart was checked before it was stored, and its sha256 since: this is a bug, which becomes a 500
+		panic(err) // a bug: the chart was validated before it was stored, and its sha256 since
 	}
 	out := compactChart{Name: c.Name, Categories: []compactCategory{}, Sections: []compactSection{}, Areas: []compactArea{}, Drawings: c.Drawings}
 	categoryIndex := map[string]int{}
@@ -141,7 +139,6 @@ func compactRowOf(c *chart.Chart, r *chart.Row, categoryIndex map[string]int) co
 	return row
 }
 
-// markBits returns a mask in which bit i is set if flags[i] is true.
 func markBits(flags ...bool) (b int) {
 	for i, on := range flags {
 		if on {
@@ -151,7 +148,6 @@ func markBits(flags ...bool) (b int) {
 	return b
 }
 
-// consecutive returns the first of numbers if they go up by one, otherwise all of them.
 func consecutive(numbers []string) any {
 	if len(numbers) == 0 {
 		return numbers
@@ -165,7 +161,6 @@ func consecutive(numbers []string) any {
 	return first
 }
 
-// prefix returns the text before the number in every seat_id if it is the same, otherwise all seat_ids.
 func prefix(ids, numbers []string) any {
 	if len(ids) == 0 {
 		return ids
@@ -179,7 +174,6 @@ func prefix(ids, numbers []string) any {
 	return before
 }
 
-// shared returns the one category that all seats have, or else the whole list.
 func shared(categories []int) any {
 	for _, c := range categories {
 		if c != categories[0] {
@@ -192,8 +186,8 @@ func shared(categories []int) any {
 	return categories[0]
 }
 
-// coordinateSteps returns a row's coordinates in hundredths, as differences. The first element is the first coordinate, and the second
-// is the step to the second seat. Each further element is the change of that step. So 100, 130, 160, 190 becomes 100, 30, 0, 0. It
+// coordinateSteps returns a row's coordinates in hundredths: the first coordinate, the step to the second, and then each change
+// of that step, which is nearly always 0 along a straight or evenly curved row. So 100, 130, 160, 190 becomes 100, 30, 0, 0. It
 // returns nil if a seat has no coordinate.
 func coordinateSteps(seats []chart.Seat, coordinate func(*chart.Seat) *float64) []int64 {
 	var list []int64

@@ -12,25 +12,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file reads a seat map from a spreadsheet, line by line. The files csv_*.go hold the details. The reader does not stop at the
-// first error: it collects problems, which reject the chart, and warnings, which do not, each with its line.
-//
-// A "line" is a row of the spreadsheet (a spreadsheet.Row), and a "row" in comments is a row of seats unless it says otherwise. A
-// label is the text that names a section, a row or a seat. The col constants are the meanings that a column can have. The result is a
-// draft: a chart that has not been validated yet.
-
 // defaultSection is the section of seats for which the document names none. Seat ids leave it out.
 const defaultSection = "Main"
 
-// defaultCategory is the category of all seats in a table that does not name any.
 const defaultCategory = "Standard"
 
-// readTable reads a spreadsheet, as text or a workbook. The header is near the top, and each row below it has a seat or
-// a range of seats. docs/reference/chart-files.md describes the supported layouts.
-//
-// Seats are in the order of the lines. The lines of a section or row need not be together. Numbers that a spreadsheet
-// has sorted as text are put in order (csv_order.go). Categories are in the order of their first seats, and get their
-// colours from the palette. readTable records in *as how the file was interpreted, even if it has problems.
+// readTable reads a spreadsheet, as text or a workbook. It records in *as how the file was interpreted, even if it has problems.
+// docs/reference/chart-files.md describes the supported layouts.
 func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
 	table, err := openSheet(ctx, data, spreadsheet.Options{Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
@@ -55,9 +43,6 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 		return nil, &chart.BadChart{Problems: in.problems}
 	}
 
-	// Finish the chart: sort what is out of order, remove inconsistent floors, and add the display names. A view is a picture of what
-	// one sees from a seat, and shareViews stores it once for a row or section whose seats all have the same one. Then report the
-	// warnings that were collected.
 	in.order()
 	in.settleFloors()
 	shareViews(in.chart)
@@ -70,90 +55,88 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 	return d, nil
 }
 
-// A sheetReader builds a chart from a spreadsheet. It holds the chart so far, and the line that each element came from.
+// A sheetReader builds a chart from a spreadsheet. A "line" is a row of the spreadsheet, a "row" is a row of seats, and a label
+// is the text that names a section, row or seat. The reader collects problems, which reject the chart, and warnings. It clones
+// the cells that it stores, so that the chart does not keep the file's text in memory.
 type sheetReader struct {
 	table    *spreadsheet.Sheet
 	options  Options
 	choices  []Choice // how ambiguous cells were read, for ReadAs
-	disputed []string // the headers that questions are about, such as the second for one field
+	disputed []string // the headers that questions are about
 	chart    *chart.Chart
 
 	// From the header:
-	at              [columns]int // the index of each column in a row; −1 if it does not exist
-	sectionAt       []int        // all columns that name the section
-	viewAt          int          // the column with the views; −1 if there is none
+	at              [columns]int // each field's column, or −1
+	sectionAt       []int
+	viewAt          int // −1 if there is none
 	marksAt         []markColumn
-	underHeading    bool   // no column names the sections; headings do
-	sectionInNumber bool   // seat numbers include the section too, such as Stalls A12
-	ignored         string // the headers of unrecognized columns, for messages
-	onlyAreas       bool   // the sheet has counts, and neither rows nor seat numbers
-	rowInNumber     bool   // no column names the rows; seat numbers include them, such as A12
+	underHeading    bool // headings name the sections
+	sectionInNumber bool // as in Stalls A12
+	ignored         string
+	onlyAreas       bool
+	rowInNumber     bool // as in A12
 
 	// From the lines read so far:
-	numbersSeen         map[string]string // the seats' numbers, each kept in memory only once
-	categories          map[string]string // the chart's names by the cells' texts; seats share their memory
-	folded              map[string]string // the chart's names by their text in lower case
-	sections            map[string]int    // the index of each section in the chart
-	rows                []map[string]int  // for each section, the index of each row
-	rowsInterleaved     [][]bool          // for each row: lines of other rows came between its lines
-	current             string            // the section of a table that has no column for it
-	sectionsInterleaved bool              // lines of other sections came between the lines of one section
-	section             int               // index of the last seat's section
-	row                 int               // index of the last seat's row
-	counts              int               // how many lines name a single seat, but have a seat count above 1
-	size                tally             // the chart's size so far, for the limits
-	firstLines          map[string]int    // the first line of each category; firstLineOf fills it on demand
-	made                map[string]int    // the line of each seat or area, by the id that was made for it
-	lines               [][][]int         // the line of each seat, by section, row and seat
-	areas               []int             // the line of each area
-	headings            []heading         // lines without a seat since the last line with one
-	plain               [columns]string   // the last label of each column that needed no correction
-	guesses             guesses           // what has been inferred from whole columns
-	partlyNamed         bool              // of the columns that name the current section, one was empty
+	numbersSeen         map[string]string
+	categories          map[string]string // by the cells' text
+	folded              map[string]string // the categories, by their text in lower case
+	sections            map[string]int
+	rows                []map[string]int
+	rowsInterleaved     [][]bool // by section and row: lines of other rows came between its lines
+	current             string   // the section, if no column names it
+	sectionsInterleaved bool
+	section             int
+	row                 int
+	counts              int // how many lines name a single seat, but have a seat count above 1
+	size                tally
+	firstLines          map[string]int // by category; filled on demand
+	made                map[string]int // the line of each generated id
+	lines               [][][]int      // by section, row and seat
+	areas               []int
+	headings            []heading       // since the last seat
+	plain               [columns]string // the last label of each column that needed no correction
+	guesses             guesses         // what has been inferred from whole columns
+	partlyNamed         bool            // one of the current section's columns was empty
 	floors              sheetFloors
 	shown               displayNames
-	views               map[string]chart.View // by their addresses
+	views               map[string]chart.View // by address
 
-	// Problems, and the warnings that may apply to many lines and are reported once:
+	// Problems, and warnings that are reported once for many lines:
 	problems   []chart.Problem
-	stopped    bool                 // reading ended early, at the limit of the chart's size or of problems
+	stopped    bool                 // at the limit of size or of problems
 	filled     spreadsheet.Repeated // empty cells that took the value above
-	partly     spreadsheet.Repeated // sections without the first part of their name
+	partly     spreadsheet.Repeated
 	unexpanded spreadsheet.Repeated // single seats that look like several
 	unplaced   spreadsheet.Repeated // ranges of seats that have a position
-	unnamed    spreadsheet.Repeated // rows without a name beside rows with names
+	unnamed    spreadsheet.Repeated
 	unordered  spreadsheet.Repeated // rows whose seats have no numbers to order them by
-	spelled    spreadsheet.Repeated // categories that differ in letter case
+	spelled    spreadsheet.Repeated
 	skipped    spreadsheet.Repeated // headings and remarks
 	viewless   spreadsheet.Repeated // views that were left out
 }
 
-// A markColumn is a column that sets a flag, such as accessible, on a seat or its row.
 type markColumn struct {
 	at      int
 	meaning column
 }
 
-// read adds the lines below the header to the chart. It stops early if the chart gets too large or has too many problems.
 func (in *sheetReader) read() {
 	for row := range in.table.Below() {
-		// A list of seats such as 1,3,5 may have been split at its commas. A Flaw says why the line could not be split into cells.
 		row = in.rejoined(row)
 
-		// Each of the calls in the cases deals with the line if it returns true.
+		// A call that returns true has dealt with the line.
 		switch {
 		case row.Flaw != "":
 			in.addProblem(row.Number, "%s", row.Flaw)
-		case in.hasOtherWidth(row): // a wrong number of cells is a problem
-		case in.table.Skips(row): // the sheet leaves out lines such as totals
-		case in.isNoSeat(row): // a heading or a remark is noted
-		case in.hasLongLabel(row): // a label that is too long is a problem
-		case in.area(row): // a standing area is added to the chart
+		case in.hasOtherWidth(row):
+		case in.table.Skips(row):
+		case in.isNoSeat(row):
+		case in.hasLongLabel(row):
+		case in.area(row):
 		default:
 			in.line(row)
 		}
 
-		// excess describes the limit that has been exceeded, or is "" if there is none.
 		excess := in.size.excess(in.chart)
 		if len(in.problems) >= jsonread.MaxProblems {
 			excess = fmt.Sprintf("the rest of the file was not read: it has %d problems up to here", jsonread.MaxProblems)
@@ -172,17 +155,13 @@ func (in *sheetReader) read() {
 	}
 }
 
-// cell returns a cell of the row, "" if the row is too short.
 func (in *sheetReader) cell(row spreadsheet.Row, c column) string { return row.Cell(in.at[c]) }
 
-// line adds the seat, or the range of seats, that a line describes.
 func (in *sheetReader) line(row spreadsheet.Row) {
 	section, rowName, number := in.labelsOf(row)
 
-	// numbers is nil if the line is a single seat.
 	numbers := in.numbers(row, number)
 
-	// Make the line's section and row current, and read what all its seats have in common.
 	floor := in.floorOf(row, section)
 	in.enterSection(section, floor)
 	in.checkFloor(row.Number, floor)
@@ -197,7 +176,6 @@ func (in *sheetReader) line(row spreadsheet.Row) {
 	in.noteDisplayName(row, colSectionShown, in.chart.Sections[in.section].Name)
 	in.noteDisplayName(row, colCategoryShown, seat.Category)
 
-	// Add the single seat with its coordinates, or a copy of it for each number of the range.
 	if numbers == nil {
 		seat.X, seat.Y = in.coordinate(row, colX), in.coordinate(row, colY)
 		in.seat(row.Number, seat)
@@ -211,8 +189,8 @@ func (in *sheetReader) line(row spreadsheet.Row) {
 	}
 }
 
-// labelsOf returns the section, row and number that a row names. When a spreadsheet is saved as text, merged cells are
-// empty except for the first, so an empty cell takes the value above it.
+// labelsOf returns a line's labels. Merged cells are saved to text as empty except for the first, so an empty cell takes the
+// value above it.
 func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, rowName, number string) {
 	section = in.sectionOf(row)
 	rowName = in.label(row.Number, colRow, in.cell(row, colRow))
@@ -224,7 +202,6 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, rowName, number s
 		number = withoutLeadingWord(number, seatWords)
 	}
 
-	// Without a row column, a number such as A12 or Stalls A12 also names the row, and perhaps the section.
 	if in.rowInNumber {
 		seat, ok := in.split(number)
 		if !ok && number != "" {
@@ -237,7 +214,6 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, rowName, number s
 		}
 	}
 
-	// Fill empty labels from the line above, if there is one.
 	if len(in.lines) == 0 {
 		return section, rowName, number
 	}
@@ -253,8 +229,7 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, rowName, number s
 	return section, rowName, number
 }
 
-// sectionOf returns a line's section name, which joins the cells of all columns that name the section. It records in partlyNamed
-// whether one of these cells was empty.
+// sectionOf joins the cells of all columns that name the section, and sets partlyNamed.
 func (in *sheetReader) sectionOf(row spreadsheet.Row) string {
 	if len(in.sectionAt) == 0 {
 		return in.current
@@ -278,7 +253,6 @@ func (in *sheetReader) addProblem(line int, format string, args ...any) {
 	in.add(in.table.Location(line), format, args...)
 }
 
-// noteCell records a problem with the cell in column at of a line.
 func (in *sheetReader) noteCell(line, at int, format string, args ...any) {
 	in.add(in.table.Cell(line, at), format, args...)
 }
@@ -293,14 +267,11 @@ func (in *sheetReader) warn(line int, format string, args ...any) {
 	in.table.Warn(line, format, args...)
 }
 
-// name returns the location in the table of an element of the chart, for messages. For a seat that is its line, for a section or row
-// the line of its first seat, and for the chart the header. For a category it is the line of its first seat or area. If element names a
-// field, the location includes that field's column.
+// name returns an element's location in the table, for messages. A section, row or category is located at its first seat.
 func (in *sheetReader) name(element chart.Place) string {
 	line := in.table.Header.Number
 	field := slices.Index(columnNames[:], element.Field)
 
-	// I, J and K index the element in the chart: for a seat, they are its section, its row and the seat.
 	switch element.Kind {
 	case chart.ASeat:
 		line = in.lines[element.I][element.J][element.K]
@@ -322,7 +293,6 @@ func (in *sheetReader) name(element chart.Place) string {
 	return in.table.Cell(line, in.at[field])
 }
 
-// firstLineOf returns the line of a category's first seat or, if it has none, of its first area.
 func (in *sheetReader) firstLineOf(category string) int {
 	if in.firstLines == nil {
 		in.firstLines = map[string]int{}

@@ -9,22 +9,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file adds what a spreadsheet's lines describe to the chart: seats, standing areas, sections, rows and categories. The reader
-// has a current section and row, to which seats are added. Cells are cloned before they are stored, so that the chart does not keep
-// the file's text in memory.
-//
-// in.at maps each meaning of a column (a col constant) to the column's index, which is negative if the sheet has no such column.
-// in.lines parallels the chart, and holds the line number of each seat for messages.
-
 // mergedCells is the usual cause of an empty cell.
 const mergedCells = "merged cells are empty in CSV, but not in .xlsx"
 
-// seat adds a seat to the end of the current row.
 func (in *sheetReader) seat(line int, seat chart.Seat) {
 	section := &in.chart.Sections[in.section]
 	row := &section.Rows[in.row]
 
-	// Without an id column, the id is made from the labels. It leaves out a section name that is only the default.
 	if in.at[colSeatID] < 0 {
 		name := section.Name
 		if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber {
@@ -37,7 +28,6 @@ func (in *sheetReader) seat(line int, seat chart.Seat) {
 	in.lines[in.section][in.row] = append(in.lines[in.section][in.row], line)
 }
 
-// makeID makes the id of a seat or area from its labels. An id that was made before is a problem.
 func (in *sheetReader) makeID(line int, labels ...string) string {
 	id := seatID(labels...)
 	if before, twice := in.made[id]; twice {
@@ -54,8 +44,7 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 	return id
 }
 
-// area reads a line of standing room, which has a number of places but neither a row nor a seat number. It returns
-// false if the line is something else.
+// area adds a standing area, or returns false if the line is something else.
 func (in *sheetReader) area(row spreadsheet.Row) bool {
 	isArea := in.onlyAreas || in.cell(row, colCount) != ""
 	if !isArea || in.cell(row, colRow) != "" || in.cell(row, colNumber) != "" {
@@ -88,7 +77,7 @@ func (in *sheetReader) area(row spreadsheet.Row) bool {
 	return true
 }
 
-// intern returns a seat's number, with the same memory for equal numbers. Even a stadium has few different ones.
+// intern shares the memory of equal seat numbers. Even a stadium has few different ones.
 func (in *sheetReader) intern(number string) string {
 	same, known := in.numbersSeen[number]
 	if !known {
@@ -98,7 +87,6 @@ func (in *sheetReader) intern(number string) string {
 	return same
 }
 
-// enterSection makes the named section the current one, and adds it if it is new.
 func (in *sheetReader) enterSection(name, floor string) {
 	if len(in.lines) > 0 && in.chart.Sections[in.section].Name == name {
 		return
@@ -115,10 +103,9 @@ func (in *sheetReader) enterSection(name, floor string) {
 	}
 	in.sectionsInterleaved = in.sectionsInterleaved || known
 	in.section = at
-	in.row = -1 // no row is current until enterRow is called
+	in.row = -1
 }
 
-// enterRow makes the named row of the current section the current row, and adds it if it is new.
 func (in *sheetReader) enterRow(name string) {
 	section := &in.chart.Sections[in.section]
 	if in.row >= 0 && section.Rows[in.row].Name == name {
@@ -130,7 +117,6 @@ func (in *sheetReader) enterRow(name string) {
 		return
 	}
 
-	// Add the row, with capacity for as many seats as the previous row has.
 	capacity := 0
 	if n := len(section.Rows); n > 0 {
 		capacity = min(len(section.Rows[n-1].Seats), maxRange)
@@ -144,8 +130,7 @@ func (in *sheetReader) enterRow(name string) {
 	in.rowsInterleaved[in.section] = append(in.rowsInterleaved[in.section], false)
 }
 
-// category returns the row's category, and adds it to the chart if it is new. Names that differ only in letter case are
-// one category.
+// category returns the line's category, and adds it if it is new. Letter case is ignored.
 func (in *sheetReader) category(row spreadsheet.Row) string {
 	cell := in.cell(row, colCategory)
 	line := row.Number
@@ -159,7 +144,6 @@ func (in *sheetReader) category(row spreadsheet.Row) string {
 		return known
 	}
 
-	// This spelling is new. It is either a new category, or an earlier category in another letter case.
 	cell = strings.Clone(cell)
 	name, ok := in.folded[strings.ToLower(cell)]
 	if !ok {

@@ -8,15 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file guesses the meaning of spreadsheet columns that the list of known headers (csv_words.go) does not cover. A field is such a
-// meaning: section, row, seat number and so on. The guesses come from the headers and from the cells, and form a mapping from header
-// to field, like the one that a user can give. Columns are identified by index, and −1 means no column.
-//
-// A column is "mapped" if the user has given its field. A "weak" column has a header, such as "zone", that counts only if no other
-// column has the field. A column whose Field is negative is unrecognized, and First is its first cell with text. The main function is
-// guessColumns.
-
-// guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
+// guessColumns returns a mapping from header to field for columns that neither the user nor the known headers cover.
 func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g := columnGuess{Sheet: t, mapping: map[string]string{}}
 	if g.isRecognized(colNumber) {
@@ -25,7 +17,6 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g.pairs()
 	g.marks()
 
-	// Find the columns for the seat's number and row.
 	number := g.best(colNumber)
 	row := g.best(colRow)
 	if row < 0 && g.areaNames(number) {
@@ -35,8 +26,7 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 		g.set(row, spreadsheet.Ignore)
 	}
 
-	// Find the end of a range of seats, the category, and further columns that name the section. In a sheet whose row and seat were
-	// recognized, a column of seat types (colKind) can serve as the category, so no category is guessed.
+	// If the row and seat were recognized, a column of seat types serves as the category, so none is guessed.
 	g.best(colLast)
 	if !g.complete || !t.Has(colKind) {
 		g.best(colCategory)
@@ -47,32 +37,29 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	return g.mapping
 }
 
-// A columnGuess finds meanings for the columns that a sheet's layout has left unused.
 type columnGuess struct {
 	*spreadsheet.Sheet
 	mapping map[string]string // as Options.Columns
-	// complete is set if the row and the seat were recognized without guessing. Such a file can be imported as it is, and its seats
-	// may already be on sale. A guess could change their ids, so guesses are then cautious: no column is replaced, and a header alone
-	// is not enough to add a section column.
+	// complete is set if the row and the seat were recognized without guessing. Such a file's seats may already be on sale, and a
+	// guess could change their ids, so no column is replaced and a header alone does not add a section column.
 	complete bool
 }
 
-// A compound is the meaning of a database-style header such as seat_row_no: a noun, with an optional prefix and suffix.
+// A compound is the meaning of a database-style header such as seat_row_no.
 type compound struct {
 	field column
 	noun  string
-	rank  int  // if several columns have one field, the lowest rank wins: row_name, then row_no, then row_id
+	rank  int  // the lowest wins: row_name, then row_no, then row_id
 	vague bool // the noun, such as "zone", does not always mean a section
 }
 
-// The ranks of a header's ending, from the best to the worst.
 const (
 	rankName = iota
 	rankNumber
 	rankKey
 )
 
-// compounds maps each header, normalized by spreadsheet.Word, to its meaning.
+// compounds is keyed by spreadsheet.Word of the header.
 var compounds = func() map[string]compound {
 	all := map[string]compound{}
 	const definite, vague = false, true
@@ -98,19 +85,16 @@ var compounds = func() map[string]compound {
 	return all
 }()
 
-// compound returns the meaning of a column's header, or the zero value if the header is not a compound.
 func (g *columnGuess) compound(at int) compound {
 	return compounds[spreadsheet.Word(shortened(g.Columns[at].Header))]
 }
 
-// set maps a column to a field, unless the user has mapped the column.
 func (g *columnGuess) set(at int, field string) {
 	if c := &g.Columns[at]; !c.Mapped() {
 		g.mapping[c.Header] = field
 	}
 }
 
-// isRecognized reports whether a field has a column whose header is a known word, or that the user has mapped.
 func (g *columnGuess) isRecognized(field column) bool {
 	if !g.Has(field) {
 		return false
@@ -120,8 +104,7 @@ func (g *columnGuess) isRecognized(field column) bool {
 	return known || c.Mapped()
 }
 
-// isRedundantRow reports whether the row column was only guessed, and adds nothing to seat numbers such as A12, which name their rows.
-// That is so if the column repeats those rows, or holds a database key such as row_id.
+// isRedundantRow reports whether a guessed row column adds nothing to seat numbers such as A12.
 func (g *columnGuess) isRedundantRow(row, number int) bool {
 	if g.isRecognized(colRow) {
 		return false
@@ -133,8 +116,8 @@ func (g *columnGuess) isRedundantRow(row, number int) bool {
 	return seat.row == g.Columns[row].First || g.compound(row).rank == rankKey
 }
 
-// areaNames finds the column that names the areas of a sheet with counts, and without rows or sections. That may be number, the column
-// that was taken for seat numbers, if its header is as vague as "name". It reports whether it has found one.
+// areaNames reports whether it found the column that names the areas of a sheet without rows or sections. That may be the column
+// taken for seat numbers, if its header is as vague as "name".
 func (g *columnGuess) areaNames(number int) bool {
 	if !g.Has(colCount) || g.Has(colSection, colFloor) {
 		return false
@@ -159,7 +142,7 @@ func (g *columnGuess) candidates(fields ...column) []int {
 		}
 		fits := false
 		switch {
-		case c.Field < 0: // the header is unrecognized, but may be a compound
+		case c.Field < 0:
 			fits = slices.Contains(fields, g.compound(at).field)
 		case c.Weak:
 			fits = slices.Contains(fields, c.Field)
@@ -172,7 +155,7 @@ func (g *columnGuess) candidates(fields ...column) []int {
 	return all
 }
 
-// best chooses the column for a field that can have only one column, and adds it to the mapping. It returns −1 if no column fits.
+// best maps the best column for a field, and returns its index or −1.
 func (g *columnGuess) best(field column) int {
 	current := g.At(field)
 	if current >= 0 {
@@ -199,9 +182,8 @@ var usualPairs = [][2]map[string]bool{
 	{spreadsheet.WordSet("seat number, seat no, seat num, seat nr"), spreadsheet.WordSet("seat label, seat name")},
 }
 
-// pairs settles the case that a sheet has both columns of one of the usualPairs: it ignores the pair's second column. It does so only
-// if the user would otherwise be asked to choose between them. That question is in g.Questions, under the header of the column that is
-// further right.
+// pairs ignores the second column of each of the usualPairs, if the user would otherwise be asked to choose. That question is
+// keyed by the header that is further right.
 func (g *columnGuess) pairs() {
 	find := func(words map[string]bool) int {
 		return slices.IndexFunc(g.Columns, func(c spreadsheet.Column) bool {
@@ -218,7 +200,7 @@ func (g *columnGuess) pairs() {
 	}
 }
 
-// marks maps yes-or-no columns such as is_accessible to the seat flag that their header names.
+// marks maps yes-or-no columns such as is_accessible.
 func (g *columnGuess) marks() {
 	for at, c := range g.Columns {
 		rest, found := strings.CutPrefix(spreadsheet.Word(shortened(c.Header)), "is")
@@ -236,9 +218,8 @@ func (g *columnGuess) marks() {
 // maxLocations bounds the columns that locations examines, since each takes a walk through the sheet.
 const maxLocations = 6
 
-// locations finds further columns that are part of the section's name, such as "Stand" next to "Block". It takes a column if its
-// header clearly says so, or if many seats would be duplicates without it. A few duplicates are not enough: they are more likely
-// typing errors, and must be reported.
+// locations finds further parts of the section's name, such as "Stand" next to "Block". It takes a column if its header is clear,
+// or if many seats would be duplicates without it. A few duplicates are more likely typing errors, and must be reported.
 func (g *columnGuess) locations(row, number int) {
 	used := locationColumns(g.Sheet)
 	nouns := map[string]bool{}
@@ -247,22 +228,20 @@ func (g *columnGuess) locations(row, number int) {
 	}
 	before := len(used)
 
-	// isClear reports whether a column certainly names a further level of the section.
 	isClear := func(at int) bool {
 		switch c := g.compound(at); {
-		case c.noun == "" || c.vague: // the header does not always mean a section
+		case c.noun == "" || c.vague:
 			return false
-		case nouns[c.noun]: // another column already names this level
+		case nouns[c.noun]:
 			return false
 		case c.rank == rankKey && len(used) > 0: // a database key may only repeat another section column
 			return false
-		case g.complete: // the header is not enough: the sheet must lack a section column, and this column must have several values
+		case g.complete:
 			return before == 0 && countDistinct(g.Sheet, -1, at) > 1
 		}
 		return true
 	}
 
-	// Take the clear columns among the unused ones.
 	spare := slices.DeleteFunc(g.candidates(colSection, colFloor), func(at int) bool { return slices.Contains(used, at) })
 	var doubtful []int
 	for _, at := range spare[:min(len(spare), maxLocations)] {
@@ -279,7 +258,7 @@ func (g *columnGuess) locations(row, number int) {
 	for _, at := range doubtful {
 		with := seats(at)
 		toldApart := with - seats()
-		if 20*toldApart >= max(with, 1) { // the column tells at least 5% of the seats apart
+		if 20*toldApart >= max(with, 1) { // at least 5% of the seats
 			used = append(used, at)
 		}
 	}
@@ -295,8 +274,8 @@ func (g *columnGuess) locations(row, number int) {
 	}
 }
 
-// locationColumns returns the section and floor columns, in the order of the file. Together they name the section. If there is a floor
-// column, a section column with a weak header, such as "zone", is left out.
+// locationColumns returns the columns that together name the section, in file order. A floor column displaces a section column
+// with a weak header, such as "zone".
 func locationColumns(t *spreadsheet.Sheet) []int {
 	sections, floors := t.All(colSection), t.All(colFloor)
 	if len(sections) > 0 && len(floors) > 0 && t.Columns[sections[0]].Weak {
@@ -305,8 +284,8 @@ func locationColumns(t *spreadsheet.Sheet) []int {
 	return slices.Sorted(slices.Values(slices.Concat(sections, floors)))
 }
 
-// countDistinct counts the distinct combinations of seat number and other columns. A range counts as its first seat. number is the
-// column of seat numbers, or −1 to compare only the others.
+// countDistinct counts the distinct combinations of seat number and other columns. A range counts as its first seat. If number is
+// −1, only the others are compared.
 func countDistinct(t *spreadsheet.Sheet, number int, others ...int) int {
 	var h maphash.Hash
 	seen := map[uint64]bool{}

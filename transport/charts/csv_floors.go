@@ -7,19 +7,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file reads the floor column of a spreadsheet of seats. A floor is a level of the venue that the seat map shows on its own.
-// Floors are assigned as the lines are read, and removed again at the end if they turn out to be inconsistent.
-
-// sheetFloors is what a sheetReader knows about floors.
 type sheetFloors struct {
 	at        int                  // the column; −1 if there is none
-	names     map[string]string    // the chart's names by their text in lower case
+	names     map[string]string    // by their text in lower case
 	current   string               // the floor of the previous line
 	fromAbove spreadsheet.Repeated // lines whose section lacks the floor in its name
 	dropped   spreadsheet.Repeated // lines that keep the chart from having floors
 }
 
-// floorOf returns the floor of a line whose section or area has this name. An empty cell takes the value above it, as merged cells need.
+// floorOf returns a line's floor. An empty cell takes the value above it, as merged cells need.
 func (in *sheetReader) floorOf(row spreadsheet.Row, section string) string {
 	floors := &in.floors
 	if floors.at < 0 {
@@ -44,17 +40,16 @@ func (in *sheetReader) floorOf(row spreadsheet.Row, section string) string {
 	return floors.current
 }
 
-// checkFloor notes a line that continues the current section on another floor. The seat map would show its seats on the wrong one.
 func (in *sheetReader) checkFloor(line int, floor string) {
 	if s := &in.chart.Sections[in.section]; s.Floor != floor && s.Floor != "" {
 		in.floors.dropped.Add(line, fmt.Sprintf("section %s is on two floors, so the chart has no floors: write the floor into each line (%s)", spreadsheet.Quote(s.Name), mergedCells))
 	}
 }
 
-// settleFloors takes the floors out of the chart again, unless there are several and each section is on exactly one.
+// settleFloors removes the floors again, unless there are several and each section is on exactly one.
 func (in *sheetReader) settleFloors() {
 	switch f := &in.floors; {
-	case len(f.names) < 2: // a single floor is removed without a warning
+	case len(f.names) < 2:
 	case f.dropped.Count > 0:
 		in.warn(f.dropped.Line, "%s", f.dropped.Text)
 	default:

@@ -9,13 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file interprets the header of a spreadsheet of seats: it records which column has which field, and reports columns that are
-// missing. A column index of −1 means that the sheet has no such column.
-//
-// A field is the meaning of a column, one of the col constants, and in.at holds the column index of each. A problem rejects the chart,
-// and a warning does not.
-
-// header takes the columns from the sheet. It reports whether the rows below can be understood.
+// header reports whether the lines below the header can be understood.
 func (in *sheetReader) header() bool {
 	table := in.table
 	if table.Header.Number == 0 {
@@ -23,7 +17,6 @@ func (in *sheetReader) header() bool {
 		return false
 	}
 
-	// Record the column of each field. A mark, such as accessible, may have several columns.
 	for c := range columns {
 		in.at[c] = table.At(c)
 		if isMark := c >= colAccessible; isMark {
@@ -39,7 +32,6 @@ func (in *sheetReader) header() bool {
 	}
 	in.onlyAreas = listsOnlyAreas(table)
 
-	// Keep a few of the unrecognized headers, for hints in messages.
 	var ignored []string
 	for _, c := range table.Columns {
 		if c.Extra && len(ignored) < maxExamples {
@@ -48,7 +40,6 @@ func (in *sheetReader) header() bool {
 	}
 	in.ignored = spreadsheet.ListNames(ignored)
 
-	// Find the remaining columns, and check that the set is usable.
 	in.findSections()
 	in.viewAt = in.findView()
 	in.shown = displayNames{at: map[column]int{colSectionShown: table.At(colSectionShown), colCategoryShown: table.At(colCategoryShown)}, names: map[displayKey]string{}}
@@ -57,13 +48,11 @@ func (in *sheetReader) header() bool {
 	return len(in.problems) == 0
 }
 
-// listsOnlyAreas reports whether a sheet has counts, and no column with rows or seat numbers. One without text does not count.
 func listsOnlyAreas(t *spreadsheet.Sheet) bool {
 	isFilled := func(field column) bool { return t.Has(field) && t.Columns[t.At(field)].First != "" }
 	return isFilled(colCount) && !isFilled(colRow) && !isFilled(colNumber)
 }
 
-// takeQuestions moves the sheet's questions, such as those about ambiguous columns, to the chart's problems.
 func (in *sheetReader) takeQuestions() {
 	for _, q := range in.table.Questions {
 		in.add(q.Where, "%s", q.Problem)
@@ -72,21 +61,20 @@ func (in *sheetReader) takeQuestions() {
 	in.table.Questions = nil
 }
 
-// findSections finds the columns that make up the section's name. A floor column counts as one of them, so floor "Balcony" and section
-// "Left" give "Balcony Left". If the sheet has both kinds of column, the floor column also assigns the sections to the chart's floors.
+// findSections finds the columns that make up the section's name: floor "Balcony" and section "Left" give "Balcony Left". The
+// chart gets floors only if there are both kinds of column.
 func (in *sheetReader) findSections() {
 	t := in.table
 	in.sectionAt = locationColumns(t)
 	in.floors.at = -1
 
-	// A column with a vague header, such as "zone", is ignored if there is a floor column.
 	if at := t.At(colSection); at >= 0 && !slices.Contains(in.sectionAt, at) {
 		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", spreadsheet.Quote(t.Columns[at].Header))
 	} else if at >= 0 {
 		in.floors.at = t.At(colFloor)
 	}
 
-	// The first of the columns stands for the section in messages. No other may have the same header.
+	// The first column stands for the section in messages.
 	for i, at := range in.sectionAt {
 		if header := t.Columns[at].Header; i == 0 {
 			in.at[colSection] = at
@@ -96,7 +84,6 @@ func (in *sheetReader) findSections() {
 	}
 }
 
-// checkColumns reports missing columns.
 func (in *sheetReader) checkColumns() {
 	line := in.table.Header.Number
 	if n := len(in.sectionAt); n > 1 {
@@ -110,14 +97,12 @@ func (in *sheetReader) checkColumns() {
 		in.findHeadings()
 	}
 
-	// The seat type serves as the category if no column gives a category.
 	if kind := in.at[colKind]; kind >= 0 && in.at[colCategory] < 0 {
 		in.at[colCategory] = kind
 	} else if kind >= 0 {
 		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", spreadsheet.Quote(in.table.Columns[kind].Header))
 	}
 
-	// Seats need numbers: a count of seats is not enough. Without a row column, the numbers may name the rows.
 	switch {
 	case in.onlyAreas:
 		in.warn(line, "there is no row or seat column: each line is a standing area")
@@ -139,13 +124,11 @@ func (in *sheetReader) checkColumns() {
 	}
 }
 
-// missing returns the message for a missing column, with two other headers that the column may have.
 func missing(c column) string {
 	examples := strings.Split(columnWords[c], ", ")
 	return fmt.Sprintf("column %q is missing (it may also be called %q or %q)", columnNames[c], examples[1], examples[2])
 }
 
-// noHeader records the problem of a sheet without a header, with the most helpful explanation that fits.
 func (in *sheetReader) noHeader() {
 	const wanted = "seats must be listed below a line that names columns such as section, row, number and category"
 	if line := in.drawnHall(); line > 0 {
@@ -163,8 +146,8 @@ func (in *sheetReader) noHeader() {
 	in.addProblem(1, "has no header: %s", wanted)
 }
 
-// drawnHall returns the first line of a hall that is drawn in the sheet, as several lines of many short cells such as x
-// and 12. A list has a few such cells too, but no equal marks side by side. It returns 0 if there is no such drawing.
+// drawnHall returns the first line of a hall that is drawn with short cells such as x and 12, or 0. A list has a few such cells
+// too, but no equal marks side by side.
 func (in *sheetReader) drawnHall() (first int) {
 	const minLines, minCells, wideRow = 3, 3, 6
 	drawn := 0
@@ -186,7 +169,6 @@ func (in *sheetReader) drawnHall() (first int) {
 	return 0
 }
 
-// countByLength counts the cells of a line that have one to three characters, and those that have more.
 func countByLength(row spreadsheet.Row) (short, long int) {
 	const maxShortLen = 3
 	for _, cell := range row.Cells {
@@ -199,7 +181,6 @@ func countByLength(row spreadsheet.Row) (short, long int) {
 	return short, long
 }
 
-// hasEqualMarks reports whether two consecutive cells have the same text, once empty cells and numbers are left out.
 func hasEqualMarks(row spreadsheet.Row) bool {
 	marks := slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" || isDigits(cell) })
 	return len(slices.Compact(marks)) < len(marks)

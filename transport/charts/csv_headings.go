@@ -7,11 +7,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// Some spreadsheets of seats have no section column, and instead put a heading such as "Stalls" above each section's seats. This file
-// recognizes such headings. The header, by contrast, is the one line that names the columns.
-
-// findHeadings detects whether a table without a section column names its sections in headings. A heading is a line
-// with a single cell and seats below it. The first heading may be above the header.
+// findHeadings detects whether a table without a section column has a heading, a single cell such as "Stalls", above each
+// section's seats. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
 	in.current = defaultSection
 	aboveHeader := ""
@@ -24,17 +21,15 @@ func (in *sheetReader) findHeadings() {
 				aboveHeader = sectionIn(row)
 			}
 		case row.Number == in.table.Header.Number, slices.Equal(row.Cells, in.table.Header.Cells):
-			// Skip the header and its repetitions.
 		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, spreadsheet.IsTotal):
 			heading = spreadsheet.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
-		case heading.Number > 0: // an ordinary line follows a heading, which settles the question
-			const guess = true // applies unless the user has set Options.Headings
+		case heading.Number > 0:
+			const guess = true
 			in.underHeading = in.choose("headings", in.options.Headings, guess, sectionIn(heading))
 			if !in.underHeading {
 				return
 			}
 
-			// The seats before the first heading belong to the heading above the header, or else to an unnamed section.
 			if aboveHeader != "" {
 				in.current = aboveHeader
 			}
@@ -45,8 +40,7 @@ func (in *sheetReader) findHeadings() {
 	}
 }
 
-// isHeading reports whether a line has no seat and only one cell of text. Cells in columns that Usher does not read are
-// not counted.
+// isHeading ignores cells in columns that Usher does not read.
 func (in *sheetReader) isHeading(row spreadsheet.Row) bool {
 	if in.numberOf(row) != "" || in.cell(row, colCategory) != "" {
 		return false
@@ -70,7 +64,7 @@ func filledCells(row spreadsheet.Row) int {
 	return n
 }
 
-// sectionIn returns the section that a heading names: Stalls for "Stalls" and for "Section: Stalls".
+// sectionIn returns Stalls for the headings "Stalls" and "Section: Stalls".
 func sectionIn(row spreadsheet.Row) string {
 	i := slices.IndexFunc(row.Cells, func(cell string) bool { return cell != "" })
 	text := strings.Clone(row.Cells[i])

@@ -9,11 +9,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Spreadsheet applications change labels that look like numbers or dates: row 1 becomes 1.0, and seat 1-2 becomes 1-Feb. This file
-// restores such labels of sections, rows and seats where it can, and reports a problem where it cannot.
-
-// label returns the label in a cell of column c, as it was typed. If a spreadsheet has changed the label beyond repair, label records
-// a problem for the line and returns the cell as it is. in.plain remembers the last unchanged label of each column.
+// label returns a cell's label as it was typed. Spreadsheets change labels that look like numbers or dates: 1 becomes 1.0, and
+// 1-2 becomes 1-Feb. If the label is lost, label records a problem and returns the cell.
 func (in *sheetReader) label(line int, c column, cell string) string {
 	// Most labels are untouched, and many repeat the label above.
 	if cell == in.plain[c] {
@@ -24,7 +21,6 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 		return cell
 	}
 
-	// Undo the changes that have lost nothing.
 	if whole, ok := withoutZeroDecimals(cell); ok && !in.hasDecimals(c) {
 		return whole
 	}
@@ -32,7 +28,6 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 		return digits // the digits were full-width
 	}
 
-	// Report the changes that have lost the label.
 	switch {
 	case isDate(cell):
 		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], spreadsheet.Quote(cell))
@@ -47,13 +42,11 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 	return cell
 }
 
-// withoutZeroDecimals returns 1 for 1.0 and for 1,00. It returns false for text of any other form.
 func withoutZeroDecimals(cell string) (string, bool) {
 	whole, zeros, _ := cutAny(cell, ".,")
 	return whole, isDigits(whole) && zeros != "" && strings.Trim(zeros, "0") == ""
 }
 
-// isFormulaError reports whether a cell is the error of a formula, such as #REF! or #NAME?.
 func isFormulaError(cell string) bool {
 	if !strings.HasPrefix(cell, "#") {
 		return false
@@ -61,11 +54,9 @@ func isFormulaError(cell string) bool {
 	return strings.HasSuffix(cell, "!") || strings.HasSuffix(cell, "?")
 }
 
-// noValue lists what applications write in place of a missing value.
 var noValue = map[string]bool{"#N/A": true, "#NV": true, "N/A": true, "n/a": true, "NaN": true, "nan": true, "NULL": true}
 
-// isAsTyped is a quick test for labels that no spreadsheet has changed. It is true for nearly all of them, and never
-// for a changed one.
+// isAsTyped is a quick test that is true for nearly all unchanged labels, and never for a changed one.
 func isAsTyped(s string) bool {
 	hasSeparator := false
 	for i := range len(s) {
@@ -86,7 +77,6 @@ func isAsTyped(s string) bool {
 	return !mayBeDate && !isPlaceholder
 }
 
-// startsNoDate reports whether the first word of an ASCII text is not a month.
 func startsNoDate(s string) bool {
 	i := strings.IndexFunc(s, isLetter)
 	if i < 0 {
@@ -121,7 +111,7 @@ func cutAny(s, separators string) (before, after string, found bool) {
 	return s, "", false
 }
 
-// hasDecimals reports whether a column has labels such as 1.5. If so, 1.0 is a label of its own, and is not shortened to 1.
+// hasDecimals reports whether a column has labels such as 1.5, in which case 1.0 is not shortened to 1.
 func (in *sheetReader) hasDecimals(c column) bool {
 	if has, known := in.guesses.decimals[c]; known {
 		return has
@@ -141,8 +131,7 @@ func (in *sheetReader) hasDecimals(c column) bool {
 	return has
 }
 
-// isMonth reports whether start is how spreadsheets begin the name of a month: its first three letters, without
-// accents, in the languages of columnWords.
+// isMonth matches the first three letters of a month, without accents, in the languages of columnWords.
 func isMonth(start string) bool {
 	switch start {
 	case "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec", "mrz", "mai", "okt", "dez", "fev", "avr", "jui", "aou", "ene", "abr", "ago", "dic":
@@ -151,17 +140,15 @@ func isMonth(start string) bool {
 	return false
 }
 
-// longerMonths lists the months' names and abbreviations of four or five letters. A prefix would not do: "Main 1" and "Deck 2" only
-// begin like a month.
+// longerMonths lists whole words, because "Main 1" and "Deck 2" begin like a month.
 var longerMonths = spreadsheet.WordSet("March, April, June, July, Sept, Febr, März, Juni, Juli, janv, févr, mars, avril, juin, juil, août, enero, marzo, abril, mayo, junio, julio")
 
-// isDate reports whether s is a date as spreadsheets write it: 1-Feb, 01. Feb, Feb-32, 2026-02-01, 1/2/2026,
-// 01.02.2026.
+// isDate matches 1-Feb, 01. Feb, Feb-32, 2026-02-01, 1/2/2026 and 01.02.2026.
 func isDate(s string) bool {
 	if len(s) < 5 || len(s) > 25 {
 		return false
 	}
-	s, _, _ = strings.Cut(s, " 00:00") // a date may have a time
+	s, _, _ = strings.Cut(s, " 00:00")
 	fields := strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune("-. /", r) })
 	if len(fields) < 2 || len(fields) > 3 {
 		return false
@@ -182,10 +169,9 @@ func isDate(s string) bool {
 	if months > 0 {
 		return months == 1
 	}
-	return years == 1 && len(fields) == 3 // a date without a month's name needs all three numbers
+	return years == 1 && len(fields) == 3
 }
 
-// isFullYear reports whether s is a year from 1900 to 2099.
 func isFullYear(s string) bool {
 	if len(s) != 4 || !isDigits(s) {
 		return false
@@ -193,7 +179,6 @@ func isFullYear(s string) bool {
 	return s[:2] == "19" || s[:2] == "20"
 }
 
-// isMonthName reports whether s is a month's name or abbreviation of three to five bytes.
 func isMonthName(s string) bool {
 	if len(s) < 3 || len(s) > 5 {
 		return false
@@ -202,7 +187,7 @@ func isMonthName(s string) bool {
 	return isMonth(word) || longerMonths[word]
 }
 
-// isExponential reports whether s is a number such as 1.23E+12. A label such as 1E3 is not one.
+// isExponential matches 1.23E+12, but not a label such as 1E3.
 func isExponential(s string) bool {
 	mantissa, power, found := strings.Cut(strings.ToUpper(s), "E+")
 	return found && isDigits(power) && isDigits(strings.Replace(strings.Replace(mantissa, ",", "", 1), ".", "", 1))
@@ -218,12 +203,11 @@ func shownWhole(s string) (string, bool) {
 		return "", false
 	}
 
-	// The whole number is the first end digits of the mantissa.
 	end := exponent + 1
 	switch {
-	case strings.Trim(digits[end:], "0") != "": // it has a fraction
+	case strings.Trim(digits[end:], "0") != "":
 		return "", false
-	case end > 1 && digits[end-1] == '0': // it ends in 0
+	case end > 1 && digits[end-1] == '0':
 		return "", false
 	}
 	return digits[:end], true

@@ -9,23 +9,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file recognizes the lines of a spreadsheet of seats that cannot be read as seats: headings, remarks, units, and lines that are
-// malformed. Each is skipped, becomes a warning, or is recorded as a problem that rejects the chart.
-//
-// in.at maps each meaning of a column (a col constant) to the column's index. in.headings holds the lines without a seat since the
-// last seat, and in.current is the section that the latest heading has named.
-
 // maxHeadings is how many lines without a seat are reported one by one.
 const maxHeadings = 100
 
-// A heading is a line that has text but no seat.
 type heading struct {
 	line int
 	text string
 	hint string // ends the warning that the line was not read
 }
 
-// checkRows warns of seats without a row in sections where other rows have names.
 func (in *sheetReader) checkRows() {
 	for i := range in.chart.Sections {
 		if j, known := in.rows[i][""]; known && len(in.rows[i]) > 1 {
@@ -34,7 +26,6 @@ func (in *sheetReader) checkRows() {
 	}
 }
 
-// hasOtherWidth reports whether a line of text has more cells than the header or too few for a seat, and notes the problem.
 func (in *sheetReader) hasOtherWidth(row spreadsheet.Row) bool {
 	n, width := len(row.Cells), len(in.table.Header.Cells)
 	isWorkbook := in.table.Sheet != ""
@@ -52,7 +43,7 @@ func (in *sheetReader) hasOtherWidth(row spreadsheet.Row) bool {
 	return false
 }
 
-// hasLongLabel reports whether a line has a name or an id that is too long to repeat for each of its seats, and notes the problem.
+// hasLongLabel rejects a name or id that is too long to repeat for each of the line's seats.
 func (in *sheetReader) hasLongLabel(row spreadsheet.Row) bool {
 	long := func(at int) bool { return len(row.Cell(at)) > maxLabel }
 	labelColumns := in.at[:colX] // id, section, row, number and category
@@ -70,21 +61,18 @@ func (in *sheetReader) hasLongLabel(row spreadsheet.Row) bool {
 	return false
 }
 
-// units lists the units that some tables give in a line below the header.
+// units are what some tables give in a line below the header.
 var units = spreadsheet.WordSet("m, cm, mm, ft, px, pt, eur, usd, gbp, chf, text, number")
 
-// hasContent reports whether a cell has more than a unit or dashes.
 func hasContent(cell string) bool {
 	w := spreadsheet.Word(cell)
 	return w != "" && !units[w]
 }
 
-// numberOf returns a line's seat number. It returns "" for a heading or remark, which may be in that column if it is the first.
+// numberOf returns a line's seat number, or "" if the cell is a heading or remark.
 func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	cell := in.cell(row, colNumber)
 
-	// The cell can be a heading only if it has at least four bytes, is in the first column, and is alone in its line. If the user has
-	// set Options.Split to false, any text in this column is a seat's label.
 	if len(cell) < 4 || isFalse(in.options.Split) {
 		return cell
 	}
@@ -93,8 +81,6 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 		return cell
 	}
 
-	// The text is a heading or remark if it is a word for a section followed by a name, has no digit, or has a colon as in "Note: 2
-	// aisles".
 	word, _, _ := strings.Cut(cell, " ")
 	m, _ := layout.Meaning(word)
 	isSectionWord := m.Field == colSection || m.Field == colFloor
@@ -105,10 +91,9 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	return cell
 }
 
-// isFalse reports whether the user has turned an option off. A nil option is left to a guess.
 func isFalse(option *bool) bool { return option != nil && !*option }
 
-// rejoined restores a list of seats such as 1,3,5 in a table with one column, which the CSV reader has split at its commas.
+// rejoined restores a list such as 1,3,5 that the CSV reader has split in a table with one column.
 func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 	if len(in.table.Columns) == 1 && len(row.Cells) > 1 {
 		if list := strings.Join(row.Cells, ","); in.isRanges(list) {
@@ -118,9 +103,8 @@ func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 	return row
 }
 
-// isNoSeat reports whether a line has text but no seat: a heading, a remark or units. If the sheet names its sections in headings
-// (in.underHeading), a heading becomes the current section. Other such lines are remembered until the next seat, where underHeadings
-// decides whether they can be skipped.
+// isNoSeat reports whether a line is a heading, a remark or units. A heading may become the current section. Other headings and
+// remarks wait in in.headings for the next seat.
 func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	id := in.cell(row, colSeatID)
 	number := in.numberOf(row)
@@ -132,7 +116,6 @@ func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 		return false
 	}
 
-	// Skip a line of units or dashes. A line without a seat number is a heading or a remark, unless it has an id and further cells.
 	filled := spreadsheet.QuoteAll(row.Cells)
 	isSeatByID := id != "" && len(filled) != 1
 	switch {
@@ -154,8 +137,7 @@ func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	return false
 }
 
-// underHeadings handles the headings directly above a seat. If the seat names its section itself, they can be skipped.
-// Otherwise they are a problem.
+// underHeadings skips the headings directly above a seat that names its own section. Otherwise they are a problem.
 func (in *sheetReader) underHeadings(row spreadsheet.Row) {
 	for _, h := range in.headings {
 		if in.cell(row, colSection) != "" || isFalse(in.options.Headings) {

@@ -10,12 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file opens a spreadsheet of seats. A layout tells package spreadsheet which headers name which columns, and a mapping assigns
-// meanings to columns by header. A sheet whose Header.Number is 0 has no recognized header. Its method Likely then returns a copy with
-// the most plausible line as the header.
-
-// openSheet finds a spreadsheet's header and the meanings of its columns. It tries the strict layout first, and looseLayout only if
-// that finds no header, so that a cover sheet with the cell "Name" is not taken for a list of seats.
+// openSheet finds a spreadsheet's header and columns. It tries looseLayout only if the strict layout finds no header, so that a
+// cover sheet with the cell "Name" is not taken for a list of seats.
 func openSheet(ctx context.Context, data []byte, options spreadsheet.Options) (*spreadsheet.Sheet, error) {
 	usedLayout := layout
 	sheet, err := spreadsheet.Open(ctx, data, usedLayout, options)
@@ -30,7 +26,6 @@ func openSheet(ctx context.Context, data []byte, options spreadsheet.Options) (*
 		return withoutHeader(sheet, options.Columns), nil
 	}
 
-	// Guess the columns that the layout left unused, and open the sheet again with those guesses. The user's mapping overrides them.
 	guessed := guessColumns(sheet)
 	if len(guessed) == 0 {
 		return sheet, nil
@@ -40,9 +35,8 @@ func openSheet(ctx context.Context, data []byte, options spreadsheet.Options) (*
 	return spreadsheet.Open(ctx, data, usedLayout, options)
 }
 
-// withoutHeader handles a sheet without a recognized header. It gives the columns the names "column A", "column B" and so on, if the
-// sheet begins with a seat or the user's mapping uses such names. These names become the header once a column is mapped. A single
-// column of seats such as A12 is mapped automatically.
+// withoutHeader names the columns "column A", "column B" and so on. These names become the header once a column is mapped. A
+// single column of seats such as A12 is mapped automatically.
 func withoutHeader(sheet *spreadsheet.Sheet, mapping map[string]string) *spreadsheet.Sheet {
 	first := sheet.Likely(nil).Header
 	letters := make([]string, len(first.Cells))
@@ -51,7 +45,6 @@ func withoutHeader(sheet *spreadsheet.Sheet, mapping map[string]string) *spreads
 		letters[i] = "column " + spreadsheet.ColumnLetters(i)
 	}
 
-	// Use the letters as a header if a column is mapped by its letter, or if the first line already looks like a seat.
 	mapped := slices.ContainsFunc(letters, func(name string) bool { return keyed[spreadsheet.Key(name)] != "" })
 	if !mapped && len(letters) == 1 && namesRow(first.Cells[0]) {
 		keyed[spreadsheet.Key(letters[0])] = columnNames[colNumber]
@@ -80,7 +73,6 @@ var looseLayout = &spreadsheet.Layout{
 	Keys: layout.Keys, Group: layout.Group, Risks: layout.Risks, FirstSheet: true,
 }
 
-// looseFields returns the usual fields, with the database-style headers for rows and seat numbers added as weak matches.
 func looseFields() []spreadsheet.Field {
 	all := fields()
 	words := map[column][]string{}

@@ -8,12 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file puts the sections, rows and seats that were read from a spreadsheet into their natural order, where the order of the lines
-// is an accident. The table in.lines, which holds the line number of each seat, is reordered together with the chart.
-
-// order sorts sections, rows and seats by number where the order of the lines is not meaningful: if their lines are
-// interleaved with others, or if a spreadsheet sorted numbers as text (1, 10, 11, 2). It does not sort seats with
-// positions; the chart arranges these later.
+// order sorts sections, rows and seats by number where the order of the lines is an accident: if they are interleaved with
+// others, or were sorted as text (1, 10, 11, 2). The chart later arranges seats that have positions.
 func (in *sheetReader) order() {
 	in.orderSeats()
 	in.orderRows()
@@ -27,7 +23,6 @@ func (in *sheetReader) order() {
 	}
 }
 
-// orderRows sorts the rows of each section, where their order is an accident.
 func (in *sheetReader) orderRows() {
 	all := make([]sequence, len(in.lines))
 	for i := range all {
@@ -46,7 +41,6 @@ func (in *sheetReader) orderRows() {
 	}
 }
 
-// orderSeats sorts the seats of each row, where their order is an accident.
 func (in *sheetReader) orderSeats() {
 	if in.seatsAreInOrder() {
 		return
@@ -56,7 +50,6 @@ func (in *sheetReader) orderSeats() {
 	all := in.seatSequences()
 	newOrders := orders(all)
 
-	// Both lists have one element for each row, in the order of the chart.
 	n := 0
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
@@ -74,7 +67,6 @@ func (in *sheetReader) orderSeats() {
 	}
 }
 
-// seatSequences returns the seat numbers of each row of the chart.
 func (in *sheetReader) seatSequences() (all []sequence) {
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
@@ -90,7 +82,6 @@ func (in *sheetReader) seatSequences() (all []sequence) {
 	return all
 }
 
-// seatsAreInOrder is a quick test whether the seat numbers go up in all rows, as they do in most tables.
 func (in *sheetReader) seatsAreInOrder() bool {
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
@@ -105,20 +96,18 @@ func (in *sheetReader) seatsAreInOrder() bool {
 	return true
 }
 
-// A sequence holds the names of things that are listed side by side: the sections, a section's rows or a row's seats.
+// A sequence names the sections, a section's rows or a row's seats.
 type sequence struct {
 	names       []string
-	interleaved bool // its lines are interleaved with others
+	interleaved bool
 	fixed       bool // positions give the order, not names
 }
 
-// allCountable reports whether all names have a natural order: each has a digit, or is one or two letters.
 func (s *sequence) allCountable() bool {
 	return !slices.ContainsFunc(s.names, func(name string) bool { return !countable(name) })
 }
 
-// orders decides which sequences to sort by number. For each sequence it returns the old indexes in their new order, or nil if the
-// order stays.
+// orders returns each sequence's old indexes in their new order, or nil if the order stays.
 func orders(all []sequence) [][]int {
 	wholeColumn := columnWasSortedAsText(all)
 	found := make([][]int, len(all))
@@ -133,8 +122,7 @@ func orders(all []sequence) [][]int {
 	return found
 }
 
-// columnWasSortedAsText reports whether all sequences that may be sorted go up by text, and one of them was certainly sorted as text.
-// Then even 10, 9 is an accident, and becomes 9, 10.
+// columnWasSortedAsText reports whether all sequences go up by text, and one certainly was sorted so. Then even 10, 9 is an accident.
 func columnWasSortedAsText(all []sequence) bool {
 	proven := false
 	for _, s := range all {
@@ -149,13 +137,11 @@ func columnWasSortedAsText(all []sequence) bool {
 	return proven
 }
 
-// wasSortedAsText reports whether the names were certainly sorted as text: they go up by text, but neither up nor down by number.
 func (s *sequence) wasSortedAsText() bool {
 	return slices.IsSortedFunc(s.names, byText) && !s.monotone()
 }
 
-// isScattered reports whether the names are spread over the file without a deliberate order. An order counts as deliberate if odd and
-// even numbers are on separate sides, or if three or more names count up or down.
+// isScattered reports whether the names are spread over the file without a deliberate order.
 func (s *sequence) isScattered() bool {
 	if !s.interleaved || !s.allCountable() {
 		return false
@@ -166,13 +152,11 @@ func (s *sequence) isScattered() bool {
 
 func byText(a, b string) int { return strings.Compare(strings.ToLower(a), strings.ToLower(b)) }
 
-// monotone reports whether the names go up or go down by number.
 func (s *sequence) monotone() bool {
 	return slices.IsSortedFunc(s.names, compareNatural) || slices.IsSortedFunc(s.names, func(a, b string) int { return compareNatural(b, a) })
 }
 
-// hasSides reports whether all odd numbers come before all even ones, or after them. Many theatres number their seats
-// this way, from the middle to both sides.
+// hasSides reports whether odd and even numbers are on separate sides, as in many theatres.
 func (s *sequence) hasSides() bool {
 	changes := 0
 	before := byte(0)
@@ -189,7 +173,6 @@ func (s *sequence) hasSides() bool {
 	return changes == 1 && len(s.names) > 3
 }
 
-// byNumber returns the indexes of the names, sorted in natural order: 2 before 10.
 func (s *sequence) byNumber() []int {
 	indexes := make([]int, len(s.names))
 	for i := range indexes {
@@ -199,7 +182,6 @@ func (s *sequence) byNumber() []int {
 	return indexes
 }
 
-// permuted returns a copy of old in which element i is old[indexes[i]].
 func permuted[T any](old []T, indexes []int) []T {
 	all := make([]T, len(old))
 	for i, from := range indexes {

@@ -10,21 +10,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// In a spreadsheet of seats, one cell can stand for many seats: "1-24", "A1–A12", "1-11 odd" or "1-6, 9". This file parses such ranges
-// and lists, and expands them to seat numbers and ids. sheetReader.numbers is the entry point.
-//
-// in.at maps each meaning of a column (a col constant) to the column's index, which is negative if there is no such column. noteCell
-// and addProblem record a problem, which rejects the chart. The Add methods collect warnings.
-
-// numbers returns the seats that a row of the table stands for: by a range or list in its cell, or by a column with the
-// last seat's number. It returns nil if the row is a single seat.
+// numbers returns the seats that a line stands for, by a range or list such as "1-11 odd" or "1-6, 9", or by a column with the
+// last seat. It returns nil for a single seat.
 func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	last := in.label(row.Number, colLast, in.cell(row, colLast))
 	if last == cell {
 		last = ""
 	}
 
-	// A plain number is one seat.
 	isPlain := isDigits(cell) || len(cell) < 3 // a range needs three characters
 	if isPlain && last == "" {
 		if in.countOf(row) > 1 {
@@ -33,7 +26,6 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 		return nil
 	}
 
-	// With a column for the last seat, the two numbers must form a range.
 	if last != "" {
 		cell += "-" + last
 		ranges := parseRanges(cell)
@@ -44,7 +36,6 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 		return in.expand(row, cell, ranges)
 	}
 
-	// Any other cell that is not a range is the label of one seat. It gets a warning if it looks like several seats.
 	ranges := parseRanges(cell)
 	if ranges == nil {
 		if in.at[colSeatID] < 0 && looksLikeSeveralSeats(cell) {
@@ -58,9 +49,8 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	return in.expand(row, cell, ranges)
 }
 
-// expand returns the seat numbers of the ranges that were parsed from cell. If there are too many, it notes a problem and returns nil.
+// expand notes a problem and returns nil if there are too many seats.
 func (in *sheetReader) expand(row spreadsheet.Row, cell string, ranges []seatRange) []string {
-	// Count the seats, and compare the result with the limit and with the row's own count.
 	n := 0
 	count := in.countOf(row)
 	for i := range ranges {
@@ -80,7 +70,6 @@ func (in *sheetReader) expand(row spreadsheet.Row, cell string, ranges []seatRan
 		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", spreadsheet.Quote(cell), n, spreadsheet.Quote(in.table.Columns[in.at[colCount]].Header), count)
 	}
 
-	// Expand the ranges, and warn about other cells of the row that do not suit several seats.
 	var all []string
 	for _, r := range ranges {
 		for i := range r.len() {
@@ -108,15 +97,13 @@ var (
 	even = spreadsheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
 )
 
-// A seatRange is one range of seats in a cell, such as 1, 3 and 5 for "1–5 odd".
 type seatRange struct {
 	prefix      string
 	first, last int // last is less than first if the numbers go down
-	step        int // 1, or 2 for every second seat
+	step        int
 	digits      int // the minimum number of digits, padded with zeros
 }
 
-// parseRange parses a single range. It returns false if s is anything else.
 func parseRange(s string) (seatRange, bool) {
 	m := rangeForm.FindStringSubmatch(s)
 	if m == nil {
@@ -141,7 +128,6 @@ func parseRange(s string) (seatRange, bool) {
 		r.digits = len(first)
 	}
 
-	// The suffix "odd" or "even" selects every second number. Move each end inwards if it has the wrong parity.
 	if suffixWord := spreadsheet.Word(suffix); odd[suffixWord] || even[suffixWord] {
 		r.step = 2
 		parity := 0
@@ -156,7 +142,7 @@ func parseRange(s string) (seatRange, bool) {
 			r.last -= direction
 		}
 		if (r.last-r.first)*direction < 0 {
-			return seatRange{}, false // no number between them is odd, or even, as required
+			return seatRange{}, false
 		}
 	} else if suffixWord != "" {
 		return seatRange{}, false
@@ -173,12 +159,11 @@ func (r seatRange) direction() int {
 
 func (r seatRange) len() int { return (r.last-r.first)*r.direction()/r.step + 1 }
 
-// name returns the number of the range's seat i, counted from 0, with its prefix and padding.
 func (r seatRange) name(i int) string {
 	return fmt.Sprintf("%s%0*d", r.prefix, r.digits, r.first+i*r.step*r.direction())
 }
 
-// These match cells that look like several seats or rows, but are not read so.
+// likeSeats and letterRange match cells that look like several seats or rows, but are not read so.
 var (
 	likeSeats   = regexp.MustCompile(`\d\pL? ?(?:[-–—,;]|to|bis) ?\pL?\d|^\d+[ |+]\d|^\d+/\d+/\d`)
 	letterRange = regexp.MustCompile(`^\p{Lu}{1,2}(?: ?[-–—] ?| to | bis )\p{Lu}{1,2}$`)
@@ -195,12 +180,12 @@ func looksLikeSeveralRows(cell string) bool {
 	return letterRange.MatchString(cell)
 }
 
-// countOf returns how many seats a row of the table says that it has, 0 if it does not say.
+// countOf returns the number of seats that a line states, or 0.
 func (in *sheetReader) countOf(row spreadsheet.Row) int {
 	if in.cell(row, colCount) == "" {
 		return 0
 	}
-	count, _ := row.Whole(in.at[colCount]) // the count only confirms the seats, so one that cannot be read says nothing
+	count, _ := row.Whole(in.at[colCount]) // the count only confirms the seats, so a bad one is ignored
 	return max(count, 0)
 }
 
@@ -215,7 +200,7 @@ func (r *seatRange) skipTo(count int) {
 	}
 }
 
-// parseRanges reads a range, or a list of numbers and ranges: 1,3,5 or 1-6; 9-12. It returns nil for a single seat.
+// parseRanges reads a range or a list, such as 1,3,5 or 1-6; 9-12. It returns nil for a single seat.
 func parseRanges(cell string) []seatRange {
 	if isDigits(cell) || len(cell) > maxLabel {
 		return nil
@@ -242,7 +227,6 @@ func parseRanges(cell string) []seatRange {
 
 var andToComma = strings.NewReplacer(", and ", ",", " and ", ",", " und ", ",", " et ", ",", " y ", ",")
 
-// isNumbers reports whether a cell is a number, a range or a list, without letters before the numbers.
 func isNumbers(cell string) bool {
 	if isDigits(cell) {
 		return true
@@ -251,8 +235,7 @@ func isNumbers(cell string) bool {
 	return ranges != nil && !slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != "" })
 }
 
-// parseList parses pieces that are each a range or a seat number. It returns nil if a piece is neither, or if there is only one
-// number.
+// parseList returns nil if a piece is neither a range nor a number, or if there is only one number.
 func parseList(pieces []string) (ranges []seatRange) {
 	for _, piece := range pieces {
 		piece = strings.TrimSpace(piece)
@@ -268,7 +251,6 @@ func parseList(pieces []string) (ranges []seatRange) {
 	return ranges
 }
 
-// parseSingle parses a seat number such as 12 or A12 as a range of one seat. It returns false if s is anything else.
 func parseSingle(s string) (seatRange, bool) {
 	digits := strings.TrimLeft(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz")
 	if !isDigits(digits) || len(digits) > 6 {
@@ -282,7 +264,6 @@ func parseSingle(s string) (seatRange, bool) {
 	return r, true
 }
 
-// idsOf returns the ids of a range's seats, from the row's cell with ids.
 func (in *sheetReader) idsOf(line int, id string, numbers []string) []string {
 	ids := make([]string, len(numbers))
 	if in.at[colSeatID] < 0 {
@@ -302,7 +283,7 @@ func (in *sheetReader) idsOf(line int, id string, numbers []string) []string {
 	return ids
 }
 
-// prefixOfRange returns the text before the numbers in a range of ids: L-A- for L-A-1-12 and for L-A-1 – L-A-12.
+// prefixOfRange returns L-A- for L-A-1-12 and for L-A-1 – L-A-12.
 func prefixOfRange(id, first, last string) (string, bool) {
 	left, ok := strings.CutSuffix(id, last)
 	if !ok {
@@ -317,15 +298,13 @@ func prefixOfRange(id, first, last string) (string, bool) {
 	return prefix, slices.Contains([]string{"-", "–", "..", "bis", "to"}, between)
 }
 
-// checkNumbers notes a problem if the table has only one number for each row, in a column such as "Seats" or beside a
-// count. Such a number says how many seats there are, not which.
+// checkNumbers notes a problem if each row has only one number, in a column such as "Seats" or beside a count. Such a number says
+// how many seats there are, not which.
 func (in *sheetReader) checkNumbers() {
 	if in.onlyAreas {
 		return
 	}
 
-	// Find the column that may hold counts. If some lines name one seat but give a count above 1, it is the count column. Otherwise it
-	// is the number column, if its header is ambiguous (Weak), as "Seats" is.
 	at := in.at[colNumber]
 	if in.at[colCount] >= 0 && in.counts > 0 {
 		at = in.at[colCount]

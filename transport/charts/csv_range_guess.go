@@ -8,10 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// In a spreadsheet of seats, "5-12" may be the range of seats 5 to 12, or the label of seat 12 in row 5. This file guesses which, once
-// for the whole column, unless the user has said so.
-
-// expandsRanges reports whether numbers such as 5-2 stand for several seats. They may also name one, by its row and seat.
+// expandsRanges decides, once for the whole column, whether 5-12 is a range or seat 12 in row 5.
 func (in *sheetReader) expandsRanges() bool {
 	if in.guesses.ranges == nil {
 		labels, line, example := in.rangesAreLabels()
@@ -23,13 +20,8 @@ func (in *sheetReader) expandsRanges() bool {
 	return *in.guesses.ranges
 }
 
-// rangesAreLabels guesses whether cells such as 5-2 name single seats, and returns the first such cell. Two things must both be true.
-//
-// First, if the cells are read as ranges, at least half of them overlap another range of their row. That alone proves little, because
-// real ranges also seem to overlap if a section column was not recognized.
-//
-// Second, there is another sign: a cell that would be an unusual range (1-1, 5-2), cells that count up by one (5-2, 5-3), or a column
-// of ids or positions.
+// rangesAreLabels guesses whether cells such as 5-2 name single seats, and returns the first such cell. Overlaps alone prove
+// little, because real ranges also seem to overlap if a section column was not recognized.
 func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
 	var (
 		hash    maphash.Hash
@@ -44,7 +36,6 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 			continue
 		}
 
-		// Identify the row of seats by a hash of its heading, section and name.
 		hash.Reset()
 		hash.WriteString(heading)
 		hashCells(&hash, row, labelColumns, above)
@@ -64,17 +55,16 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 	return halfOverlap && otherEvidence, line, example
 }
 
-// rangeEvidence collects the signs that cells which look like ranges are really the labels of single seats.
+// rangeEvidence collects signs that apparent ranges are labels.
 type rangeEvidence struct {
-	all      int  // cells that look like a range
-	overlaps int  // cells that overlap a different, earlier range of their row
-	counting int  // overlapping cells that count up from the previous cell, as 5-3 does from 5-2
-	unlikely bool // some cell would be an unusual range
+	all      int
+	overlaps int // cells that overlap a different, earlier range of their row
+	counting int // overlapping cells that count up, as 5-3 does from 5-2
+	unlikely bool
 	previous seatRange
-	taken    map[uint64][]seatRange // the first ten ranges of each row of seats, by the row's hash
+	taken    map[uint64][]seatRange // the first ten ranges of each row, by its hash
 }
 
-// add compares a cell, read as a range, with the earlier ranges of its row of seats.
 func (e *rangeEvidence) add(rowHash uint64, current seatRange) {
 	earlier := e.taken[rowHash]
 	e.all++
@@ -95,7 +85,6 @@ func (e *rangeEvidence) add(rowHash uint64, current seatRange) {
 	}
 }
 
-// isRanges reports whether a cell looks like a range or list of seats, perhaps after the name of its row.
 func (in *sheetReader) isRanges(cell string) bool {
 	seat, _ := splitSeat(cell)
 	if in.rowInNumber && parseRanges(seat.number) != nil {
@@ -104,14 +93,13 @@ func (in *sheetReader) isRanges(cell string) bool {
 	return parseRanges(cell) != nil
 }
 
-// overlaps reports whether two ranges can share a seat. A range of odd numbers shares none with a range of even numbers.
 func (r seatRange) overlaps(o seatRange) bool {
 	endsOverlap := min(o.first, o.last) <= max(r.first, r.last) && min(r.first, r.last) <= max(o.first, o.last)
 	paritiesMeet := o.step == 1 || r.step == 1 || (o.first-r.first)%2 == 0
 	return o.prefix == r.prefix && endsOverlap && paritiesMeet
 }
 
-// hashCells adds some cells of a row to h. An empty cell counts as the one above it, which above remembers for each of the columns.
+// hashCells counts an empty cell as the one above it, which above remembers.
 func hashCells(h *maphash.Hash, row spreadsheet.Row, columns []int, above []string) {
 	for i, at := range columns {
 		above[i] = cmp.Or(row.Cell(at), above[i])

@@ -8,10 +8,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file reads how a spreadsheet of seats wants its chart presented: the names that buyers see for sections and categories, and
-// whether rows are tables. noteDisplayName runs for each line, and present once at the end.
-
-// displayNames holds a spreadsheet's display names, which buyers see in place of the names of sections and categories.
 type displayNames struct {
 	at           map[column]int // of colSectionShown and colCategoryShown; −1 if there is no such column
 	names        map[displayKey]string
@@ -24,8 +20,6 @@ type displayKey struct {
 	name   string
 }
 
-// noteDisplayName records the display name that column c of a line gives to the section or category called name. One line is enough to
-// give it, and a later line that disagrees is ignored with a warning.
 func (in *sheetReader) noteDisplayName(row spreadsheet.Row, c column, name string) {
 	cell := row.Cell(in.shown.at[c])
 	if cell == "" {
@@ -39,13 +33,11 @@ func (in *sheetReader) noteDisplayName(row spreadsheet.Row, c column, name strin
 	}
 }
 
-// tableWords lists the headers of a row column which mean that each row of seats is a table with chairs.
+// tableWords are the headers of a row column whose rows are tables with chairs.
 var tableWords = spreadsheet.WordSet("table, Tisch, mesa")
 
-// present gives the chart its display names, and its rows their kind.
 func (in *sheetReader) present() {
 	header := spreadsheet.Word(in.table.Header.Cell(in.at[colRow]))
-	// compounds knows the noun in a header such as table_no.
 	tables := tableWords[header] || tableWords[compounds[header].noun]
 	for i := range in.chart.Categories {
 		c := &in.chart.Categories[i]

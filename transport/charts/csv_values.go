@@ -11,18 +11,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file reads the cells of a spreadsheet of seats that are not labels: yes-or-no marks, such as accessible, and coordinates. In a
-// coordinate, a comma may be a decimal mark or separate thousands, and the other coordinates decide which.
-
-// guesses holds what a single cell cannot reveal. Each guess is made from the whole column, when a cell first needs it.
+// guesses are made from a whole column, when a cell first needs them.
 type guesses struct {
-	decimals map[column]bool // numbers in this column of labels have decimals other than zero
-	comma    commaMeaning    // in the coordinates
-	ranges   *bool           // numbers such as 1-2 are ranges, not labels
+	decimals map[column]bool // the column has labels such as 1.5
+	comma    commaMeaning
+	ranges   *bool
 }
 
-// mark reads the columns that say whether a seat is accessible, a companion's or of restricted view, and whether its row is
-// sold whole.
 func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 	for _, m := range in.marksAt {
 		if m.at >= len(row.Cells) || row.Cells[m.at] == "" {
@@ -45,19 +40,18 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 	}
 }
 
-// markIn returns the mark that a line's cell in column m sets, if it sets any. The cell must not be empty.
+// markIn requires a cell that is not empty.
 func (in *sheetReader) markIn(row spreadsheet.Row, m markColumn) (meaning column, isSet bool) {
 	cell := row.Cells[m.at]
 	word := spreadsheet.Word(cell)
 
 	// The cell may name a mark itself, as "companion" does in the column of accessible seats.
 	about, known := layout.Meaning(word)
-	namesMark := known && about.Field >= colAccessible && about.Field < colKind // accessible, companion or restricted view
+	namesMark := known && about.Field >= colAccessible && about.Field < colKind
 	if namesMark {
 		return about.Field, true
 	}
 
-	// Otherwise it must say yes to the column's mark.
 	switch {
 	case m.meaning == colKind && neverSold[word] && in.at[colCategory] != m.at:
 		in.noteCell(row.Number, m.at, "seat type %s could %s. Delete the lines that must not be imported, or choose ignore for the column", spreadsheet.Quote(cell), marksUnsold)
@@ -73,7 +67,6 @@ func (in *sheetReader) markIn(row spreadsheet.Row, m markColumn) (meaning column
 	return 0, false
 }
 
-// commaMeaning is what a comma means in the coordinates of a table.
 type commaMeaning int
 
 const (
@@ -83,15 +76,13 @@ const (
 	unclearComma
 )
 
-// coordinate reads x or y. If the cell is not a number, it notes the problem and returns 0, so that the coordinate is
-// not reported as missing too.
+// coordinate notes a problem and returns 0 if the cell is not a number, so that the coordinate is not reported as missing too.
 func (in *sheetReader) coordinate(row spreadsheet.Row, c column) *float64 {
 	cell := in.cell(row, c)
 	if cell == "" {
 		return nil
 	}
 
-	// Most cells are plain numbers, and need none of these cases.
 	v, err := strconv.ParseFloat(cell, 64)
 	switch {
 	case err != nil:
@@ -106,14 +97,13 @@ func (in *sheetReader) coordinate(row spreadsheet.Row, c column) *float64 {
 	return &v
 }
 
-// spreadsheetNumber reads a number with a decimal comma, or with thousands separators.
 func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float64 {
 	number := strings.NewReplacer(" ", "", "'", "", "’", "", "−", "-").Replace(norm.NFKC.String(cell)) // NFKC turns full-width digits into ASCII
 	if in.guesses.comma == commaNotChecked {
 		in.guesses.comma = in.meaningOfComma()
 	}
 
-	// Remove the thousands separators. If the number has both a comma and a point, the later one is the decimal mark.
+	// If the number has both a comma and a point, the later one is the decimal mark.
 	comma, point := strings.LastIndexByte(number, ','), strings.LastIndexByte(number, '.')
 	switch {
 	case comma >= 0 && point >= 0:
@@ -140,7 +130,7 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 	return v
 }
 
-// couldBeThousands reports whether sign may separate thousands, as in 1,234 and 1,234,567, but not in 0,123 or 1,5.
+// couldBeThousands is true for 1,234 and 1,234,567, but not for 0,123 or 1,5.
 func couldBeThousands(number string, sign byte) bool {
 	if len(number) < 5 || number[len(number)-4] != sign {
 		return false

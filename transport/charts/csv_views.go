@@ -9,11 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// A view is the URL of a picture that shows what one sees from a seat. This file reads the views in a spreadsheet of seats. The chart
-// stores each URL once, and refers to it by a chart.View, of which 0 means no view.
-
-// findView returns the column with the URLs of pictures of the view from each seat, or −1. Of several candidates it picks the first
-// to contain a URL, because remarks under "View" may appear next to URLs under "Photo".
+// findView returns the column of views, or −1. It prefers the first to contain a URL, because remarks under "View" may appear
+// next to URLs under "Photo".
 func (in *sheetReader) findView() int {
 	named := in.table.All(colView)
 	if len(named) == 0 {
@@ -37,7 +34,6 @@ func (in *sheetReader) findView() int {
 	return at
 }
 
-// viewOf returns the view of a line's seats. A cell that is not a URL is ignored with a warning.
 func (in *sheetReader) viewOf(row spreadsheet.Row) chart.View {
 	cell := row.Cell(in.viewAt)
 	if view, known := in.views[cell]; known || cell == "" {
@@ -52,7 +48,7 @@ func (in *sheetReader) viewOf(row spreadsheet.Row) chart.View {
 	return in.views[cell]
 }
 
-// shareViews gives a row the view that all its seats have, and a section the one that all its rows have. That keeps the chart short.
+// shareViews keeps the chart short by moving a view that all seats or rows have up to their row or section.
 func shareViews(c *chart.Chart) {
 	for i := range c.Sections {
 		s := &c.Sections[i]
@@ -63,7 +59,7 @@ func shareViews(c *chart.Chart) {
 	}
 }
 
-// takeShared returns the view that all elements have, and clears it on them. It returns 0 if they differ.
+// takeShared returns and clears the view that all elements have, or returns 0.
 func takeShared[T any](elements []T, viewField func(*T) *chart.View) (shared chart.View) {
 	for i := range elements {
 		view := *viewField(&elements[i])

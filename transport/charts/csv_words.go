@@ -6,9 +6,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file is the vocabulary of spreadsheets of seats: the meanings that a column can have, and the headers that name each. Package
-// spreadsheet uses it, as layout, to find the header line and the columns.
-
 // A column is the meaning of a spreadsheet column.
 type column = int
 
@@ -30,18 +27,17 @@ const (
 	columns  // the number of columns above
 
 	colView = columns
-	// colFloor names the floor, a level of the venue. Its text also becomes part of the section's name, and so of the seats' ids. The
-	// ids are therefore the same whether the column is read as a floor or as a section.
-	colFloor = columns + 1
-	// What buyers see instead of the section's name, and of the category's.
+	// A floor's text becomes part of the section's name, so that the seats' ids are the same whether the column is read as a
+	// floor or as a section.
+	colFloor         = columns + 1
 	colSectionShown  = columns + 2
 	colCategoryShown = columns + 3
 )
 
 var columnNames = [columns]string{"seat_id", "section", "row", "number", "category", "x", "y", "last seat", "number of seats", "accessible", "companion", "restricted_view", "seat type", "whole"}
 
-// columnWords lists the words that name a column in a header, in English, German, French and Spanish. Letter case,
-// accents, punctuation, spaces and text in brackets do not matter. docs/reference/chart-files.md lists these words.
+// columnWords lists each column's headers in English, German, French and Spanish, as docs/reference/chart-files.md does. Letter
+// case, accents, punctuation, spaces and text in brackets do not matter.
 var columnWords = [columns]string{
 	colSeatID: "seat_id, id, guid, seat_guid, uuid, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, identifiant, ID siège, ID place, identificador, ID asiento",
 	colSection: "section, section name, block, stand, sector, area, Sektion, Sektor, Bereich, Tribüne, Abschnitt, " +
@@ -72,17 +68,10 @@ var weakWords = [columns]string{
 	colCategory: "price, class, tier name, Preis, Klasse, prix, classe, precio, clase",
 }
 
-// layout tells package spreadsheet how to read a chart.
-//
-// Keys and Group separate lines of seats from lines of totals. A line with a category (Keys) is normally data. But if it has no seat
-// number (Group), it may still be a total.
-//
-// Risks describes unrecognized columns that must not be ignored silently. A risk applies if a column's header matches Header, and
-// Matters returns true for one of its cells. Could completes the message "the column could …".
+// layout treats a line with a category as data, except that one without a seat number may be a total.
 var layout = &spreadsheet.Layout{
 	Fields: fields(),
-	// A header needs a section, row or category, and a second field other than the view. "no" and "x" also occur as data.
-	// has says which fields a line names, and n counts them.
+	// A header needs two fields, because "no" and "x" also occur as data.
 	IsHeader: func(has []bool, n int) bool {
 		if has[colView] {
 			n--
@@ -117,13 +106,10 @@ var (
 
 const marksUnsold = "mark seats that must not be sold"
 
-// unsold describes an unrecognized column that stops the import if its header matches, and matters returns true for a cell.
 func unsold(header string, matters func(cell, first string) bool) spreadsheet.Risk {
 	return spreadsheet.Risk{Header: regexp.MustCompile(header), Matters: matters, Could: marksUnsold}
 }
 
-// fields describes each meaning to package spreadsheet. With Join, several columns may have the meaning, and all of them count.
-// EvenEmpty accepts a column without any text.
 func fields() []spreadsheet.Field {
 	all := make([]spreadsheet.Field, colCategoryShown+1)
 	for c := range columns {

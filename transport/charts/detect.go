@@ -14,9 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file tells the format of an uploaded seat map from its content: a spreadsheet (a "table"), or one of three kinds of JSON. The
-// main function is detect.
-
 // Formats lists the formats that Read and Import accept.
 var Formats = []string{"usher", "csv", "tsv", "xlsx", "ods", "pretix", "seatsio"}
 
@@ -24,12 +21,10 @@ var Formats = []string{"usher", "csv", "tsv", "xlsx", "ods", "pretix", "seatsio"
 // second case the error is also a *chart.BadChart, which says what the bytes are.
 var ErrUnknownFormat = errors.New("unknown chart format")
 
-// forms describes the supported formats, for error messages.
 const forms = "Usher reads spreadsheets, pretix's seating plans, seats.io's charts and its own JSON"
 
-// detect returns the format of the bytes. It ignores the content type, because a wrong file name produces a wrong one.
-// named is the format that the caller requested, if any. If the bytes are definitely in another format, the error says
-// so.
+// detect ignores the content type, because a wrong file name produces a wrong one. It fails if the bytes are definitely not in
+// the named format.
 func detect(data []byte, named string) (string, error) {
 	if other := otherFile(data); other != "" {
 		return "", noChart("is " + other)
@@ -46,7 +41,6 @@ func detect(data []byte, named string) (string, error) {
 		}
 	}
 
-	// Compare the result with the requested format. All spreadsheet formats count as one, and an uncertain result gives way.
 	bothTables := isTable(found) && isTable(named)
 	switch {
 	case named == "" || bothTables:
@@ -59,7 +53,6 @@ func detect(data []byte, named string) (string, error) {
 	return "", oneProblem(fmt.Sprintf("is in the format %q, not %q: omit the format, or correct it", found, named))
 }
 
-// reader returns the function that reads a format.
 func reader(ctx context.Context, format string, o Options, as *ReadAs) func([]byte) (*draft, error) {
 	switch format {
 	case "usher":
@@ -76,7 +69,7 @@ func isTable(format string) bool {
 	return !slices.Contains([]string{"usher", "pretix", "seatsio"}, format)
 }
 
-// isJSON reports whether data is JSON. A table's first cell may also begin with a bracket.
+// isJSON allows for a table whose first cell begins with a bracket.
 func isJSON(data []byte) bool {
 	data = bytes.TrimLeft(data, " \t\r\n")
 	if rest, object := bytes.CutPrefix(data, []byte("{")); object {
@@ -86,9 +79,8 @@ func isJSON(data []byte) bool {
 	return bytes.HasPrefix(data, []byte("[")) && json.Valid(data)
 }
 
-// detectJSON distinguishes the JSON formats by fields that only one of them has. A document without such fields, or a
-// broken one, counts as Usher's own, whose reader says what is wrong. For any other kind of JSON, other says what it
-// is.
+// detectJSON counts a broken or indistinct document as Usher's own, whose reader says what is wrong. other describes JSON that is
+// not a chart.
 func detectJSON(data []byte) (format string, certain bool, other string) {
 	const lenient = true
 	r, problem := jsonread.New(data, lenient)
@@ -119,14 +111,12 @@ func detectJSON(data []byte) (format string, certain bool, other string) {
 	return "", true, "JSON, but not a chart: " + forms
 }
 
-// A notAChart is the error for a file that is something else. It is a *chart.BadChart and wraps ErrUnknownFormat too.
 type notAChart struct{ *chart.BadChart }
 
 func (e notAChart) Unwrap() []error { return []error{e.BadChart, ErrUnknownFormat} }
 
 func noChart(problem string) error { return notAChart{oneProblem(problem)} }
 
-// oneProblem returns the error for a document that cannot be read at all.
 func oneProblem(problem string) *chart.BadChart {
 	return &chart.BadChart{Problems: []chart.Problem{{Where: "chart", Problem: problem}}}
 }
@@ -146,7 +136,7 @@ func decode(file []byte, contentType string) ([]byte, error) {
 	return nil, undecodable{&chart.BadChart{Problems: []chart.Problem{{Where: q.Where, Problem: q.Problem}}}, unclear}
 }
 
-// An undecodable is the error for text in an unknown encoding. It is a *chart.BadChart, and wraps the question for the charset too.
+// An undecodable is the error for text in an unknown encoding.
 type undecodable struct {
 	*chart.BadChart
 	question *spreadsheet.UnclearError

@@ -6,14 +6,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file holds the plane geometry that the importers use to convert the shapes of a seat map into drawings. Angles are in degrees.
-
-// boxed returns a drawing that has a centre and a size.
 func boxed(kind chart.DrawingKind, centre chart.Point, width, height, degrees float64) chart.Drawing {
 	return chart.Drawing{Kind: kind, X: &centre.X, Y: &centre.Y, Width: width, Height: height, Rotation: math.Mod(degrees, 360)}
 }
 
-// caption returns a drawing of a text.
 func caption(text string, centre chart.Point, size, degrees float64) chart.Drawing {
 	d := boxed(chart.DrawText, centre, 0, 0, degrees)
 	d.Text = text
@@ -30,14 +26,13 @@ func rotated(pivot, offset chart.Point, degrees float64) chart.Point {
 func minus(a, b chart.Point) chart.Point { return chart.Point{X: a.X - b.X, Y: a.Y - b.Y} }
 func length(p chart.Point) float64       { return math.Hypot(p.X, p.Y) }
 
-// between returns the point at the fraction t of the way from a to b.
 func between(a, b chart.Point, t float64) chart.Point {
 	return chart.Point{X: a.X + t*(b.X-a.X), Y: a.Y + t*(b.Y-a.Y)}
 }
 
-// outline returns the corners of a shape. An ellipse is approximated by 48 points.
+// outline returns the corners of a shape, or points on an ellipse.
 func outline(d *chart.Drawing) (points []chart.Point) {
-	if d.X == nil { // a polygon or a line has points instead of a centre
+	if d.X == nil {
 		return d.Points
 	}
 	offsets := []chart.Point{{X: -1, Y: -1}, {X: 1, Y: -1}, {X: 1, Y: 1}, {X: -1, Y: 1}}
@@ -60,7 +55,6 @@ func rounded(corners []chart.Point, minAngle float64) (points []chart.Point) {
 		before, after := corners[(i+len(corners)-1)%len(corners)], corners[(i+1)%len(corners)]
 		u, v := minus(before, p), minus(after, p)
 
-		// The cross and dot products of the two sides give the angle between them. A sharp or nearly straight corner stays.
 		angle := math.Abs(math.Atan2(u.X*v.Y-u.Y*v.X, u.X*v.X+u.Y*v.Y)) * 180 / math.Pi
 		if angle < minAngle || angle > 179 {
 			points = append(points, p)
@@ -75,7 +69,6 @@ func rounded(corners []chart.Point, minAngle float64) (points []chart.Point) {
 	return points
 }
 
-// bounds is the axis-aligned bounding box of some points.
 type bounds struct{ left, top, right, bottom float64 }
 
 func boundsOf(points []chart.Point) bounds {
@@ -96,7 +89,6 @@ func (b bounds) centre() chart.Point {
 	return chart.Point{X: (b.left + b.right) / 2, Y: (b.top + b.bottom) / 2}
 }
 
-// positions returns the coordinates of the seats, and skips seats that have none.
 func positions(seats []chart.Seat) (points []chart.Point) {
 	for i := range seats {
 		if s := &seats[i]; s.X != nil && s.Y != nil {

@@ -11,13 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file converts the colours of an imported seat map, and adds filled or outlined shapes to the canvas, which collects a chart's
-// drawings.
-
-// oneLine returns a text with its line breaks as spaces.
 func oneLine(text string) string { return spreadsheet.Clean(strings.Join(strings.Fields(text), " ")) }
 
-// A paint is a CSS colour.
 type paint struct {
 	hex   string  // "#rrggbb", or "" to let the theme decide
 	alpha float64 // 0 is transparent
@@ -25,7 +20,7 @@ type paint struct {
 
 var rgb = regexp.MustCompile(`^rgba?\( ?(\d{1,3})[, ]+(\d{1,3})[, ]+(\d{1,3})(?:[,/ ]+([01]?\.?\d+))? ?\)$`)
 
-// paint converts a CSS colour. A colour in an unknown notation is left to the theme, with a warning for the object at path.
+// paint leaves a colour in an unknown notation to the theme, with a warning.
 func (c *canvas) paint(path, css string) paint {
 	css = strings.ToLower(css)
 	hex := css
@@ -58,11 +53,8 @@ func (c *canvas) paint(path, css string) paint {
 	return paint{hex, chart.Round(alpha)}
 }
 
-// shape adds a rect, an ellipse or a polygon with its label, a text drawing that may be empty. The canvasItem embeds the chart.Drawing,
-// and also has its layer and its path in the imported document.
-//
-// Usher's charts cannot show these shapes without a fill. So a transparent shape is replaced by a closed line along its border. If it
-// has no border either, it is left out.
+// shape adds a shape with its label, which may be empty. Charts cannot show a shape without a fill, so a transparent one becomes
+// a closed line along its border, if it has one.
 func (c *canvas) shape(it canvasItem, fill, stroke paint, label chart.Drawing) {
 	if stroke.alpha > 0 {
 		it.Stroke = stroke.hex
@@ -71,7 +63,7 @@ func (c *canvas) shape(it canvasItem, fill, stroke paint, label chart.Drawing) {
 		it.StrokeWidth = 0
 	}
 
-	// A label in the middle of an opaque shape becomes the shape's own text. Any other label is added as a separate drawing.
+	// A label in the middle of an opaque shape becomes the shape's own text.
 	centred := it.X != nil && label.Rotation == it.Rotation && length(chart.Point{X: *label.X - *it.X, Y: *label.Y - *it.Y}) < 2
 	switch {
 	case fill.alpha > 0:

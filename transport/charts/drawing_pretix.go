@@ -8,17 +8,11 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file converts the shapes of a pretix seating plan into a chart's drawings, and recognizes stages and tables among them. pretix
-// calls these shapes "areas". They are only pictures, unlike Usher's standing areas.
-//
-// A zone is a section of a pretix plan. readPretixShapes reads the shapes of a zone, and canvas.Areas converts them. The canvas collects
-// the chart's drawings, and its method lose records a warning about a shape that cannot be drawn.
-
-// A pretixShape is a drawing in a pretix plan, which pretix calls an area (src/pretix/static/seating/seating-plan.schema.json in
-// pretix/pretix). Its position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a
-// polygon's points and of its text. It rotates about that position.
+// A pretixShape is a drawing in a pretix plan, which pretix calls an "area" (src/pretix/static/seating/seating-plan.schema.json
+// in pretix/pretix). Its position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of
+// a polygon's points and of its text. It rotates about that position.
 type pretixShape struct {
-	drawingSource // has path, the shape's location in the document, for warnings
+	drawingSource
 
 	shape, fill, stroke string
 	position            chart.Point
@@ -32,7 +26,6 @@ type pretixShape struct {
 	textSize            float64
 }
 
-// nestedField returns a field whose value is an object with further fields of the same shape.
 func nestedField(name string, fields ...jsonread.Field[pretixShape]) jsonread.Field[pretixShape] {
 	return jsonread.May(name, func(r *jsonread.Reader, a *pretixShape) { jsonread.Object(r, fields, a) })
 }
@@ -55,25 +48,19 @@ var pretixShapeFields = []jsonread.Field[pretixShape]{
 	),
 }
 
-// pretixShapes is the list of a pretix zone's areas.
 type pretixShapes struct{ drawnList[*pretixShape] }
 
-// readPretixShapes reads the next value as a zone's areas.
 func readPretixShapes(r *jsonread.Reader) pretixShapes {
 	return pretixShapes{readDrawnList(r, func(r *jsonread.Reader) *pretixShape {
 		a := new(pretixShape)
 
-		// readAside fills in a. A malformed shape does not make the plan invalid: its problem is only recorded in the result.
 		a.drawingSource = readAside(r, pretixShapeFields, a)
 		return a
 	})}
 }
 
-// Labelled returns the positions of the texts for which match is true, such as "Stage". They become focal points, which the audience
-// faces. Shapes that cannot be drawn count too. f moves the zone's coordinates to those of the chart.
-//
-// Labelled ignores a shape's rotation on purpose. Stored charts have focal points that were computed this way, and importing the same
-// plan again must give a chart with the same hash.
+// Labelled returns the positions of the texts that match, even of shapes that cannot be drawn. It ignores rotation on purpose:
+// stored charts have focal points that were computed this way, and the same plan must give the same hash again.
 func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
 	for _, a := range l.items {
 		p := f.transform(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
@@ -85,19 +72,18 @@ func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (po
 	return points
 }
 
-// Areas adds the areas of a zone. isStage recognizes the text of a stage. A shape with one of the rows around it is a table.
+// Areas adds the shapes of a zone.
 func (c *canvas) Areas(l pretixShapes, f drawingFrame, isStage func(text string) bool, rows *drawnRows) {
 	drawEach(c, l.drawnList, func(a *pretixShape) { c.area(a, f, isStage, rows) })
 }
 
-// area converts one shape and its text, and adds them to the canvas. If the shape is a table, area also marks its row as a table.
+// area adds one shape and its text. If the shape is a table, area also marks its row.
 func (c *canvas) area(source *pretixShape, frame drawingFrame, isStage func(string) bool, rows *drawnRows) {
 	const defaultSize = 16 // by the schema
 	pivot := frame.transform(source.position)
 	label := caption(source.text, rotated(pivot, source.textAt, source.rotation), cmp.Or(source.textSize, defaultSize), source.rotation)
 	label.TextColor = c.paint(source.path, source.textColour).hex
 
-	// Convert the geometry to the chart's coordinates.
 	item := canvasItem{layer: sceneryLayer, path: source.path}
 	switch source.shape {
 	case "rectangle":
@@ -123,7 +109,6 @@ func (c *canvas) area(source *pretixShape, frame drawingFrame, isStage func(stri
 		return
 	}
 
-	// Give the shape a role if it is a stage, or a table with a row of chairs around it.
 	if isStage(source.text) {
 		item.Role = chart.RoleStage
 	} else if owner, row := rows.around(&item.Drawing); row != nil {
@@ -140,7 +125,7 @@ func (c *canvas) area(source *pretixShape, frame drawingFrame, isStage func(stri
 // drawnRows finds the rows of a chart that stand around a shape. pretix has no tables: people draw a shape, and the chairs as a row.
 type drawnRows struct {
 	chart *chart.Chart
-	at    map[[2]int]drawingOwner // each row's section and index, by the grid cell that contains the middle of the row
+	at    map[[2]int]drawingOwner // by the grid cell of the row's middle
 }
 
 const (
@@ -152,7 +137,7 @@ func gridCell(p chart.Point) [2]int {
 	return [2]int{int(math.Floor(p.X / chairReach)), int(math.Floor(p.Y / chairReach))}
 }
 
-// newDrawnRows indexes a chart that has all its seats.
+// newDrawnRows requires a chart that has all its seats.
 func newDrawnRows(c *chart.Chart) *drawnRows {
 	rows := &drawnRows{c, map[[2]int]drawingOwner{}}
 	for i := range c.Sections {
@@ -171,7 +156,7 @@ func (r *drawnRows) around(d *chart.Drawing) (drawingOwner, *chart.Row) {
 		return drawingOwner{}, nil
 	}
 	middle := gridCell(chart.Point{X: *d.X, Y: *d.Y})
-	for k := range 9 { // the 3×3 cells around the middle
+	for k := range 9 {
 		if o, found := r.at[[2]int{middle[0] + k%3 - 1, middle[1] + k/3 - 1}]; found {
 			if row := &r.chart.Sections[o.Section].Rows[o.Row]; surround(positions(row.Seats), d) {
 				return o, row
@@ -191,7 +176,6 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 		x := p.X / (d.Width / 2)
 		y := p.Y / (d.Height / 2)
 
-		// gap is the seat's distance from the edge, and is negative inside the shape.
 		gap := max(math.Abs(p.X)-d.Width/2, math.Abs(p.Y)-d.Height/2)
 		if d.Kind == chart.DrawEllipse {
 			gap = length(p) * (1 - 1/math.Hypot(x, y))
@@ -200,7 +184,6 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 			return false
 		}
 
-		// Note on which side of the shape the seat stands.
 		if math.Abs(x) > math.Abs(y) {
 			left = left || x < 0
 			right = right || x > 0

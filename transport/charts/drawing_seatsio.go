@@ -8,16 +8,10 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file converts everything that a seats.io chart draws, apart from its seats, into a chart's drawings. The tables of fields read
-// the JSON into a seatsioShape. The methods of canvas, which collects the drawings, then convert each shape.
-//
-// A drawingFrame gives the floor of a shape and the offset of its coordinates in the chart. canvas.lose records a warning about a
-// drawing that is left out, and canvas.paint converts a CSS colour.
-
-// A seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
-// admission area. seats.io publishes no schema. The fields are those of its sample charts, and those that its designer writes.
+// A seatsioShape is the appearance of any object in a seats.io chart. seats.io publishes no schema. The fields are those of its
+// sample charts, and those that its designer writes.
 type seatsioShape struct {
-	drawingSource // has path, the object's location in the document, and flaw, the first problem in reading the object
+	drawingSource
 
 	kind                     string // "rectangle", "circle", "polygon"; of a table "round", "rectangular"
 	centre                   chart.Point
@@ -61,10 +55,8 @@ var seatsioShapeFields = []jsonread.Field[seatsioShape]{
 	numberField("labelVerticalOffset", func(o *seatsioShape) *float64 { return &o.labelOffset.Y }),
 	textField("icon", func(o *seatsioShape) *string { return &o.icon }),
 	textField("zone", func(o *seatsioShape) *string { return &o.zone }),
-	// Of an icon:
 	textField("content", func(o *seatsioShape) *string { return &o.icon }),
 	numberField("size", func(o *seatsioShape) *float64 { return &o.size }),
-	// Of an image object:
 	numberField("scale", func(o *seatsioShape) *float64 { return &o.scale }),
 }
 
@@ -87,12 +79,10 @@ var backgroundFields = []jsonread.Field[seatsioShape]{
 	jsonread.May("showOnRenderedCharts", func(r *jsonread.Reader, o *seatsioShape) { o.hidden = !r.Bool() }),
 }
 
-// readSeatsioShape returns the appearance of the table, booth, section or area that comes next. It does not move the reader.
+// readSeatsioShape does not move the reader.
 func readSeatsioShape(r *jsonread.Reader) *seatsioShape { return shapeReader(seatsioShapeFields)(r) }
 
-// shapeReader returns a function that reads these fields of the next object. It only looks ahead (readAside): the reader stays in front
-// of the object, so that the caller can read the same object again for its seats. A malformed value becomes the shape's flaw, and does
-// not make the chart invalid.
+// shapeReader returns a function that only looks ahead, so that the caller can read the same object again for its seats.
 func shapeReader(fields []jsonread.Field[seatsioShape]) func(*jsonread.Reader) *seatsioShape {
 	return func(r *jsonread.Reader) *seatsioShape {
 		o := new(seatsioShape)
@@ -101,13 +91,11 @@ func shapeReader(fields []jsonread.Field[seatsioShape]) func(*jsonread.Reader) *
 	}
 }
 
-// sceneryObjects is what a seats.io floor or section has that is only drawn.
 type sceneryObjects struct {
 	shapes, texts, icons, images drawnList[*seatsioShape]
 	background                   *seatsioShape
 }
 
-// sceneryFields returns the JSON fields for the scenery of a floor or section. Their values are stored where scenery points.
 func sceneryFields[T any](scenery func(*T) *sceneryObjects) []jsonread.Field[T] {
 	return []jsonread.Field[T]{
 		jsonread.May("shapes", func(r *jsonread.Reader, t *T) { scenery(t).shapes = readDrawnList(r, readSeatsioShape) }),
@@ -116,12 +104,11 @@ func sceneryFields[T any](scenery func(*T) *sceneryObjects) []jsonread.Field[T] 
 		jsonread.May("imageObjects", func(r *jsonread.Reader, t *T) { scenery(t).images = readDrawnList(r, readSeatsioShape) }),
 		jsonread.May("backgroundImage", func(r *jsonread.Reader, t *T) {
 			scenery(t).background = shapeReader(backgroundFields)(r)
-			r.Skip() // move past the object, which shapeReader has only looked at
+			r.Skip()
 		}),
 	}
 }
 
-// Scenery adds the shapes, texts, icons and pictures of a floor or section.
 func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 	if o := s.background; o != nil && !o.hidden && c.readable(o.drawingSource) {
 		o.centre = chart.Point{X: o.origin.X + o.width/2, Y: o.origin.Y + o.height/2}
@@ -141,8 +128,7 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 	})
 }
 
-// picture adds a picture whose URL is in the file. Most pictures have only a key by which seats.io's servers know them. For those, the
-// warning includes the drawing that the venue needs to add.
+// picture adds a picture whose URL is in the file. Most have only a key for seats.io's servers, and get a warning instead.
 func (c *canvas) picture(object *seatsioShape, frame drawingFrame) {
 	scale := cmp.Or(object.scale, 100) / 100
 	d := boxed(chart.DrawImage, frame.transform(object.centre), object.width*scale, object.height*scale, object.rotation)
@@ -170,7 +156,6 @@ func (o *seatsioShape) alpha() *float64 {
 	return new(max(a, 0.01))
 }
 
-// kindOrGuess returns the object's kind. If the file gives none, a width implies a rectangle, and points imply a polygon.
 func (o *seatsioShape) kindOrGuess() string {
 	switch {
 	case o.kind != "":
@@ -183,7 +168,6 @@ func (o *seatsioShape) kindOrGuess() string {
 	return ""
 }
 
-// form returns the object's shape, or false if the file does not give one.
 func (c *canvas) form(object *seatsioShape, frame drawingFrame) (d chart.Drawing, ok bool) {
 	if !c.readable(object.drawingSource) {
 		return d, false
@@ -209,7 +193,6 @@ func (c *canvas) form(object *seatsioShape, frame drawingFrame) (d chart.Drawing
 	return d, true
 }
 
-// labelledShape adds a shape with its label and its icon, which stands above the label.
 func (c *canvas) labelledShape(object *seatsioShape, frame drawingFrame) {
 	object.kind = cmp.Or(object.kind, "rectangle")
 	d, ok := c.form(object, frame)
@@ -227,7 +210,6 @@ func (c *canvas) labelledShape(object *seatsioShape, frame drawingFrame) {
 		it.StrokeWidth = object.strokeWidth
 	}
 
-	// Put the label and the icon in the middle. If there are both, move the icon up and the label down.
 	middle := boundsOf(outline(&d)).centre()
 	labelAt := chart.Point{X: middle.X + object.labelOffset.X, Y: middle.Y + object.labelOffset.Y}
 	iconAt := labelAt
@@ -248,7 +230,6 @@ var icons = map[string]string{
 	"emergencyExit": "exit", "restrooms-unisex": "restrooms", "foodCourt": "food", "bar-cocktail": "bar", "bar-beer": "bar",
 }
 
-// icon adds the object's icon at the position and size of d, if Usher has such an icon.
 func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour string) {
 	d.Icon = cmp.Or(icons[o.icon], o.icon)
 	if !slices.Contains(chart.Icons, d.Icon) {
@@ -261,8 +242,7 @@ func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour s
 	c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
 }
 
-// Owned adds the shape of a table, a booth or a standing area. owner gives the indexes of the row or area in the chart that the shape
-// depicts. If o is nil, nothing is added.
+// Owned adds the shape of a table, a booth or a standing area. o may be nil.
 func (c *canvas) Owned(o *seatsioShape, f drawingFrame, role chart.Role, owner drawingOwner) {
 	if o == nil {
 		return
@@ -273,8 +253,7 @@ func (c *canvas) Owned(o *seatsioShape, f drawingFrame, role chart.Role, owner d
 	}
 }
 
-// Section adds the outline of section i of a chart, unless most of its seats lie outside the outline. That can happen if a section's
-// contents are drawn at another scale.
+// Section adds the outline of section i, unless most of its seats lie outside it, as they can if they are drawn at another scale.
 func (c *canvas) Section(o *seatsioShape, f drawingFrame, in *chart.Chart, i int) {
 	d, ok := c.form(o, f)
 	if !ok {
@@ -300,15 +279,14 @@ func (c *canvas) Section(o *seatsioShape, f drawingFrame, in *chart.Chart, i int
 	c.add(canvasItem{Drawing: d, layer: outlinesLayer, owner: drawingOwner{Section: i}, path: o.path})
 }
 
-// SeatlessSection adds the outline of a section that has no seats of its own, and so is not one of the chart's. label may be empty.
+// SeatlessSection adds the outline of a section that is not one of the chart's.
 func (c *canvas) SeatlessSection(o *seatsioShape, f drawingFrame, label string) {
 	if d, ok := c.form(o, f); ok {
 		c.shape(canvasItem{Drawing: d, layer: sceneryLayer, path: o.path}, paint{alpha: 1}, paint{}, caption(label, boundsOf(outline(&d)).centre(), o.size, 0))
 	}
 }
 
-// Zones writes the name of each zone, which in seats.io is a named set of sections, above those sections. names maps a zone's key to its
-// name.
+// Zones writes each zone's name above its sections. names is keyed by the zone's key.
 func (c *canvas) Zones(names map[string]string, sections []*seatsioShape, f drawingFrame) {
 	var keys []string
 	var all []chart.Point

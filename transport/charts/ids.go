@@ -16,25 +16,17 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file gives the seats and standing areas of an imported chart valid ids. Documents may have any text as an id, so safeIDs
-// transliterates such texts, and adds a hash where two would otherwise get the same id. A draft is the chart before validation.
-
-// An idOrigin says where a draft's ids come from. It decides what happens to a text that is not a valid id
-// (chart.IsID).
+// An idOrigin decides what happens to a text that is not a valid id.
 type idOrigin uint8
 
 const (
-	idsImported idOrigin = iota // from the document: the text is changed to an id, with a warning
-	idsMade                     // made by seatID from labels: the text is changed to an id
-	idsOwn                      // from a document in Usher's own format: the text is rejected
+	idsImported idOrigin = iota // changed, with a warning
+	idsMade                     // made by seatID: changed silently
+	idsOwn                      // in Usher's own format: rejected
 )
 
-// seatID joins the labels of a seat or area, outermost first, as seats.io does: with "-" between them and "_" for white
-// space. Empty labels are left out.
-//
-// Labels may be in any language. The result may be too long or have characters that ids may not have. Read changes it
-// to a valid id once the whole chart is known (safeIDs), because no two seats may get the same id. A draft with such
-// ids sets ids to idsMade.
+// seatID joins labels, outermost first, as seats.io does. The result may not be a valid id. safeIDs changes it once the whole
+// chart is known, because no two seats may get the same id.
 func seatID(labels ...string) string {
 	var pieces []string
 	for _, l := range labels {
@@ -46,10 +38,8 @@ func seatID(labels ...string) string {
 	return strings.Join(pieces, "-")
 }
 
-// safeIDs changes every text that is not a valid id to one. Valid ids stay as they are. The new ids depend on the
-// chart's texts, not on their order.
+// safeIDs replaces invalid ids. The new ids depend on the chart's texts, not on their order.
 func (d *draft) safeIDs() {
-	// Find the invalid ids, and the location of the first, for the warning.
 	var invalid []*string
 	var first chart.Place
 	eachID(d.chart, func(p chart.Place, id *string) {
@@ -65,7 +55,6 @@ func (d *draft) safeIDs() {
 		return
 	}
 
-	// Choose a new id for each distinct text.
 	taken := make(map[string]bool, d.chart.Seats())
 	eachID(d.chart, func(_ chart.Place, id *string) { taken[*id] = true })
 	ids := make(map[string]string, len(invalid)) // by the document's text; two Unicode forms of a text are one
@@ -75,7 +64,6 @@ func (d *draft) safeIDs() {
 	}
 	assignIDs(ids, taken)
 
-	// Replace the texts, and warn if the document itself has given them as ids.
 	before := *invalid[0]
 	for _, text := range invalid {
 		if id := ids[*text]; id != "" {
@@ -91,7 +79,6 @@ func (d *draft) safeIDs() {
 	}
 }
 
-// eachID calls do with every seat_id and area_id, in chart order.
 func eachID(c *chart.Chart, do func(chart.Place, *string)) {
 	for i := range c.Sections {
 		for j := range c.Sections[i].Rows {
@@ -106,13 +93,11 @@ func eachID(c *chart.Chart, do func(chart.Place, *string)) {
 	}
 }
 
-// assignIDs sets the id of each text. Texts that would get the same id, or one that is taken, get a hash, which is as short
-// as possible. If even the longest hash does not help, the text gets no id.
+// assignIDs adds the shortest hash that tells colliding ids apart. If even the longest does not, the text gets no id.
 func assignIDs(ids map[string]string, taken map[string]bool) {
 	letters := alphabet{}
 	unsettled := slices.Collect(maps.Keys(ids))
 
-	// Each round tries a longer hash. A text is settled once its id is free and no other text wants it.
 	for _, hashDigits := range []int{0, 6, 12, 24, 48} {
 		wanted := make(map[string]int, len(unsettled))
 		for _, text := range unsettled {
@@ -132,10 +117,10 @@ func assignIDs(ids map[string]string, taken map[string]bool) {
 // An alphabet caches the ASCII transliterations of letters.
 type alphabet map[rune]string
 
-const cutDigits = 6 // of the hash in an id that was too long
+const cutDigits = 6
 
-// id converts a text to an id that includes the given number of digits of the text's hash. If the result is too long,
-// its middle is cut, because the ends name the section and the seat.
+// id includes the given number of digits of the text's hash. A long result is cut in the middle, because the ends name the
+// section and the seat.
 func (a alphabet) id(text string, digits int) string {
 	id := a.ascii(text)
 	if digits == 0 && len(id) <= chart.MaxID {
@@ -151,14 +136,11 @@ func (a alphabet) id(text string, digits int) string {
 	return id[:keep/2] + "." + hash + "." + id[len(id)-(keep+1)/2:]
 }
 
-// ascii transliterates a text into the characters allowed in ids ("Парте́р" becomes "Parter"). Each run of other
-// characters becomes "_".
+// ascii turns "Парте́р" into "Parter", and each run of characters that ids cannot have into "_".
 func (a alphabet) ascii(text string) string {
 	out := make([]byte, 0, len(text))
 	apart := false // a syllable or word has ended; "_" comes before the next one
 	for _, r := range text {
-		// Append the transliteration. A space in it becomes "_" only between two letters or digits. An "_" that replaces another
-		// character is dropped if the output already ends with one.
 		for _, c := range []byte(a.spell(r)) {
 			if c == ' ' {
 				apart = true
@@ -182,7 +164,6 @@ func (a alphabet) ascii(text string) string {
 	return string(out)
 }
 
-// lastByte returns the last byte of b, or 0 if b is empty.
 func lastByte(b []byte) byte {
 	if len(b) == 0 {
 		return 0
@@ -190,7 +171,6 @@ func lastByte(b []byte) byte {
 	return b[len(b)-1]
 }
 
-// spell returns the spelling of a character, and caches it.
 func (a alphabet) spell(r rune) string {
 	written, known := a[r]
 	if !known {

@@ -11,9 +11,6 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file is the entry to the package. Every exported function leads to readChart, which detects the format, lets that format's
-// importer make a draft, and turns the draft into a valid chart.
-
 // A Reading is the result of importing a seat map.
 type Reading struct {
 	Chart  *chart.Chart // valid; every seat has coordinates, and each row is in physical order; chart.Sum of its Encode identifies it
@@ -68,7 +65,6 @@ func Inspect(ctx context.Context, data []byte, o Options) (r *Reading, as ReadAs
 	return r, as, err
 }
 
-// readChart imports a seat map. For a spreadsheet, it records in *as how the file was interpreted.
 func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Reading, error) {
 	format := o.Format
 	if format != "" && !slices.Contains(Formats, format) {
@@ -91,27 +87,24 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 		return nil, err
 	}
 	if format == "pretix" || format == "seatsio" {
-		// These formats allow seats and areas without a category, so create a category for them.
 		d.fillCategories()
 	}
 
-	// Turn the draft into a valid chart in which every seat has coordinates. The chart is validated again after the layout, and the last
-	// step sorts each row into physical order. ctx is checked between the steps.
 	d.chart.AllowDuplicateSeats = o.AllowDuplicateSeats
 	read := &Reading{Chart: d.chart, Format: format}
 	for _, step := range []func() error{ // a step that does not take ctx needs about a second for the largest chart
 		func() error { return checkSize(d.chart) },
-		func() error { d.safeIDs(); return nil }, // replaces invalid ids with valid ids
+		func() error { d.safeIDs(); return nil },
 		func() error {
 			if format == "pretix" || isTable(format) {
-				d.markByCategory() // for example, marks the seats of a category "Wheelchair" as accessible
+				d.markByCategory()
 			}
 			return d.check()
 		},
 		d.checkDuplicates,
 		func() error { d.present(); return nil },
 		func() error { read.Warnings = d.allWarnings(); return nil },
-		func() error { d.chart.Layout(); return nil },          // gives coordinates to seats that have none
+		func() error { d.chart.Layout(); return nil },
 		func() error { return d.chart.ValidateNaming(d.name) }, // the layout of a very wide chart exceeds the largest coordinates
 		func() error { return d.chart.ArrangeContext(ctx) },    // last, because d.name needs the seats in the document's order
 	} {
@@ -137,18 +130,16 @@ func Import(data []byte, format, contentType string) (*chart.Chart, error) {
 // A draft is a chart as it was read, not yet validated.
 type draft struct {
 	chart    *chart.Chart
-	name     func(chart.Place) string // returns where in the document a part of the chart came from
+	name     func(chart.Place) string // an element's location in the document
 	problems []chart.Problem          // what could not be read
-	warnings []chart.Problem          // likely errors
-	repeats  []chart.Problem          // rows that repeat the seats of another, and were renamed
-	canvas   *canvas                  // the drawings, if they are not in the chart yet
-	ids      idOrigin                 // who wrote the ids
-	lines    bool                     // locations are whole lines, not single fields, so one location may have several problems
+	warnings []chart.Problem
+	repeats  []chart.Problem // rows that repeat the seats of another, and were renamed
+	canvas   *canvas         // the drawings, if they are not in the chart yet
+	ids      idOrigin
+	lines    bool // locations are whole lines, and so may have several problems
 }
 
-// check returns an error that lists the problems found while reading, and then the further problems that validation finds.
 func (d *draft) check() error {
-	// Validation skips the locations that already have a problem, unless a location is a whole line, which may have several.
 	alreadyReported := d.problems
 	if d.lines {
 		alreadyReported = nil
@@ -159,7 +150,7 @@ func (d *draft) check() error {
 	return nil
 }
 
-// checkDuplicates rejects a document that has a seat twice, also if renaming a row has hidden that in the chart.
+// checkDuplicates rejects a document that has a seat twice, even if renaming a row has hidden that in the chart.
 func (d *draft) checkDuplicates() error {
 	if len(d.repeats) > 0 && !d.chart.AllowDuplicateSeats {
 		return &chart.BadChart{Problems: d.repeats}
@@ -167,19 +158,16 @@ func (d *draft) checkDuplicates() error {
 	return d.chart.CheckDuplicates(d.name)
 }
 
-// present adds the drawings to a valid chart, and normalizes the Unnamed flag of a single section.
 func (d *draft) present() {
 	if d.canvas != nil {
 		d.warnings = append(d.canvas.Finish(d.chart), d.warnings...) // first: they are few, and the list is cut at maxWarnings
 	}
-	// If the only section is called defaultSection, the seat map hides its name anyway. Clear the flag Unnamed then, because its only
-	// effect would be to give the chart another hash. A chart in Usher's own format is left as it was written.
+	// The seat map hides this name anyway, so Unnamed would only give the chart another hash.
 	if s := d.chart.Sections; len(s) == 1 && s[0].Name == defaultSection && d.ids != idsOwn {
 		s[0].Unnamed = false
 	}
 }
 
-// stopped returns the reader's problems as an error if it stopped at a limit. Otherwise it returns nil.
 func stopped(r *jsonread.Reader) error {
 	if !r.Stopped() {
 		return nil
@@ -187,7 +175,7 @@ func stopped(r *jsonread.Reader) error {
 	return &chart.BadChart{Problems: problemsOf(r)}
 }
 
-// readJSON returns a reader for a third-party document. It skips fields that Usher does not use.
+// readJSON returns a reader that skips unknown fields.
 func readJSON(data []byte) (*jsonread.Reader, error) {
 	const lenient = true
 	r, p := jsonread.New(data, lenient)
@@ -197,7 +185,6 @@ func readJSON(data []byte) (*jsonread.Reader, error) {
 	return r, nil
 }
 
-// problemsOf returns the problems that a reader has noted.
 func problemsOf(r *jsonread.Reader) []chart.Problem {
 	problems := make([]chart.Problem, len(r.Problems()))
 	for i, p := range r.Problems() {

@@ -11,13 +11,12 @@ import (
 type leftOut []leftField
 
 type leftField struct {
-	field, first, problem string // the field's name, the path of the first part that has it, and the warning's text
+	field, first, problem string
 	times                 int
 }
 
 const noEquivalent = "was ignored: Usher's charts have no equivalent"
 
-// note counts one use of a field, by the object at path. Only the first use keeps its path and its text for the warning.
 func (l *leftOut) note(field, path, problem string) {
 	i := slices.IndexFunc(*l, func(f leftField) bool { return f.field == field })
 	if i < 0 {
@@ -27,7 +26,6 @@ func (l *leftOut) note(field, path, problem string) {
 	(*l)[i].times++
 }
 
-// warnings returns one warning for each field, located at its first use.
 func (l leftOut) warnings() (list []chart.Problem) {
 	for _, f := range l {
 		if f.times > 1 {

@@ -16,10 +16,10 @@ const (
 	maxTexts      = 64 << 20 // bytes of all ids, names and views; a text that several seats share counts for each
 )
 
-// A tally counts the size of a chart. Importers keep a tally while they build, and stop once it exceeds a limit.
+// A tally counts the size of a chart while it is built, so that an importer can stop at a limit.
 type tally struct{ seats, rows, texts int }
 
-// seat counts a seat, and reports whether there is room for more.
+// seat reports whether there is room for more.
 func (t *tally) seat(s *chart.Seat) bool {
 	t.seats++
 	t.texts += len(s.SeatID) + len(s.Number) + len(s.Category)
@@ -31,7 +31,6 @@ func (t *tally) row(section, name string) {
 	t.texts += len(section) + len(name)
 }
 
-// excess returns which limit the chart exceeds, "" if none.
 func (t *tally) excess(c *chart.Chart) string {
 	for _, l := range [...]struct {
 		count, limit int
@@ -47,7 +46,6 @@ func (t *tally) excess(c *chart.Chart) string {
 	return ""
 }
 
-// check returns an error if the chart exceeds a limit.
 func (t *tally) check(c *chart.Chart) error {
 	if excess := t.excess(c); excess != "" {
 		return oneProblem(excess)
@@ -55,7 +53,6 @@ func (t *tally) check(c *chart.Chart) error {
 	return nil
 }
 
-// checkSize returns an error if a complete chart exceeds a limit.
 func checkSize(c *chart.Chart) error {
 	var t tally
 	for _, s := range c.Sections {
@@ -71,5 +68,4 @@ func checkSize(c *chart.Chart) error {
 	return t.check(c)
 }
 
-// longLabel is the problem with a text of more than maxLabel bytes.
 var longLabel = fmt.Sprintf("is too long: a name may have %d characters, and an id %d bytes", chart.MaxText, maxLabel)

@@ -9,13 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// A mark is a flag on a seat: accessible, companion or restricted view. Many seat maps express marks only through the names of their
-// categories, and this file derives the flags from those names (markByCategory).
-
 var companion = regexp.MustCompile(`companion|carer|begleitp|begleit(er|ung)|accompagna(nt|teur)|acompanante`)
 
-// seatMarks lists the flags that a seat can have, each with a pattern for the category names that imply it. Names are normalized by
-// spreadsheet.Word, and may be English, German, French or Spanish.
+// seatMarks lists the category names that imply each flag, normalized by spreadsheet.Word.
 var seatMarks = []struct {
 	name    string
 	pattern *regexp.Regexp
@@ -37,36 +33,30 @@ var seatMarks = []struct {
 // betweenPhrases splits a name into phrases, which are judged one by one: "Restricted view (no wheelchairs)".
 var betweenPhrases = regexp.MustCompile(`[,;/|()\[\]{}]| [-–—] `)
 
-// denial matches a phrase that says what its seats are not.
 var denial = regexp.MustCompile(`(?i)\b(no|non|not|without|keine?|nicht|ohne|sans|pas|sin)[ -]`)
 
 // conjunction matches the name of two kinds of seats: "Wheelchair and companion".
 var conjunction = regexp.MustCompile(`(?i)\b(and|und|et|y)\b|[&+/]`)
 
-// categorySays reports whether a phrase of a category's name matches a mark's pattern, and is not a denial.
 func categorySays(name string, mark *regexp.Regexp) bool {
 	return slices.ContainsFunc(betweenPhrases.Split(name, -1), func(phrase string) bool {
 		return mark.MatchString(spreadsheet.Word(phrase)) && !denial.MatchString(phrase)
 	})
 }
 
-// isOfCompanions reports whether a category is for the companions of people in wheelchairs, and not for the
-// wheelchairs.
 func isOfCompanions(name string) bool {
 	return categorySays(name, companion) && !conjunction.MatchString(name)
 }
 
-// markByCategory marks the seats of categories with names such as "Wheelchair" or "Restricted view", and adds a
-// warning. It skips a mark that the document itself gives to any seat. pretix plans cannot mark seats, and many
-// spreadsheets do not.
+// markByCategory marks the seats of categories such as "Wheelchair", unless the document itself gives that mark to any seat.
+// pretix plans cannot mark seats, and many spreadsheets do not.
 func (d *draft) markByCategory() {
 	for _, mark := range seatMarks {
 		if d.anySeatHas(mark.flag) {
 			continue
 		}
 
-		// Find the categories whose names imply the mark, and mark and count their seats.
-		seats := map[string]int{} // the number of seats in each such category
+		seats := map[string]int{}
 		for _, c := range d.chart.Categories {
 			if mark.name == "accessible" && isOfCompanions(c.Name) {
 				continue // "Wheelchair companion" is not for a wheelchair
@@ -90,7 +80,6 @@ func (d *draft) markByCategory() {
 	}
 }
 
-// anySeatHas reports whether a flag is set on any seat.
 func (d *draft) anySeatHas(flag func(*chart.Seat) *bool) (has bool) {
 	d.eachSeat(func(s *chart.Seat) { has = has || *flag(s) })
 	return has

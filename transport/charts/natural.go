@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// compareNatural compares names in natural order: 2 before 10, A before AA, A2 before B1. It ignores case.
+// compareNatural puts 2 before 10, A before AA, and A2 before B1. It ignores case.
 func compareNatural(a, b string) int {
 	if isPlainNumber(a) && isPlainNumber(b) { // the usual case
 		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
@@ -26,15 +26,12 @@ func compareNatural(a, b string) int {
 	return cmp.Compare(len(restA), len(restB))
 }
 
-// isPlainNumber reports whether a name consists of digits, and has no leading zero.
 func isPlainNumber(s string) bool { return s != "" && s[0] != '0' && isDigits(s) }
 
-// isRowLetter reports whether a name counts rows by letters, such as A and AA.
 func isRowLetter(s string) bool {
 	return s != "" && len(s) <= 2 && strings.IndexFunc(s, func(r rune) bool { return !isLetter(r) }) < 0
 }
 
-// splitPiece splits s after its leading digits or, if it does not begin with a digit, before the first digit.
 func splitPiece(s string) (first, rest string) {
 	isDigit := func(c byte) bool { return '0' <= c && c <= '9' }
 	end := 1
@@ -52,5 +49,4 @@ func comparePieces(x, y string) int {
 	return strings.Compare(strings.ToLower(x), strings.ToLower(y))
 }
 
-// countable reports whether a name has a natural order: it has a digit, or it is one or two letters.
 func countable(name string) bool { return isRowLetter(name) || strings.ContainsAny(name, "0123456789") }

@@ -7,15 +7,11 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// A chart.Place locates an element of the chart by its kind and its indexes: I in the list of sections, categories or areas, J for a
-// row, and K for a seat. This file translates a chart.Place into a path in the imported JSON document, so that an error can point at
-// what the user wrote.
-
-// An origin remembers where in a third-party document the elements of a chart came from, as paths in that document.
+// An origin maps a chart's elements to paths in a third-party document, so that errors can point at what the user wrote.
 type origin struct {
-	categories string // the path of the list of categories
+	categories string
 	sections   []originSection
-	areas      []string                         // the path of each area
+	areas      []string
 	fields     map[chart.Kind]map[string]string // the document's names for Usher's fields
 }
 
@@ -24,20 +20,17 @@ type originSection struct {
 	rows []originRow
 }
 
-// An originRow lists where the seats of a chart's row came from: one row of the document, or several that were joined.
+// An originRow has several sources if rows of the document were joined.
 type originRow []rowSource
 
-// A rowSource is a row of the document. Its seats are in the field named list. If list is empty, the row itself is a
-// single seat (a booth).
+// A rowSource is a row of the document, with its seats in the field named list. If list is empty, the row is a single seat (a booth).
 type rowSource struct {
 	path, list string
 	first      int // index of its first seat in the chart's row
-	reversed   int // 0 if the chart keeps the order of its seats; if the chart reverses them, their number
+	reversed   int // the number of its seats if the chart reverses them, otherwise 0
 }
 
-// seat returns the document's path of the row's seat k.
 func (o originRow) seat(k int) string {
-	// Find the last source that begins at or before seat k.
 	i := sort.Search(len(o), func(i int) bool { return o[i].first > k }) - 1
 	if o[i].list == "" {
 		return o[i].path
@@ -49,7 +42,7 @@ func (o originRow) seat(k int) string {
 	return element(o[i].path+"."+o[i].list, k)
 }
 
-// name returns the document's path of an element of the chart, such as zones[0].rows[3].seats[2].seat_guid, for messages.
+// name returns a path such as zones[0].rows[3].seats[2].seat_guid.
 func (o *origin) name(p chart.Place) string {
 	path := o.elementPath(p)
 	field := p.Field

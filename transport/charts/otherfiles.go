@@ -11,17 +11,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// People upload all kinds of files as seat maps. This file recognizes those that cannot be imported, so that the error can say what
-// the file is and what to do. Each description completes a sentence that begins with "is".
-
-// Advice for files that are not charts.
 const (
 	listSeats   = ", which cannot be read: list its seats in a spreadsheet, one per line. " + forms
 	saveSheet   = ": open it and save it as .xlsx or CSV. " + forms
 	unpackFirst = ": unpack it first. " + forms
 )
 
-// signatures lists the first bytes of files that are not charts, and what these files are.
 var signatures = []struct{ begins, kind string }{
 	{"%PDF-", "a PDF document" + listSeats},
 	{"%!PS", "a PostScript drawing" + listSeats},
@@ -41,8 +36,7 @@ var signatures = []struct{ begins, kind string }{
 	{"SQLite format 3\x00", "a database (SQLite)" + listSeats},
 }
 
-// otherFile says what a file is that cannot be a chart, and what to do with it. It returns "" for a file that may be a
-// chart.
+// otherFile describes a file that cannot be a chart, in words that follow "is". It returns "" for a file that may be one.
 func otherFile(data []byte) string {
 	text := bytes.TrimLeft(data, " \t\r\n")
 	if len(text) == 0 {
@@ -77,15 +71,14 @@ func otherFile(data []byte) string {
 	return ""
 }
 
-// dxf matches the start of a DXF drawing, which has group codes and their values on alternating lines. Comments (999)
-// may come before the first section.
+// dxf matches group codes and values on alternating lines. Comments (999) may come first.
 var dxf = regexp.MustCompile(`^\s*(999\r?\n.*\r?\n\s*)*0\r?\nSECTION\r?\n`)
 
 // wrappedJSON matches JSON inside source code, comments or chat messages. In a table, no line after such a beginning
 // starts with a bracket.
 var wrappedJSON = regexp.MustCompile("^(```|//|/\\*|#|(export|module|var|let|const)\\b)[^\n{]*(\n\\s*)?{")
 
-// oldOffice says which kind of Office 97 file data is, by the UTF-16 names in its directory.
+// oldOffice identifies an Office 97 file by the UTF-16 names in its directory.
 func oldOffice(data []byte) string {
 	has := func(name string) bool {
 		return bytes.Contains(data, []byte(strings.Join(strings.Split(name, ""), "\x00")))
@@ -101,7 +94,6 @@ func oldOffice(data []byte) string {
 	return "an old Office document" + listSeats
 }
 
-// archive says what a ZIP file is. The documents of many applications are ZIP files.
 func archive(data []byte) string {
 	r, err := spreadsheet.Unzip(data)
 	if err != nil {
@@ -130,7 +122,6 @@ func archive(data []byte) string {
 	return "a ZIP archive" + unpackFirst
 }
 
-// markup says what an XML or HTML text is, by its first element.
 func markup(text []byte) string {
 	d := xml.NewDecoder(bytes.NewReader(text[:min(len(text), 64<<10)]))
 	d.Strict = false
@@ -162,7 +153,7 @@ func markup(text []byte) string {
 	}
 }
 
-// webPage says what to do with a web page. Some applications save one as .xls.
+// webPage allows for applications that save a web page as .xls.
 func webPage(text []byte) string {
 	if bytes.Contains(bytes.ToLower(text), []byte("<table")) {
 		return "a web page with a table: open it in a spreadsheet application and save it as .xlsx or CSV. " + forms

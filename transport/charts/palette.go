@@ -2,20 +2,18 @@ package charts
 
 import "regexp"
 
-// palette lists the colours for categories that have none. The first seven are Okabe and Ito's (without black), which
-// people with any common colour blindness can distinguish. The others are Paul Tol's muted ones.
+// palette begins with Okabe and Ito's seven colours (without black), which people with any common colour blindness can
+// distinguish. The others are Paul Tol's muted ones.
 var palette = []string{
 	"#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#f0e442",
 	"#332288", "#117733", "#882255", "#999933", "#aa4499",
 }
 
-// colorOf returns the colour of category i. After the last colour the palette starts again.
 func colorOf(i int) string { return palette[i%len(palette)] }
 
 var hexColor = regexp.MustCompile(`^#([0-9a-fA-F]{3}|[0-9a-fA-F]{6})$`)
 
-// colorOr returns color if it is in Usher's notation, otherwise a colour of the palette. Other notations ("rgb(…)",
-// names) are not worth refusing a chart for.
+// colorOr falls back to the palette. Other notations ("rgb(…)", names) are not worth refusing a chart for.
 func colorOr(color string, i int) string {
 	if hexColor.MatchString(color) {
 		return color

@@ -12,15 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file imports a seating plan of pretix, another ticketing system. readPretix first parses the JSON into the types below, and a
-// pretixBuilder then makes the chart. In the tables of fields, jsonread.Need is a required field and jsonread.May an optional one.
-
-// readPretix reads a pretix seating plan, as exported or as the API returns it (in "layout"). Zones become sections;
-// zones with the same name become one section. The positions of zone, row and seat are added up. seat_guid becomes the
-// seat_id unchanged if it is a valid one, because tickets already sold name it. The names that people see come from
-// row_label and seat_label, as in pretix, but without a leading "Row" or "Seat", which Usher adds itself. A zone's
-// areas are drawings, not standing room. Stages among them are focal points too. Rows without seats are left
-// out, and zones without rows are not sections.
+// readPretix reads a pretix seating plan, as exported or as the API returns it (in "layout"). Zones with the same name become one
+// section. A valid seat_guid becomes the seat_id unchanged, because tickets already sold name it. Labels lose a leading "Row" or
+// "Seat", which Usher adds itself.
 func readPretix(data []byte) (*draft, error) {
 	r, err := readJSON(data)
 	if err != nil {
@@ -52,8 +46,7 @@ func readPretix(data []byte) (*draft, error) {
 	}, nil
 }
 
-// What Usher reads of a pretix seating plan. The schema is src/pretix/static/seating/seating-plan.schema.json in
-// pretix/pretix.
+// The schema of these types is src/pretix/static/seating/seating-plan.schema.json in pretix/pretix.
 type (
 	pretixPlan struct {
 		name       string
@@ -119,7 +112,7 @@ var (
 	}
 )
 
-// counted returns a function that reads an object with these fields, at most limit times per document. what names it in errors.
+// counted returns a function that reads an object, at most limit times per document.
 func counted[T any](what string, limit int, fields []jsonread.Field[T]) func(*jsonread.Reader, *T) {
 	return func(r *jsonread.Reader, into *T) {
 		r.Count(what, limit)
@@ -134,7 +127,7 @@ var (
 	readPretixSeat     = counted("seats", chart.MaxSeats, pretixSeatFields)
 )
 
-// readText reads a display string, without invisible white space. The document may have a number instead.
+// readText accepts a number as well as a string, and removes invisible white space.
 func readText(r *jsonread.Reader) string {
 	text := r.Label()
 	if len(text) > maxLabel {
@@ -157,15 +150,14 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// A pretixBuilder builds the chart, zone by zone.
 type pretixBuilder struct {
 	chart      *chart.Chart
-	from       *origin           // where in the document each element came from, for messages
-	categories map[string]string // the plan's categories, by name and by name in lower case
-	sections   map[string]int    // by name
-	rows       rowCollectors     // for each section; they join rows that the plan draws in pieces
-	left       leftOut           // warnings about fields that Usher ignores
-	size       tally             // the chart's size so far, for the limits
+	from       *origin
+	categories map[string]string // by name, and by name in lower case
+	sections   map[string]int
+	rows       rowCollectors // by section
+	left       leftOut
+	size       tally
 }
 
 func newPretixBuilder(p *pretixPlan, within string) *pretixBuilder {
@@ -188,7 +180,6 @@ func newPretixBuilder(p *pretixPlan, within string) *pretixBuilder {
 	return b
 }
 
-// zone adds the rows of a zone to the section of that name. path is the zone's location in the document.
 func (b *pretixBuilder) zone(z *pretixZone, path string) {
 	name := cmp.Or(z.name, z.id, defaultSection)
 	for j := range z.rows {
@@ -200,7 +191,6 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 		// The section is created with its first row, so that a zone without seats leaves none.
 		i := b.sectionIndex(chart.Section{Name: name, Unnamed: z.name == "" && z.id == ""}, path)
 
-		// Convert the seats, and list them from the end at which buyers should begin.
 		from := rowSource{path: element(path+".rows", j), list: "seats"}
 		for k := range row.seats {
 			if row.seats[k].start != "" {
@@ -221,8 +211,6 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 	}
 }
 
-// sectionIndex returns the index of the chart's section with the name of s. If there is no such section, it adds s, which comes from
-// the zone at path.
 func (b *pretixBuilder) sectionIndex(s chart.Section, path string) int {
 	if i, known := b.sections[s.Name]; known {
 		return i
@@ -235,7 +223,6 @@ func (b *pretixBuilder) sectionIndex(s chart.Section, path string) int {
 	return i
 }
 
-// category returns the plan's category that a seat names, in any letter case.
 func (b *pretixBuilder) category(name string) string {
 	if listed, ok := b.categories[name]; ok {
 		return listed
@@ -246,7 +233,6 @@ func (b *pretixBuilder) category(name string) string {
 	return name
 }
 
-// startsAtEnd reports whether buyers should fill the row from its last seat.
 func (w *pretixRow) startsAtEnd() bool {
 	n := len(w.seats)
 	if n < 2 || w.seats[0].start != "" {
@@ -266,7 +252,7 @@ func (w *pretixRow) name() string {
 	return withoutLeadingWord(strings.ReplaceAll(w.label, "%s", w.number), rowWords)
 }
 
-// chartSeats returns the seats of a row at x, y. It stops early if the chart becomes too large.
+// chartSeats stops early if the chart becomes too large.
 func (w *pretixRow) chartSeats(size *tally, x, y float64) []chart.Seat {
 	seats := make([]chart.Seat, len(w.seats))
 	for k := range w.seats {
@@ -287,15 +273,13 @@ func (w *pretixRow) chartSeats(size *tally, x, y float64) []chart.Seat {
 
 func pointers(x, y float64) (*float64, *float64) { return &x, &y }
 
-// The words for "row" and "seat" with which labels begin, in the languages of Europe.
 var (
 	rowWords  = strings.Fields(`row reihe rang rangée fila fileira rij rad rekke række rivi řada rząd ряд ред red sor sıra rând σειρά`)
 	seatWords = strings.Fields(`seat platz sitz sitzplatz stuhl place siège fauteuil asiento butaca silla posto lugar assento cadeira stoel plaats zitplaats
 		plats plads plass sæde sete paikka místo sedadlo miejsce место місце mjesto sjedalo koltuk loc θέση`)
 )
 
-// withoutLeadingWord returns a label without its first word if that is one of words and only one more word follows. "Row 12" becomes
-// "12"; "Row of honour" stays.
+// withoutLeadingWord turns "Row 12" into "12", but leaves "Row of honour".
 func withoutLeadingWord(label string, words []string) string {
 	label = strings.Join(strings.Fields(label), " ")
 	word, rest, _ := strings.Cut(label, " ")

@@ -30,7 +30,7 @@ type Choice struct {
 	Example string `json:"example"` // one such cell
 }
 
-// choose returns the user's choice for an option, or else the guess, and records the result for ReadAs.
+// choose returns the user's choice or else the guess, and records it for ReadAs.
 func (in *sheetReader) choose(option string, userChoice *bool, guess bool, example string) bool {
 	if userChoice != nil {
 		guess = *userChoice
@@ -39,8 +39,7 @@ func (in *sheetReader) choose(option string, userChoice *bool, guess bool, examp
 	return guess
 }
 
-// readAs describes how the sheet was read. If no header was recognized, it previews the sheet with the line that looks most like one,
-// so that the user can say what the columns are.
+// readAs previews a sheet without a recognized header with the likeliest one, so that the user can say what the columns are.
 func (in *sheetReader) readAs() ReadAs {
 	t := in.table
 	as := ReadAs{Sheet: t.Sheet, Sheets: t.Sheets, Choices: in.choices}
@@ -61,38 +60,32 @@ func (in *sheetReader) readAs() ReadAs {
 	return as
 }
 
-// fieldOf returns the field, such as "section", that the column with index at was read as. That can differ from the field that its header
-// suggests, because the sheetReader has chosen among the columns. fieldOf returns "" for a disputed column, which is one that the import
-// has asked the user about.
+// fieldOf returns the field that a column was read as, which can differ from what its header suggests. It returns "" for a
+// disputed column.
 func (in *sheetReader) fieldOf(at int) string {
 	t := in.table
 	switch field := t.Columns[at].Field; {
 	case slices.Contains(in.disputed, t.Columns[at].Header):
 		return ""
-	// Several columns can name the section together. The column from which the floors are read does not count here.
 	case slices.Contains(in.sectionAt, at) && at != in.floors.at:
 		return columnNames[colSection]
 	case at == in.at[colCategory]:
 		return columnNames[colCategory]
-	case field == colSection: // the header suggests the section, but the section is read from other columns
+	case field == colSection:
 		return spreadsheet.Ignore
-	case field == colView && at != in.viewAt: // the header suggests the view, but the views are read from another column
+	case field == colView && at != in.viewAt:
 		return spreadsheet.Ignore
 	}
 	return fieldName(t, at)
 }
 
-// previewFieldOf returns what a column would be used for, in a sheet whose header is only a guess.
 func previewFieldOf(t *spreadsheet.Sheet, at int) string {
-	// A header that was made up ("column A" and so on) is on no line of the file, and has the line number −1.
 	if headerIsMadeUp := t.Header.Number < 0; headerIsMadeUp {
 		return spreadsheet.Ignore
 	}
 	return fieldName(t, at)
 }
 
-// fieldName returns the field that package spreadsheet has given a column (Sheet.Use), as Options.Columns spells it.
 func fieldName(t *spreadsheet.Sheet, at int) string { return strings.ReplaceAll(t.Use(at), " ", "_") }
 
-// shortened returns the first 200 characters of a cell, which are enough to recognize it.
 func shortened(cell string) string { return fmt.Sprintf("%.200s", cell) }

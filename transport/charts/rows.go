@@ -8,19 +8,16 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// A rowCollector adds the rows of a third-party plan to a section of the chart. Many plans draw one row as several,
-// left and right of an aisle, all called "A". These become one row again, as on tickets; the positions show where its
-// aisles are. If two of them have a seat number in common, the second one is noted as a repeat, and becomes
-// "A (2)".
+// A rowCollector adds a plan's rows to a section. Many plans draw one row as several, on both sides of an aisle, and these are
+// joined again. If two have a seat number in common, the second is noted as a repeat, and becomes "A (2)".
 type rowCollector struct {
-	rows     map[string]*lastRow // the last row of each name
+	rows     map[string]*lastRow
 	used     rowNames
 	seen     map[[2]string]bool // the row name and number of each seat, as in the document
 	warnings []chart.Problem
 	repeats  []chart.Problem
 }
 
-// rowCollectors holds one rowCollector for each section of a chart.
 type rowCollectors []rowCollector
 
 func (list rowCollectors) warnings() (all []chart.Problem) {
@@ -39,12 +36,11 @@ func (list rowCollectors) repeats() (all []chart.Problem) {
 
 // lastRow is a row that may get more seats.
 type lastRow struct {
-	at      int             // the row's index in its section
-	numbers map[string]bool // of its seats
+	at      int
+	numbers map[string]bool
 }
 
-// add adds a row's seats to the row of the section that they belong to, or as a new row. It returns that row's index. For
-// messages, it also records in o that the seats came from the row of the document that from describes.
+// add returns the index of the section's row that got the seats, and records their source in o.
 func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowSource) int {
 	if c.rows == nil {
 		c.rows = map[string]*lastRow{}
@@ -53,7 +49,6 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 	}
 	c.noteRepeat(s.Name, &row, from.path)
 
-	// Start a new row, unless the seats can join the last row of this name.
 	last := c.rows[row.Name]
 	if last == nil || !last.canAppend(&s.Rows[last.at], &row) {
 		last = &lastRow{at: len(s.Rows), numbers: map[string]bool{}}
@@ -67,7 +62,6 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 		o.rows = append(o.rows, nil)
 	}
 
-	// Append the seats, and record where in the document they came from.
 	to := &s.Rows[last.at]
 	from.first = len(to.Seats)
 	to.Seats = append(to.Seats, row.Seats...)
@@ -78,7 +72,6 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 	return last.at
 }
 
-// noteRepeat records a problem if a row has a seat that an earlier row of its name has too.
 func (c *rowCollector) noteRepeat(section string, row *chart.Row, path string) {
 	repeated := slices.IndexFunc(row.Seats, func(s chart.Seat) bool { return s.Number != "" && c.seen[[2]string{row.Name, s.Number}] })
 	if repeated >= 0 {
@@ -90,8 +83,7 @@ func (c *rowCollector) noteRepeat(section string, row *chart.Row, path string) {
 	}
 }
 
-// canAppend reports whether the seats of piece can be appended to row, the chart's row that l describes. A row that is sold whole is
-// never joined. All seats must have positions, which show who sits side by side, and no number may occur twice.
+// canAppend requires positions for all seats, since only they show who sits side by side.
 func (l *lastRow) canAppend(row, piece *chart.Row) bool {
 	if piece.Whole || row.Whole {
 		return false
@@ -108,10 +100,9 @@ func (l *lastRow) canAppend(row, piece *chart.Row) bool {
 	return true
 }
 
-// rowNames makes the names of a section's rows unique. It counts how often each name has been used.
+// rowNames counts the uses of each name.
 type rowNames map[string]int
 
-// makeUnique returns name if it is new. Otherwise it adds the next number that gives an unused name: "A (2)", "A (3)" and so on.
 func (used rowNames) makeUnique(name string) string {
 	used[name]++
 	for used[name] > 1 {

@@ -7,15 +7,9 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file parses the JSON of a seats.io chart ("sio") into plain structs, from which seatsio_chart.go builds Usher's chart. Each
-// struct has a table of its JSON fields: jsonread.Need is a required field, and jsonread.May an optional field.
-//
-// Some field names recur. label is seats.io's name for an object, and shown is the text that buyers see instead. path locates the
-// object in the document, for messages. look is its drawn shape, focus is the point that the audience faces, and whole means that it
-// is sold only as a whole.
-
-// The sio types hold what Usher reads of a seats.io chart as published by its API. The format has no public schema, so the types are
-// modelled on the charts in the tests of seats.io's own client libraries (versions 17 to 22 of the format).
+// The sio types hold a published seats.io chart. In them, label is seats.io's name for an object, and shown is what buyers see
+// instead. The format has no public schema, so the types are modelled on the charts in the tests of seats.io's own client
+// libraries (versions 17 to 22 of the format).
 type (
 	sioChart struct {
 		name       string
@@ -45,7 +39,7 @@ type (
 		path            string
 		label, category string
 		shown, entrance string
-		hasView         bool // it has a sioView
+		hasView         bool
 		topLeft         position
 		sub             sioSub
 		look            *seatsioShape
@@ -54,7 +48,7 @@ type (
 	sioRow struct {
 		path                string
 		label, section      string
-		shown, shownSection string // shown in place of label and section, if set
+		shown, shownSection string
 		category            string
 		accessible          bool // only for booths
 		seats               []sioSeat
@@ -70,7 +64,7 @@ type (
 		entrance                        string
 		hasView                         bool
 		disabledBy                      string   // the field that takes the seat off sale, if one is set
-		marks                           []string // other marks that are set, by their names in the document
+		marks                           []string // the names of other flags that are set
 	}
 	sioArea struct {
 		path            string
@@ -88,7 +82,6 @@ type (
 // null, so its URL format is unknown.
 const sioView = "viewFromYourSeatImage"
 
-// sioPicture returns the JSON field sioView of a T. It skips the value, and only sets the flag that hasView points to.
 func sioPicture[T any](hasView func(*T) *bool) jsonread.Field[T] {
 	return jsonread.May(sioView, func(r *jsonread.Reader, v *T) {
 		r.Skip()
@@ -161,7 +154,6 @@ var (
 	}
 )
 
-// sioDisabling returns the JSON field of a flag with which seats.io does not sell a seat.
 func sioDisabling(name string) jsonread.Field[sioSeat] {
 	return jsonread.May(name, func(r *jsonread.Reader, s *sioSeat) {
 		if r.Bool() {
@@ -170,8 +162,7 @@ func sioDisabling(name string) jsonread.Field[sioSeat] {
 	})
 }
 
-// sioMarks returns the JSON fields for those flags of a seat that Usher has no equivalent for. The names of the flags that are set are
-// collected in sioSeat.marks, for a warning.
+// sioMarks returns the fields for seat flags that Usher has no equivalent for.
 func sioMarks(names ...string) (fields []jsonread.Field[sioSeat]) {
 	for _, name := range names {
 		fields = append(fields, jsonread.May(name, func(r *jsonread.Reader, s *sioSeat) {
@@ -184,7 +175,6 @@ func sioMarks(names ...string) (fields []jsonread.Field[sioSeat]) {
 }
 
 var (
-	// These functions each read one object. counted makes the document invalid if it has more such objects than the limit.
 	readSioCategory = counted("categories", maxCategories, sioCategoryFields)
 	readSioZone     = counted("zones", maxSections, sioZoneFields)
 	readSioSeat     = counted("seats", chart.MaxSeats, sioSeatFields)
@@ -196,10 +186,8 @@ func readSioRow(r *jsonread.Reader, w *sioRow) {
 	jsonread.Object(r, sioRowFields, w)
 }
 
-// sioKinds maps the word that seats.io displays for a row to the row's kind.
 var sioKinds = map[string]chart.RowKind{"table": chart.RowTable, "booth": chart.RowBooth, "box": chart.RowBox}
 
-// readSioFurniture reads a list of tables or booths.
 func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
 	return jsonread.List(r, func(r *jsonread.Reader, w *sioRow) {
 		w.kind = kind
@@ -208,9 +196,8 @@ func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
 	})
 }
 
-// readIfText reads a string that only affects display. A value of the wrong type is ignored, and does not reject the chart.
+// readIfText ignores a value of the wrong type, for strings that only affect display.
 func readIfText(r *jsonread.Reader) (text string) {
-	// Aside reads the value on trial: it puts the reader back, and keeps no problems. Skip then moves past the value.
 	r.Aside(func() { text = readText(r) })
 	r.Skip()
 	return text
@@ -230,8 +217,7 @@ func readInner[T any](r *jsonread.Reader, one func(*jsonread.Reader, *T)) (list 
 	return list
 }
 
-// readSioSub creates its table of fields at each call. Sections contain sub-charts again, so a table in a variable
-// would refer to itself in its initialiser.
+// readSioSub creates its table of fields at each call, because a variable would have an initialization cycle.
 func readSioSub(r *jsonread.Reader, s *sioSub) {
 	r.Count("floors and sections", maxSections)
 	jsonread.Object(r, append([]jsonread.Field[sioSub]{

@@ -10,22 +10,8 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file builds a chart from a seats.io document, which seatsio.go has parsed into the sio types. In those types, label is
-// seats.io's name for an object, shown is the text that buyers see instead, look is its drawn shape, and path is its location in the
-// document. A "mark" is a flag on a seat, such as accessible.
-
-// readSeatsio reads a published seats.io chart.
-//
-// Sections keep their labels. A section within another is called "outer-inner". Rows outside all sections go to the
-// section that they name themselves, otherwise to one called "Main". A table becomes a row of its chairs, and a booth a
-// row of one seat. The coordinates of a section's content are moved by its top left corner. Several floors keep
-// their names, and lie one below the other. A seat has its own category, otherwise its row's, otherwise its section's.
-// A seat is accessible if it or its category is.
-//
-// seat_id is the name by which seats.io knows the object: the labels of section (if any), row and seat, as seatID joins
-// them. People see the label that seats.io displays instead, if there is one. An area with bookAsAWhole is a
-// problem, because Usher cannot sell it only as a whole. drawing_seatsio.go converts what is drawn. Entrances,
-// and marks that Usher does not have, are left out with a warning.
+// readSeatsio reads a published seats.io chart. A seat_id is the name by which seats.io knows the object. A table becomes a row
+// of its chairs, and a booth a row of one seat. Floors lie one below the other.
 func readSeatsio(data []byte) (*draft, error) {
 	r, err := readJSON(data)
 	if err != nil {
@@ -37,7 +23,6 @@ func readSeatsio(data []byte) (*draft, error) {
 		return nil, err
 	}
 
-	// Build the chart floor by floor, each below the previous one.
 	b := newSioBuilder(&doc)
 	y := 0.0
 	const betweenFloors = 100.0
@@ -64,34 +49,31 @@ func readSeatsio(data []byte) (*draft, error) {
 	}, nil
 }
 
-// A sioBuilder builds the chart. It adds each section when the section's first row comes.
 type sioBuilder struct {
 	chart      *chart.Chart
-	from       *origin                // where in the document each element came from, for messages
-	categories map[string]sioCategory // by the categoryKey with which the document refers to them
-	sections   map[string]int         // indexes in chart.Sections, by sioContext.key, which keeps equal labels apart
+	from       *origin
+	categories map[string]sioCategory // by categoryKey
+	sections   map[string]int         // by sioContext.key, which keeps equal labels apart
 	labels     []string               // of the sections
-	zoneNames  map[string]string      // by the id of the zone in the document
-	canvas     canvas                 // collects the drawings
-	rows       rowCollectors          // for each section; they join rows that the document draws in pieces
-	left       leftOut                // warnings about fields that Usher ignores
-	size       tally                  // the chart's size so far, for the limits
+	zoneNames  map[string]string      // by key
+	canvas     canvas
+	rows       rowCollectors
+	left       leftOut
+	size       tally
 	problems   []chart.Problem
 }
 
-// sioContext describes the floor and the section that surround an object of the document.
 type sioContext struct {
-	section  string  // the section's label; "" outside all sections
-	shown    string  // the text that buyers see for the section
-	floor    string  // the floor's name; "" if the chart has only one floor
-	path     string  // the section's location in the document
-	category string  // the key of the category for objects that have none of their own
-	x, y     float64 // the offset to add to the object's coordinates
+	section  string // "" outside all sections
+	shown    string
+	floor    string // "" if the chart has only one floor
+	path     string
+	category string  // the key for objects without their own
+	x, y     float64 // the offset of the objects' coordinates
 }
 
 func (at sioContext) frame() drawingFrame { return drawingFrame{Floor: at.floor, X: at.x, Y: at.y} }
 
-// key identifies the section in sioBuilder.sections.
 func (at sioContext) key() string {
 	return at.floor + "\x00" + at.path + "\x00" + cmp.Or(at.section, defaultSection)
 }
@@ -121,7 +103,6 @@ func newSioBuilder(doc *sioChart) *sioBuilder {
 	return b
 }
 
-// zones draws the names of a floor's zones. In seats.io, a zone is a named set of sections.
 func (b *sioBuilder) zones(floor *sioSub, at sioContext) {
 	var sections []*seatsioShape
 	for i := range floor.sections {
@@ -130,7 +111,6 @@ func (b *sioBuilder) zones(floor *sioSub, at sioContext) {
 	b.canvas.Zones(b.zoneNames, sections, at.frame())
 }
 
-// sub adds the content of a floor or section, which seats.io calls a sub-chart.
 func (b *sioBuilder) sub(s *sioSub, at sioContext) {
 	b.canvas.Scenery(&s.scenery, at.frame())
 	for i := range s.rows {
@@ -151,7 +131,6 @@ func (b *sioBuilder) sub(s *sioSub, at sioContext) {
 	b.focus(s.focus, at.y)
 }
 
-// section adds a section with its content and its outline.
 func (b *sioBuilder) section(s *sioSection, at sioContext) {
 	inner := sioContext{
 		section: s.label, shown: cmp.Or(s.shown, s.label), path: s.path, category: cmp.Or(s.category, at.category),
@@ -189,8 +168,7 @@ func (b *sioBuilder) notePicture(hasView bool, path string) {
 	}
 }
 
-// within returns the name of a section inside another. An outer name that is already too long, and will be refused, is
-// returned unchanged.
+// within names a section inside another. An outer name that is already too long, and will be refused, is returned unchanged.
 func within(outer, name string) string {
 	if len(outer) > utf8.UTFMax*chart.MaxText {
 		return outer
@@ -198,7 +176,6 @@ func within(outer, name string) string {
 	return outer + "-" + name
 }
 
-// row adds a row or table.
 func (b *sioBuilder) row(source *sioRow, at sioContext) {
 	if len(source.seats) == 0 {
 		b.canvas.Owned(source.look, at.frame(), "", drawingOwner{}) // a table without chairs
@@ -239,7 +216,6 @@ func (b *sioBuilder) row(source *sioRow, at sioContext) {
 	b.addRow(at, source.look, chart.Row{Name: cmp.Or(source.shown, source.label), Kind: source.kind, Whole: source.whole, Seats: seats}, rowSource{path: source.path, list: "seats"})
 }
 
-// booth adds a booth: one seat in a row, both named by the booth's own label.
 func (b *sioBuilder) booth(source *sioRow, at sioContext) {
 	if b.size.excess(b.chart) != "" {
 		return
@@ -257,8 +233,6 @@ func (b *sioBuilder) booth(source *sioRow, at sioContext) {
 	b.addRow(at, source.look, chart.Row{Name: name, Kind: source.kind, Seats: []chart.Seat{seat}}, rowSource{path: source.path})
 }
 
-// ofRow returns the sioContext of a row's seats. A row may have its own category. Outside all sections, it may name a
-// section itself.
 func (at sioContext) ofRow(w *sioRow) sioContext {
 	if at.section == "" {
 		at.shown = cmp.Or(w.shownSection, w.section)
@@ -268,7 +242,6 @@ func (at sioContext) ofRow(w *sioRow) sioContext {
 	return at
 }
 
-// addRow adds a row to its section, which it creates if necessary. look is the shape of a table or booth, and nil for an ordinary row.
 func (b *sioBuilder) addRow(at sioContext, look *seatsioShape, row chart.Row, from rowSource) {
 	label := cmp.Or(at.section, defaultSection)
 	key := at.key()
@@ -286,9 +259,8 @@ func (b *sioBuilder) addRow(at sioContext, look *seatsioShape, row chart.Row, fr
 	b.canvas.Owned(look, at.frame(), chart.RoleTable, drawingOwner{Section: i, Row: j})
 }
 
-// tellSectionsApart makes the names of sections unique. Where several sections have the same name, it appends their seats.io labels. If
-// names are still equal, as when each floor has a section "Main", it appends the floors too. Buyers see the floor anyway, so the name
-// without the floor becomes the display name.
+// tellSectionsApart appends labels, and then floors, to equal section names. Buyers see the floor anyway, so the display name
+// leaves it out.
 func (b *sioBuilder) tellSectionsApart() {
 	b.addToEqualNames(func(i int) string { return b.labels[i] })
 	before := slices.Clone(b.chart.Sections)
@@ -300,7 +272,6 @@ func (b *sioBuilder) tellSectionsApart() {
 	}
 }
 
-// addToEqualNames appends a text in brackets to each section name that occurs more than once.
 func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 	times := map[string]int{}
 	for _, s := range b.chart.Sections {
@@ -316,7 +287,6 @@ func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 	}
 }
 
-// area adds a standing area with its shape.
 func (b *sioBuilder) area(a *sioArea, at sioContext) {
 	if a.whole {
 		b.note(a.path+".bookAsAWhole", "seats.io sells this area only as a whole, but Usher sells it per person: if that is acceptable, set bookAsAWhole to false")
@@ -335,8 +305,7 @@ func (b *sioBuilder) area(a *sioArea, at sioContext) {
 	b.from.areas = append(b.from.areas, a.path)
 }
 
-// category returns the category of the first key that is not empty. If the chart has no such category, the key becomes
-// its name, and validation reports that it is missing.
+// category returns the category of the first key that is not empty. An unknown key becomes the name, for validation to report.
 func (b *sioBuilder) category(keys ...string) sioCategory {
 	for _, key := range keys {
 		if c, known := b.categories[key]; known {
@@ -349,7 +318,7 @@ func (b *sioBuilder) category(keys ...string) sioCategory {
 	return sioCategory{}
 }
 
-// focus adds a focal point, which the audience faces, if the document gives one. y is the offset of its floor.
+// focus adds a focal point. y is the offset of its floor.
 func (b *sioBuilder) focus(p position, y float64) {
 	if p.given {
 		b.chart.FocalPoints = append(b.chart.FocalPoints, chart.Point{X: p.x, Y: p.y + y})

@@ -2,7 +2,6 @@ package charts
 
 import "github.com/usherhq/usher/engine/chart"
 
-// readUsher reads Usher's own format, strictly.
 func readUsher(data []byte) (*draft, error) {
 	c, err := chart.Decode(data)
 	if err != nil {

@@ -10,14 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// This file finds likely errors in an imported chart that is valid, such as two categories that differ only in letter case, or seats
-// that hide each other. They become warnings, which do not stop the import. allWarnings runs the checks. A chart.Place locates an
-// element of the chart by its indexes: for a seat, I is the section, J the row and K the seat.
-
-// maxWarnings is how many warnings about a chart are listed, once they are grouped. Further ones are only counted.
 const maxWarnings = 100
 
-// allWarnings returns the importer's warnings, and those found by looking at the whole chart.
 func (d *draft) allWarnings() []chart.Problem {
 	w := warner{name: d.name, list: d.warnings}
 	w.categories(d.chart)
@@ -34,7 +28,6 @@ func (d *draft) allWarnings() []chart.Problem {
 		w.stage(d.chart)
 	}
 
-	// Merge similar warnings, and cut the list to a readable length.
 	w.list = Group(w.list)
 	if len(w.list) > maxWarnings {
 		w.more = w.more + len(w.list) - maxWarnings
@@ -46,11 +39,10 @@ func (d *draft) allWarnings() []chart.Problem {
 	return w.list
 }
 
-// A warner collects likely errors in a valid chart.
 type warner struct {
 	list []chart.Problem
-	more int                      // how many warnings are not in the list
-	name func(chart.Place) string // returns the location of an element in the document
+	more int // how many warnings are not in the list
+	name func(chart.Place) string
 
 	unnumbered int         // seats without a number
 	first      chart.Place // the first of these
@@ -64,7 +56,6 @@ func (w *warner) warn(p chart.Place, format string, args ...any) {
 	w.list = append(w.list, chart.Problem{Where: w.name(p), Problem: fmt.Sprintf(format, args...)})
 }
 
-// maxExamples is how many different texts of one kind are shown.
 const maxExamples = 3
 
 // Group shortens a list of problems for people. Problems are similar if they differ only in names, numbers and locations. From each set of
@@ -108,7 +99,6 @@ func (w *warner) sections(c *chart.Chart) {
 	}
 }
 
-// floors warns of floors that are probably one, written in two ways.
 func (w *warner) floors(c *chart.Chart) {
 	first := sameText{}
 	floors := c.Floors()
@@ -119,7 +109,6 @@ func (w *warner) floors(c *chart.Chart) {
 	}
 }
 
-// rows warns of rows that tickets cannot distinguish, and counts the seats without a number.
 func (w *warner) rows(i int, s *chart.Section) {
 	rows := sameText{}
 	for j := range s.Rows {
@@ -140,8 +129,8 @@ func (w *warner) rows(i int, s *chart.Section) {
 	}
 }
 
-// positions warns of seats that hide each other in the picture. Seats on different floors do not. A misplaced section hides many seats,
-// so there is one warning for each pair of sections. positions also warns of seats that are far from their row.
+// positions warns of overlapping and stray seats. A misplaced section hides many seats, so there is one warning for each pair of
+// sections.
 func (w *warner) positions(c *chart.Chart) {
 	finder := overlapFinder{occupied: map[string]map[chart.Point]chart.Place{}, byPair: map[[2]int]int{}}
 	for i := range c.Sections {
@@ -156,14 +145,12 @@ func (w *warner) positions(c *chart.Chart) {
 	}
 }
 
-// An overlapFinder finds the seats that have the same position as an earlier seat.
 type overlapFinder struct {
 	occupied map[string]map[chart.Point]chart.Place // for each floor, the first seat at each position
 	overlaps []overlap
-	byPair   map[[2]int]int // for each pair of sections, its index in overlaps
+	byPair   map[[2]int]int
 }
 
-// addRow looks at the seats of row j of section i.
 func (f *overlapFinder) addRow(floor string, i, j int, seats []chart.Seat) {
 	occupied := f.occupied[floor]
 	if occupied == nil {
@@ -184,7 +171,6 @@ func (f *overlapFinder) addRow(floor string, i, j int, seats []chart.Seat) {
 	}
 }
 
-// count records that the seat above hides the seat below.
 func (f *overlapFinder) count(above, below chart.Place) {
 	pair := [2]int{above.I, below.I}
 	if _, known := f.byPair[pair]; !known {
@@ -194,7 +180,7 @@ func (f *overlapFinder) count(above, below chart.Place) {
 	f.overlaps[f.byPair[pair]].seats++
 }
 
-// An overlap counts the seats that hide other seats, for one pair of sections. above and below are the first such pair of seats.
+// An overlap counts the hidden seats of a pair of sections. above and below are the first example.
 type overlap struct {
 	above, below chart.Place
 	seats        int
@@ -213,8 +199,7 @@ func (w *warner) overlap(c *chart.Chart, o overlap) {
 	}
 }
 
-// farSeats warns of seats far from their row, as caused by a wrong digit. Far means twenty times the usual distance from
-// both neighbours in the list.
+// farSeats warns of seats far from both neighbours, as caused by a wrong digit.
 func (w *warner) farSeats(i, j int, seats []chart.Seat) {
 	if len(seats) < 3 || seats[0].X == nil {
 		return
@@ -234,11 +219,9 @@ func (w *warner) farSeats(i, j int, seats []chart.Seat) {
 	}
 }
 
-// sameText finds texts that look the same to a reader.
 type sameText map[string]int
 
-// addText remembers the index of a text. If an earlier text differs from it only in white space, letter case or punctuation
-// at the end, addText returns that text's index and true.
+// addText records a text's index, or returns that of an earlier text that looks the same.
 func (t sameText) addText(text string, at int) (first int, again bool) {
 	text = chart.Look(text)
 	first, again = t[text]

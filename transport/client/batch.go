@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/transport/client/internal/wire"
 )
 
-// linesType is the format in which the server answers a slow batch: each call on a line of its own, as soon as it has ended.
+// linesType is the format of a slow batch's response: a line for each call, as soon as it has ended.
 const linesType = "application/x-ndjson"
 
 var errMissingAnswers = errors.New("it does not answer all calls of the batch")
@@ -42,7 +42,6 @@ func newBatch(passengers []*passenger, size int) *batch {
 	return b
 }
 
-// settle gives a passenger its result, unless it has one or its caller has left.
 func (b *batch) settle(p *passenger, r result) {
 	if p.settled.Swap(true) {
 		return
@@ -63,7 +62,7 @@ func (b *batch) abandon(p *passenger) bool {
 	return true
 }
 
-// sendBatch sends a batch, and settles all its passengers. slot may be nil.
+// sendBatch settles all passengers. slot may be nil.
 func (s *server) sendBatch(b *batch, slot *time.Timer) {
 	defer b.cancel()
 	if len(b.passengers) == 1 {
@@ -108,7 +107,7 @@ func fallbackFor(failure *Error) (pause time.Duration, sendAlone bool) {
 	return failedPause, false
 }
 
-// exchangeBatch sends a batch, and settles the passengers that get an answer. It returns the failure of the others.
+// exchangeBatch settles the passengers that get an answer, and returns the failure of the others.
 func (s *server) exchangeBatch(b *batch) *Error {
 	const repeatable = true
 	x := s.begin(b.ctx, s.cluster.config.Timeout, repeatable)
@@ -145,7 +144,7 @@ func (s *server) exchangeBatch(b *batch) *Error {
 	return nil
 }
 
-// size returns about how many bytes the call takes in a batch: more, unless its headers need escapes.
+// size overestimates the call's bytes in a batch, unless its headers need escapes.
 func (c *call) size() int {
 	size := len(`{"id":999,"call":"DELETE ","idempotency_key":"","headers":{},"body":},`) + len(c.target) + len(c.key) + len(c.payload)
 	for _, h := range c.headers {
@@ -167,7 +166,6 @@ func (b *batch) encode() []byte {
 	return e.Text
 }
 
-// encode appends the call as an element of a batch.
 func (c *call) encode(id int, e *wire.Encoder) {
 	e.Put(`{"id":`)
 	wire.WriteInt(&id, e)
@@ -197,10 +195,9 @@ func (c *call) encode(id int, e *wire.Encoder) {
 	e.Put("}")
 }
 
-// responseBuffers saves a quarter of a call's garbage. What is read from a buffer must be copied.
+// responseBuffers reduces garbage. What is read from a buffer must be copied.
 var responseBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-// recycle returns a buffer to responseBuffers, unless a rare long response has made it large.
 func recycle(buffer *bytes.Buffer) {
 	if buffer.Cap() <= 4<<20 {
 		buffer.Reset()
@@ -213,7 +210,6 @@ func decoderOf(text []byte) *wire.Decoder {
 	return wire.NewDecoder(unsafe.String(unsafe.SliceData(text), len(text)))
 }
 
-// readLines settles a passenger for each line, as it arrives.
 func (b *batch) readLines(body io.Reader, buffer *bytes.Buffer) error {
 	buffer.Grow(64 << 10)
 	lines := bufio.NewScanner(body)
@@ -227,7 +223,6 @@ func (b *batch) readLines(body io.Reader, buffer *bytes.Buffer) error {
 	return lines.Err()
 }
 
-// readWhole settles the passengers from {"answers":[…]}.
 func (b *batch) readWhole(body io.Reader, buffer *bytes.Buffer) error {
 	if _, err := buffer.ReadFrom(body); err != nil {
 		return err
@@ -245,8 +240,7 @@ func (b *batch) readWhole(body io.Reader, buffer *bytes.Buffer) error {
 	return nil
 }
 
-// readAnswer settles the passenger that an answer is for. It ignores an answer that is malformed, and keeps no part of
-// the decoder's text.
+// readAnswer ignores a malformed answer, and keeps no part of the decoder's text.
 func (b *batch) readAnswer(d *wire.Decoder) {
 	id := -1
 	var r reply

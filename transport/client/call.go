@@ -53,7 +53,6 @@ func (h header) apply(c *call) error {
 	return nil
 }
 
-// needsEncoding reports whether HTTP would reject or trim a header's value, or the server would take it for an encoded value.
 func needsEncoding(value string) bool {
 	return !isPrintable(value) || value != strings.TrimSpace(value) || strings.HasPrefix(strings.ToUpper(value), "UTF-8'")
 }
@@ -76,8 +75,8 @@ type call struct {
 	combined     bool     // it may travel in a batch; cleared when that turns out to be unwise
 	streamed     bool     // the caller reads the response's body itself
 	body         any      // is sent as JSON, unless there is a fileType
-	file         []byte   // the body of an upload
-	fileType     string   // the Content-Type of file; empty unless the call is an upload
+	file         []byte
+	fileType     string // the Content-Type of file; empty unless the call is an upload
 
 	// The options and prepare set these, which all attempts share.
 	query   url.Values
@@ -89,7 +88,6 @@ type call struct {
 	inDoubt bool // an earlier attempt may have been applied, or may still be
 }
 
-// addQuery adds the fields of a struct that are set, under their names in JSON.
 func (c *call) addQuery(params any) error {
 	text, err := json.Marshal(params)
 	if err != nil {
@@ -121,13 +119,11 @@ func (c *call) addQuery(params any) error {
 	return nil
 }
 
-// wait returns how long the call asks the server to wait for a change.
 func (c *call) wait() time.Duration {
-	seconds, _ := strconv.Atoi(c.query.Get("wait_seconds")) // 0 without it
+	seconds, _ := strconv.Atoi(c.query.Get("wait_seconds"))
 	return time.Duration(seconds) * time.Second
 }
 
-// prepare applies the options, and encodes the call.
 func (c *call) prepare(options []Option) (err error) {
 	const unset = "\x00" // no option can give this key
 	c.key = unset
@@ -161,7 +157,6 @@ func (c *call) prepare(options []Option) (err error) {
 	return nil
 }
 
-// filledPath returns the path with the call's ids.
 func (c *call) filledPath() (string, error) {
 	filled := ""
 	rest := c.path
@@ -180,10 +175,9 @@ func (c *call) filledPath() (string, error) {
 // repeatable reports whether the call takes effect at most once, however often it is sent.
 func (c *call) repeatable() bool { return c.method == http.MethodGet || c.keyed || c.isConfirmation() }
 
-// isConfirmation reports whether the call confirms a hold. Its hold and reference do the work of an idempotency key.
+// isConfirmation reports a call whose hold and reference do the work of an idempotency key.
 func (c *call) isConfirmation() bool { return c.path == "/v1/reservations/{hold_id}/confirm" }
 
-// payment returns how a booking or a move is paid, or nil.
 func (c *call) payment() *PaymentRequest {
 	switch body := c.body.(type) {
 	case *BookRequest:
@@ -194,13 +188,12 @@ func (c *call) payment() *PaymentRequest {
 	return nil
 }
 
-// isPrepaid reports whether the call is a confirmation, or a booking or a move for which the shop has taken the money.
+// isPrepaid reports whether the shop has already taken the money.
 func (c *call) isPrepaid() bool {
 	payment := c.payment()
 	return c.isConfirmation() || payment != nil && payment.Method == "external"
 }
 
-// request returns the call as an HTTP request of its own.
 func (c *call) request(ctx context.Context, to *server) *http.Request {
 	request := to.newRequest(ctx, c.method, c.target, c.payload)
 	if !c.streamed {

@@ -68,7 +68,6 @@ func New(config Config) (*Client, error) {
 	return &Client{newCluster(config, urls)}, nil
 }
 
-// isWebURL reports whether text is an HTTP or HTTPS URL with a host, to which a path can be appended.
 func isWebURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || strings.ContainsAny(text, "?#") {
@@ -77,7 +76,7 @@ func isWebURL(text string) bool {
 	return u.Scheme == "http" || u.Scheme == "https"
 }
 
-// defaultTransport returns the shared transport, unless the program has replaced http.DefaultTransport.
+// defaultTransport respects an application's replacement of http.DefaultTransport.
 func defaultTransport() http.RoundTripper {
 	if current, ok := http.DefaultTransport.(*http.Transport); !ok || current != standardTransport {
 		return http.DefaultTransport
@@ -87,7 +86,7 @@ func defaultTransport() http.RoundTripper {
 
 var standardTransport, _ = http.DefaultTransport.(*http.Transport)
 
-// sharedTransport is shared so that a program which makes a client for each buyer leaves no connections behind.
+// sharedTransport is shared so that an application that makes a client for each buyer leaves no connections behind.
 var sharedTransport = sync.OnceValue(func() *http.Transport {
 	t := standardTransport.Clone()
 	t.MaxIdleConns = 0 // no limit for all hosts together
@@ -111,21 +110,17 @@ func (c *Client) Download(ctx context.Context, target string, options ...Option)
 	return download(ctx, c, call{method: http.MethodGet, path: u.EscapedPath(), query: query}, options)
 }
 
-// download makes a call, and returns its response with the body unread.
 func download(ctx context.Context, c *Client, k call, options []Option) (*http.Response, error) {
 	k.streamed = true
 	r, err := c.cluster.send(ctx, &k, options)
 	return r.stream, err
 }
 
-// noAnswer makes a call whose response has no body. Each generated method of Client calls one of download, noAnswer, answer and
-// doneOrPending.
 func noAnswer(ctx context.Context, c *Client, k call, options []Option) error {
 	_, err := c.cluster.send(ctx, &k, options)
 	return err
 }
 
-// answer makes a call, and decodes its JSON response.
 func answer[T any](ctx context.Context, c *Client, k call, options []Option) (*T, error) {
 	r, err := c.cluster.send(ctx, &k, options)
 	if err != nil {
@@ -147,7 +142,6 @@ func doneOrPending[Done, Pending any](ctx context.Context, c *Client, k call, op
 	return done, pending, err
 }
 
-// decode decodes a successful response.
 func decode[T any](k *call, r reply) (*T, error) {
 	v, err := unmarshal[T](r.body)
 	if err != nil {

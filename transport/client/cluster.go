@@ -26,7 +26,6 @@ type cluster struct {
 	mu sync.Mutex // for changes of current, and for each server's avoidUntil
 }
 
-// server is one URL of a cluster.
 type server struct {
 	cluster    *cluster
 	url        string
@@ -61,7 +60,7 @@ func (c *cluster) after(s *server, failure *Error) *server {
 	return c.current.Load()
 }
 
-// leave records that s has failed. If it is the current server, successor replaces it or, if that is nil, the server that is avoided for the
+// leave records that s has failed, and replaces it if it is current. A nil successor means the server that is avoided for the
 // shortest time, which can be s.
 func (c *cluster) leave(s *server, avoid time.Duration, successor *server) {
 	c.mu.Lock()
@@ -85,7 +84,6 @@ func (c *cluster) neighbor(s *server) *server {
 	return s
 }
 
-// others returns the servers after s, and then those before it.
 func (c *cluster) others(s *server) []*server {
 	i := slices.Index(c.servers, s)
 	return slices.Concat(c.servers[i+1:], c.servers[:i])

@@ -12,7 +12,6 @@ type (
 	decodable interface{ decode(*wire.Decoder) }
 )
 
-// marshal is json.Marshal, but uses a generated encoder if v has one.
 func marshal(v any) ([]byte, error) {
 	generated, ok := v.(encodable)
 	if !ok {
@@ -23,7 +22,6 @@ func marshal(v any) ([]byte, error) {
 	return e.Text, e.Err
 }
 
-// unmarshal is json.Unmarshal into a new value, but tries a generated decoder first if T has one.
 func unmarshal[T any](text string) (*T, error) {
 	v := new(T)
 	if generated, ok := any(v).(decodable); ok {

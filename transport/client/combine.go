@@ -62,7 +62,6 @@ type result struct {
 	slot    *time.Timer // for the call that is sent alone; may be nil
 }
 
-// try makes one attempt, alone or in a batch.
 func (s *server) try(ctx context.Context, k *call) (reply, *Error) {
 	if err := ctx.Err(); err != nil {
 		return reply{}, noAnswerError(ctx, err, ProblemOutcomeNotApplied)
@@ -93,7 +92,6 @@ func (s *server) try(ctx context.Context, k *call) (reply, *Error) {
 	return reply{}, failure
 }
 
-// combine queues a call and waits for its result, unless the call can leave at once.
 func (s *server) combine(ctx context.Context, k *call) result {
 	p, slot := s.enqueue(k)
 	if p == nil {
@@ -136,7 +134,7 @@ func (s *server) enqueue(k *call) (*passenger, *time.Timer) {
 	return p, nil
 }
 
-// take empties the queue into a batch. The caller holds q.mu.
+// take requires q.mu.
 func (q *queue) take() *batch {
 	b := newBatch(q.waiting, q.bytes)
 	q.waiting = make([]*passenger, 0, len(q.waiting))
@@ -144,7 +142,6 @@ func (q *queue) take() *batch {
 	return b
 }
 
-// remove takes p out of the queue, and reports whether it was still there.
 func (q *queue) remove(p *passenger) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -167,7 +164,6 @@ func (s *server) release(slot *time.Timer) {
 	}
 }
 
-// passSlot gives a slot to the queued calls, or frees it if there are none.
 func (s *server) passSlot() {
 	q := &s.queue
 	q.mu.Lock()
@@ -194,7 +190,6 @@ func (q *queue) letCallersIn(woken int) {
 	}
 }
 
-// pause makes the calls with a path go alone for some time.
 func (q *queue) pause(path string, length time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -40,8 +40,7 @@ func Code(err error) string {
 	return ""
 }
 
-// of completes e with the idempotency key of its call, and returns e. It clears Outcome for a read, since only writes have an
-// outcome.
+// of completes e for its call. Only writes have an outcome.
 func (e *Error) of(k *call) *Error {
 	e.IdempotencyKey = k.key
 	if k.method == http.MethodGet {
@@ -50,7 +49,6 @@ func (e *Error) of(k *call) *Error {
 	return e
 }
 
-// ended completes e with the reason why its caller has stopped waiting, and returns e.
 func (e *Error) ended(ctx context.Context) *Error {
 	e.Err = ctx.Err()
 	return e
@@ -74,17 +72,15 @@ func (e *Error) blamesServer() bool {
 	return e.fromProxy() && isUnreachable(e.Status)
 }
 
-// isUnreachable reports whether a proxy's status means that it has no server.
 func isUnreachable(status int) bool {
 	return status == http.StatusBadGateway || status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout
 }
 
-// proxyPrefix plus the status is the code for a response that did not come from Usher.
+// proxyPrefix begins the code of a response that did not come from Usher.
 const proxyPrefix = "http_"
 
 func (e *Error) fromProxy() bool { return strings.HasPrefix(e.Code, proxyPrefix) }
 
-// noAnswerError returns the error for an attempt that got no response. ctx is the attempt's context.
 func noAnswerError(ctx context.Context, err error, outcome ProblemOutcome) *Error {
 	p := Problem{Code: "network", Detail: "no response was received", Retryable: true, Outcome: outcome}
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
@@ -94,13 +90,12 @@ func noAnswerError(ctx context.Context, err error, outcome ProblemOutcome) *Erro
 	return &Error{Problem: p, Err: err}
 }
 
-// badAnswerError returns the error for a successful response that is not the expected JSON. It cannot be Usher's, so the outcome is unknown.
+// badAnswerError is for a successful response that is not the expected JSON. It cannot be Usher's, so the outcome is unknown.
 func badAnswerError(status int, err error) *Error {
 	p := Problem{Code: "bad_answer", Status: status, Detail: "the response did not come from Usher", Outcome: ProblemOutcomeUnknown}
 	return &Error{Problem: p, Err: err}
 }
 
-// errorOf parses an error response. If it came from a proxy instead of Usher, only the status is used.
 func errorOf(r reply, server string) *Error {
 	status := r.status
 	p, err := unmarshal[Problem](r.body)
@@ -110,17 +105,16 @@ func errorOf(r reply, server string) *Error {
 	}
 	p.Status = status
 
-	// Unless the server says otherwise, a write was not applied if the status is below 500.
 	if p.Outcome == "" && status < 500 {
 		p.Outcome = ProblemOutcomeNotApplied
 	} else if p.Outcome == "" {
 		p.Outcome = ProblemOutcomeUnknown
 	}
 	if strings.HasPrefix(p.Help, "/") {
-		// Make the link absolute. server already includes the base path at which Usher is mounted, so drop it from the link.
+		// server already includes the base path at which Usher is mounted.
 		docsPath := p.Help[max(0, strings.LastIndex(p.Help, "/docs/")):]
 		p.Help = server + docsPath
 	}
-	seconds, _ := strconv.Atoi(r.retryAfter) // 0 without it
+	seconds, _ := strconv.Atoi(r.retryAfter)
 	return &Error{Problem: *p, RequestID: r.requestID, RetryAfter: time.Duration(seconds) * time.Second}
 }

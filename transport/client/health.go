@@ -21,15 +21,13 @@ const (
 	checkTimeout = 10 * time.Second       // longer than a node waits for a leader
 )
 
-// health is the result of a server's last check.
 type health struct {
 	mu        sync.Mutex // held during a check
 	checkedAt time.Time
 	lost      bool // another server has responded, and this one has not
 }
 
-// watch checks s for as long as a request waits for it, and calls lost if s turns out to be unresponsive. The request ends with ctx or
-// with stop.
+// watch calls lost if s turns out to be unresponsive before ctx ends or stop is called.
 func (s *server) watch(ctx context.Context, lost func()) (stop func()) {
 	if len(s.cluster.servers) == 1 {
 		return func() {}
@@ -53,7 +51,6 @@ func (s *server) watch(ctx context.Context, lost func()) (stop func()) {
 	}
 }
 
-// checkRoutinely starts a check in the background if one is due.
 func (s *server) checkRoutinely() {
 	if !s.health.mu.TryLock() {
 		return
@@ -64,7 +61,7 @@ func (s *server) checkRoutinely() {
 	}
 }
 
-// isLost reports whether s is unresponsive, according to a check that is no older than maxAge. A check that finds it so moves the client on.
+// isLost reuses a check that is no older than maxAge. A failed check moves the client to another server.
 func (s *server) isLost(maxAge time.Duration) bool {
 	h := &s.health
 	h.mu.Lock()
@@ -118,7 +115,7 @@ func (s *server) findBetter() *server {
 	}
 }
 
-// passesProbe reports whether s responds without a server error. A refusal, as by a rate limit, shows that it is alive.
+// passesProbe accepts a refusal, as by a rate limit, because it shows that s is alive.
 func (s *server) passesProbe(ctx context.Context) bool {
 	response, err := s.cluster.http.Do(s.newRequest(ctx, http.MethodGet, probeTarget, nil))
 	if err != nil {
