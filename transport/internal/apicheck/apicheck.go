@@ -1,7 +1,6 @@
-// Package apicheck checks what goes over the network against the descriptions of the API in package apidocs. The tests of
-// package transport send everything through it: a request that succeeds and a response may have only what is described.
-// [Checker.Unseen] names what is described and was never sent, so that the descriptions promise nothing that does not
-// exist.
+// Package apicheck checks network traffic against the API descriptions in package apidocs. The tests of package transport send
+// everything through it: responses and accepted requests may have only what is described. [Checker.Unseen] reports what is
+// described but was never sent.
 package apicheck
 
 import (
@@ -16,18 +15,17 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// description is a JSON document with schemas, such as the OpenAPI document, together with a record of which of its elements have
-// occurred in traffic. A location in the document is named by a JSON pointer. The schemas of objects are closed here: an object
-// may have only the members that are described. The published schemas are open, because later servers may send more.
+// description is a JSON document with schemas, addressed by JSON pointers. Its object schemas are closed to undescribed members.
+// The published schemas are open, because later servers may send more.
 type description struct {
 	name    string
 	root    map[string]any
 	schemas *jsonschema.Compiler
-	found   sync.Map // results of at, by pointer
+	found   sync.Map
 
 	mu       sync.Mutex
 	compiled map[string]*jsonschema.Schema // by pointer
-	seen     map[string]bool               // the pointers of everything that has been seen in an exchange
+	seen     map[string]bool               // pointers that have occurred in an exchange
 }
 
 func newDescription(name string, text []byte) (*description, error) {
@@ -48,7 +46,6 @@ func newDescription(name string, text []byte) (*description, error) {
 // valueKeywords are the keywords that hold plain values, which may look like schemas.
 var valueKeywords = []string{"example", "examples", "default", "enum"}
 
-// closeObjects forbids members that are not described, in all schemas below v.
 func closeObjects(v any) {
 	switch v := v.(type) {
 	case []any:
@@ -68,7 +65,6 @@ func closeObjects(v any) {
 	}
 }
 
-// at returns what a pointer such as "#/components/schemas/Hold" names, nil if there is nothing.
 func (d *description) at(pointer string) map[string]any {
 	if m, ok := d.found.Load(pointer); ok {
 		return m.(map[string]any)
@@ -94,7 +90,6 @@ var (
 	unescape = strings.NewReplacer("~1", "/", "~0", "~")
 )
 
-// below returns the pointer to a member.
 func below(pointer string, names ...string) string {
 	for _, name := range names {
 		pointer += "/" + escape.Replace(name)
@@ -102,7 +97,6 @@ func below(pointer string, names ...string) string {
 	return pointer
 }
 
-// resolve follows "$ref" from a pointer, and returns the final pointer and the object there, which is nil if there is none.
 func (d *description) resolve(pointer string) (string, map[string]any) {
 	schema := d.at(pointer)
 	for schema != nil {
@@ -116,7 +110,6 @@ func (d *description) resolve(pointer string) (string, map[string]any) {
 	return pointer, schema
 }
 
-// validate checks a value against the schema at a pointer, and notes which members it has.
 func (d *description) validate(pointer string, value any) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -136,7 +129,6 @@ func (d *description) validate(pointer string, value any) error {
 	return nil
 }
 
-// validateText is validate for JSON text.
 func (d *description) validateText(pointer string, text []byte) error {
 	value, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	if err != nil {
@@ -145,8 +137,7 @@ func (d *description) validateText(pointer string, text []byte) error {
 	return d.validate(pointer, value)
 }
 
-// note marks as seen the described members that occur in value, also in inner objects. It examines only the first 100 elements of
-// a list. The caller must hold d.mu.
+// note marks the described members that occur in value as seen, recursively. The caller must hold d.mu.
 func (d *description) note(pointer string, value any) {
 	pointer, schema := d.resolve(pointer)
 	switch value := value.(type) {
@@ -177,14 +168,14 @@ func (d *description) note(pointer string, value any) {
 	}
 }
 
-// members walks a schema and its inner schemas, and records their pointers in into. The value is true for a member of an object,
-// and false for any other schema. Only the members have to occur in an exchange.
+// members records the pointers of a schema and its inner schemas in into. The value is true only for members of objects, which
+// have to occur in an exchange.
 func (d *description) members(pointer string, into map[string]bool) {
 	pointer, schema := d.resolve(pointer)
 	if schema == nil || into[pointer] {
 		return
 	}
-	into[pointer] = false // visited, but not itself a member
+	into[pointer] = false
 	properties, _ := schema["properties"].(map[string]any)
 	for name := range properties {
 		at := below(pointer, "properties", name)
@@ -202,7 +193,6 @@ func (d *description) members(pointer string, into map[string]bool) {
 	}
 }
 
-// unseen returns, sorted, the pointers that are true in all and have not been seen in any exchange.
 func (d *description) unseen(all map[string]bool) (missing []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -214,7 +204,6 @@ func (d *description) unseen(all map[string]bool) (missing []string) {
 	return missing
 }
 
-// see marks a pointer as having occurred in an exchange.
 func (d *description) see(pointer string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

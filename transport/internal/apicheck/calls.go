@@ -6,9 +6,7 @@ import (
 	"strings"
 )
 
-// This file checks calls: requests that travel as JSON inside a batch or a websocket frame, instead of as HTTP requests.
-
-// Call checks one call and its response, by converting them to an HTTP exchange. It returns whether the server accepted the call.
+// Call checks a call of a batch or a websocket, and its response, as an HTTP exchange.
 func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	var response struct {
 		Status  int
@@ -29,7 +27,6 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 		return accepted, nil // an invalid call, which the response rejects
 	}
 
-	// Build the equivalent HTTP request.
 	method, target, _ := strings.Cut(call.Call, " ")
 	r, err := http.NewRequest(method, target, nil)
 	if err != nil || target == "" {
@@ -42,15 +39,14 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 		r.Header.Set("Idempotency-Key", call.Key)
 	}
 
-	// Build the equivalent HTTP response.
 	header := http.Header{"Content-Type": {"application/json"}}
 	if !accepted {
 		header.Set("Content-Type", problemType)
 
-		// The error http_only rejects a call that works only over HTTP. No route describes that error, so it is not checked further.
+		// No route describes the error http_only, so it is not checked further.
 		var p struct{ Code string }
 		if json.Unmarshal(response.Body, &p) == nil && p.Code == "http_only" {
-			c.see("#/components/examples/http_only") // record that this error code has occurred in a test
+			c.see("#/components/examples/http_only")
 			return false, nil
 		}
 	}

@@ -7,16 +7,12 @@ import (
 	"strings"
 )
 
-// This file lists the fields of a request, as the OpenAPI document describes them, so that tests can try values in each field.
-
-// Fields returns the fields of a call such as "POST /v1/bookings": its parameters, its JSON body, and everything nested in the body.
+// Fields returns the parameters, the JSON body and the nested fields of a call such as "POST /v1/bookings".
 func (c *Checker) Fields(call string) (all []Field) {
 	method, path, _ := strings.Cut(call, " ")
 	item := below("#/paths", path)
 	operation := below(item, strings.ToLower(method))
 
-	// Parameters can be declared for the whole path, or for one method. resolve follows references, and below extends a JSON
-	// pointer.
 	for _, owner := range []string{item, operation} {
 		list, _ := c.at(owner)["parameters"].([]any)
 		for i := range list {
@@ -25,7 +21,6 @@ func (c *Checker) Fields(call string) (all []Field) {
 		}
 	}
 
-	// Add the body, and then everything in it, depth first.
 	var walk func([]Step, Schema)
 	walk = func(path []Step, s Schema) {
 		all = append(all, Field{"body", path})
@@ -51,10 +46,10 @@ func (c *Checker) Body(call string) Schema {
 	return Schema{}
 }
 
-// A Field is one location in a request that the description lets a client fill.
+// A Field is a location in a request that a client may fill.
 type Field struct {
 	In string // path, query, header or body
-	// Path leads to the field. A parameter has one step, and the body itself none.
+	// A parameter has one step, and the body itself none.
 	Path []Step
 }
 
@@ -66,9 +61,9 @@ type Step struct {
 
 // Schema is a JSON schema, without references.
 type Schema struct {
-	d       *description   // the document that contains the schema
-	pointer string         // the JSON pointer of the schema in that document
-	m       map[string]any // the keywords of the schema
+	d       *description
+	pointer string
+	m       map[string]any
 }
 
 // Type returns the schema's type, or the first of several; "" if any value is valid.
@@ -80,10 +75,8 @@ func (s Schema) Type() string {
 	return name
 }
 
-// Keyword returns the value of a keyword such as maximum, nil if the schema has none.
 func (s Schema) Keyword(name string) any { return s.m[name] }
 
-// Required returns the members that an object must have.
 func (s Schema) Required() (members []Step) {
 	names, _ := s.m["required"].([]any)
 	for _, name := range names {
@@ -92,7 +85,6 @@ func (s Schema) Required() (members []Step) {
 	return members
 }
 
-// Element returns the schema of a list's elements.
 func (s Schema) Element() Schema { return s.d.schema(below(s.pointer, "items")) }
 
 func (d *description) schema(pointer string) Schema {
@@ -100,7 +92,6 @@ func (d *description) schema(pointer string) Schema {
 	return Schema{d, pointer, m}
 }
 
-// variants returns the schema, and the alternatives that it has.
 func (s Schema) variants() []Schema {
 	all := []Schema{s}
 	for _, keyword := range []string{"allOf", "anyOf", "oneOf"} {
@@ -112,7 +103,6 @@ func (s Schema) variants() []Schema {
 	return all
 }
 
-// inner returns the steps that lead into a value.
 func (s Schema) inner() (steps []Step) {
 	for _, v := range s.variants() {
 		members, _ := v.m["properties"].(map[string]any)

@@ -12,7 +12,7 @@ func (c *Checker) Handler(h http.Handler, report func(error)) http.Handler {
 		var sent bytes.Buffer
 		w := &recorder{ResponseWriter: rw}
 		if r.Body != nil && r.Body != http.NoBody {
-			// On a copy: net/http looks at the body of its own request to decide whether it waits for what is unread.
+			// Copy the request, because net/http inspects the body of its own to decide whether to wait for unread bytes.
 			r = r.WithContext(r.Context())
 			r.Body = tee{io.TeeReader(r.Body, &sent), r.Body}
 		}
@@ -33,7 +33,6 @@ type tee struct {
 	io.Closer
 }
 
-// recorder keeps a copy of the response.
 type recorder struct {
 	http.ResponseWriter
 	status int
@@ -55,5 +54,4 @@ func (w *recorder) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
-// Unwrap lets [http.ResponseController] reach the connection.
 func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }

@@ -18,18 +18,11 @@ import (
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
-// This file checks HTTP exchanges against the OpenAPI document. A call is a method with a path pattern.
-
-// Checker checks HTTP requests and their responses.
-//
-// It embeds the OpenAPI document, whose elements are addressed by JSON pointers. Variables named at hold such pointers, and below extends
-// one. The method at returns the element at a pointer, and see records that the element has occurred, for Unseen.
 type Checker struct {
 	*description
 	calls *http.ServeMux // finds the call of a request; its handlers are not called
 }
 
-// New returns a Checker for openapi.json.
 func New() (*Checker, error) {
 	d, err := newDescription("openapi.json", apidocs.OpenAPI())
 	if err != nil {
@@ -44,7 +37,7 @@ func New() (*Checker, error) {
 
 var methods = []string{"get", "put", "post", "delete", "patch"}
 
-// Calls returns the method and the path of every call that is described, as patterns of [http.ServeMux].
+// Calls returns the described calls as patterns of [http.ServeMux].
 func (c *Checker) Calls() (list []string) {
 	for path, methodsOf := range c.at("#/paths") {
 		for _, method := range methods {
@@ -57,13 +50,12 @@ func (c *Checker) Calls() (list []string) {
 	return list
 }
 
-// Exchange is a request and its response.
 type Exchange struct {
 	Request *http.Request
 	Sent    []byte // the request's body
 	Status  int
 	Header  http.Header
-	Body    []byte // the response's
+	Body    []byte
 }
 
 // Check returns an error if anything in the exchange is not described. The content of a rejected request is not checked.
@@ -84,7 +76,6 @@ func (c *Checker) Check(x *Exchange) error {
 		}
 	}
 
-	// Check the response, and the request too if the server accepted it.
 	if err := c.response(at, x); err != nil {
 		return fmt.Errorf("%s: response %d: %w\n%.1000s", call, x.Status, err, x.Body)
 	}
@@ -97,7 +88,7 @@ func (c *Checker) Check(x *Exchange) error {
 	return nil
 }
 
-// undescribed checks an exchange whose request matches no call. It must have been turned away, or be for a web page or a file.
+// undescribed checks a request that matches no call.
 func (c *Checker) undescribed(method string, x *Exchange) error {
 	turnedAway := x.Status == http.StatusNotFound || x.Status == http.StatusMethodNotAllowed
 	if turnedAway || method == http.MethodOptions {
@@ -113,7 +104,6 @@ func (c *Checker) undescribed(method string, x *Exchange) error {
 	return fmt.Errorf("%s %s is not described, and the response is %d", method, x.Request.URL.Path, x.Status)
 }
 
-// isPageOrFile reports whether an address is that of the web page, or of a file: these are not described.
 func isPageOrFile(address string) bool {
 	isFile := !strings.HasPrefix(address, "/v1/") && path.Ext(address) != ""
 	return address == "/" || isFile
@@ -121,7 +111,6 @@ func isPageOrFile(address string) bool {
 
 const problemType = "application/problem+json"
 
-// problem checks an error's document, and returns its code.
 func (c *Checker) problem(body []byte) (code string, err error) {
 	var p struct{ Code string }
 	if err := json.Unmarshal(body, &p); err != nil {
@@ -131,11 +120,10 @@ func (c *Checker) problem(body []byte) (code string, err error) {
 	return p.Code, c.validateText("#/components/schemas/Problem", body)
 }
 
-// plainHeaders are headers of HTTP itself, which say nothing about the API, and the request id, which is described once for all.
+// plainHeaders are the headers of HTTP itself, and the request id, which is described once for all calls.
 var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Cdn-Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
 	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "X-Request-Id"}
 
-// response checks the status, headers and body of a response against the operation at the pointer.
 func (c *Checker) response(at string, x *Exchange) error {
 	at = below(at, "responses", strconv.Itoa(x.Status))
 	described := c.at(at)
@@ -144,7 +132,6 @@ func (c *Checker) response(at string, x *Exchange) error {
 	}
 	c.see(at)
 
-	// Every header must be described, except those of HTTP itself.
 	headers := map[string]string{} // maps net/http's spelling (Etag) to the document's (ETag)
 	list, _ := described["headers"].(map[string]any)
 	for name := range list {
@@ -157,7 +144,6 @@ func (c *Checker) response(at string, x *Exchange) error {
 		c.see(below(at, "headers", headers[name]))
 	}
 
-	// The body must have a described content type, and match its schema.
 	kind, _, _ := mime.ParseMediaType(x.Header.Get("Content-Type"))
 	content, _ := described["content"].(map[string]any)
 	if len(x.Body) == 0 {
@@ -172,7 +158,6 @@ func (c *Checker) response(at string, x *Exchange) error {
 	return c.body(at, kind, media, x)
 }
 
-// body decompresses a response's body, and checks it against media, the description of its content type kind.
 func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error {
 	body := x.Body
 	switch x.Header.Get("Content-Encoding") {
@@ -209,7 +194,6 @@ func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error
 	return nil
 }
 
-// request checks the query, headers and body of a request against the operation at the pointer.
 func (c *Checker) request(at string, x *Exchange) error {
 	known := c.parameterPointers(at)
 	if err := c.requestQuery(known, x); err != nil {
@@ -221,7 +205,7 @@ func (c *Checker) request(at string, x *Exchange) error {
 	return c.requestBody(at, x)
 }
 
-// parameterPointers returns the pointers of an operation's parameters, by location and name, such as "query limit".
+// parameterPointers returns a map with keys such as "query limit".
 func (c *Checker) parameterPointers(at string) map[string]string {
 	known := map[string]string{}
 	list, _ := c.at(at)["parameters"].([]any)
@@ -236,7 +220,6 @@ func (c *Checker) parameterPointers(at string) map[string]string {
 	return known
 }
 
-// requestQuery checks that every query parameter is among the known parameters, and valid.
 func (c *Checker) requestQuery(known map[string]string, x *Exchange) error {
 	for name, values := range x.Request.URL.Query() {
 		plain, _, _ := strings.Cut(name, "[") // an object's member, as fencing_tokens[hall:2027-05-01]
@@ -254,7 +237,6 @@ func (c *Checker) requestQuery(known map[string]string, x *Exchange) error {
 	return nil
 }
 
-// requestHeaders checks that Usher's own headers are among the known parameters.
 func (c *Checker) requestHeaders(known map[string]string, x *Exchange) error {
 	for name := range x.Request.Header {
 		pointer := known["header "+name]
@@ -267,7 +249,6 @@ func (c *Checker) requestHeaders(known map[string]string, x *Exchange) error {
 	return nil
 }
 
-// requestBody checks that a request's body has a described content type and, if it is JSON, matches its schema.
 func (c *Checker) requestBody(at string, x *Exchange) error {
 	if len(x.Sent) == 0 {
 		return nil
@@ -275,7 +256,7 @@ func (c *Checker) requestBody(at string, x *Exchange) error {
 	content, _ := c.at(at)["requestBody"].(map[string]any)["content"].(map[string]any)
 	kind, _, _ := mime.ParseMediaType(x.Request.Header.Get("Content-Type"))
 	if content["*/*"] != nil {
-		return nil // any body
+		return nil
 	}
 	if content[kind] == nil && content["application/octet-stream"] != nil {
 		return nil // a file, whose type does not matter
@@ -292,7 +273,6 @@ func (c *Checker) requestBody(at string, x *Exchange) error {
 	return c.validateText(below(at, "requestBody", "content", kind, "schema"), x.Sent)
 }
 
-// mustBeDescribed reports whether each call that accepts a request header has to describe that header.
 func mustBeDescribed(header string) bool {
 	switch header {
 	case "Idempotency-Key", "Admission-Token", "If-None-Match":
@@ -305,7 +285,6 @@ func mustBeDescribed(header string) bool {
 	return strings.HasPrefix(header, "Usher-")
 }
 
-// valueOf converts a query parameter's text to a JSON value of the type that its schema describes.
 func valueOf(c *Checker, parameter, text string) any {
 	_, s := c.resolve(below(parameter, "schema"))
 	switch s["type"] {

@@ -11,15 +11,12 @@ import (
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
-// Live checks the text frames of websockets against the AsyncAPI document, and records which messages have occurred. Each websocket
-// is followed by a Socket.
+// Live checks the text frames of websockets against the AsyncAPI document.
 type Live struct {
-	// The document is addressed by JSON pointers, which below extends and resolve follows. see records that an element has occurred.
 	*description
-	fromClient, fromServer []string // pointers of the messages that clients and the server send
+	fromClient, fromServer []string
 }
 
-// NewLive returns a Live for asyncapi.json.
 func NewLive() (*Live, error) {
 	d, err := newDescription("asyncapi.json", apidocs.AsyncAPI())
 	if err != nil {
@@ -27,7 +24,6 @@ func NewLive() (*Live, error) {
 	}
 	l := &Live{description: d}
 
-	// Sort the described JSON messages by who sends them.
 	for _, operation := range d.at("#/operations") {
 		operation := operation.(map[string]any)
 		to := &l.fromServer
@@ -51,7 +47,6 @@ type Socket struct {
 	sent map[string][]byte // requests without a response, by id
 }
 
-// Open returns a Socket for a new websocket.
 func (l *Live) Open() *Socket { return &Socket{live: l, sent: map[string][]byte{}} }
 
 // Sent notes a frame of the client. It is checked once the server accepts it.
@@ -63,8 +58,7 @@ func (s *Socket) Sent(frame []byte) {
 	}
 }
 
-// Got checks a frame from the server, and returns an error if it is not as described. If the frame accepts a request, that request
-// is checked too.
+// Got checks a frame from the server, and the request that the frame accepts, if any.
 func (s *Socket) Got(frame []byte) error {
 	if err := s.live.checkOneOf(s.live.fromServer, frame); err != nil {
 		return err
@@ -83,7 +77,6 @@ func (s *Socket) Got(frame []byte) error {
 	return nil
 }
 
-// isAcceptance reports whether a response says that the server has accepted the request.
 func isAcceptance(frame []byte) bool {
 	var response struct {
 		Error  json.RawMessage
@@ -103,8 +96,6 @@ func idOf(frame []byte) string {
 	return string(f.ID)
 }
 
-// checkOneOf checks that a frame matches one of the messages, which are JSON pointers into the document. It tries only the
-// messages whose required members the frame has, and returns the error of the last one that it has tried.
 func (l *Live) checkOneOf(messages []string, frame []byte) error {
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(frame, &members); err != nil {
@@ -125,7 +116,6 @@ func (l *Live) checkOneOf(messages []string, frame []byte) error {
 	return fmt.Errorf("%w\n%.1000s", err, frame)
 }
 
-// Unseen returns what is described and was in no frame.
 func (l *Live) Unseen() []string {
 	all := map[string]bool{}
 	for _, message := range append(slices.Clone(l.fromClient), l.fromServer...) {

@@ -5,11 +5,7 @@ import (
 	"strings"
 )
 
-// This file lists what the OpenAPI document describes but no test has exercised. It collects the JSON pointers of all described
-// elements, and subtracts the pointers that the checks have marked as seen. below extends a pointer, and c.at returns the object
-// at a pointer.
-
-// Unseen returns what is described and was in no exchange: calls, statuses, headers, types, members and codes of errors.
+// Unseen returns what is described but was in no exchange.
 func (c *Checker) Unseen() []string {
 	all := map[string]bool{}
 	for code := range c.at("#/components/examples") {
@@ -33,7 +29,6 @@ func (c *Checker) Unseen() []string {
 	return c.unseen(all)
 }
 
-// responseElements adds the pointers of a response, of its headers and content types, and of the members of its body.
 func (c *Checker) responseElements(at string, response map[string]any, into map[string]bool) {
 	into[at] = true
 	headers, _ := response["headers"].(map[string]any)
@@ -47,7 +42,6 @@ func (c *Checker) responseElements(at string, response map[string]any, into map[
 	}
 }
 
-// requestElements adds the pointers of a request's parameters and of the members of its body.
 func (c *Checker) requestElements(at string, into map[string]bool) {
 	described := c.at(at)
 	list, _ := described["parameters"].([]any)
@@ -67,8 +61,7 @@ func (c *Checker) requestElements(at string, into map[string]bool) {
 	}
 }
 
-// SeeError notes the code of an error that was sent in another way than as an HTTP response. It returns false if the code is
-// not described.
+// SeeError notes an error code that was not sent in an HTTP response. It returns false if the code is not described.
 func (c *Checker) SeeError(code string) bool {
 	at := below("#/components/examples", code)
 	if c.at(at) == nil {

@@ -16,20 +16,19 @@ import (
 // Backend is safe for concurrent use. A gateway has only Reader and Settings, and passes all else upstream.
 type Backend struct {
 	Reader
-	// Settings returns an event's settings as this server sees them. known is the revision that the caller already has. If the settings
-	// have not changed since then, the result has only the fields Revision and Limited.
+	// Settings returns an event's settings. If they have not changed since known, the result has only Revision and Limited.
 	Settings func(ctx context.Context, eventID string, known serving.EventRevision) (Settings, error)
 
 	Sales
 	Engine       *engine.Engine
 	Node         serving.Node[engine.Place] // what Engine offers only to servers
 	Office       *boxoffice.Office
-	Keys         *access.Access       // the API keys and the audit log
-	Integrations *integration.Service // the webhooks and origins of venues
+	Keys         *access.Access
+	Integrations *integration.Service
 }
 
-// Sales is the few methods of Engine that tests replace, because a route acts on results that a real engine cannot be made to give,
-// such as a failure in the middle of a download. Routes call all other methods on Engine or Office.
+// Sales is the methods of Engine that tests replace, to get results that a real engine cannot be made to give, such as a failure
+// in the middle of a download.
 type Sales interface {
 	Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, error)
 	HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
@@ -52,7 +51,6 @@ func Of(e *engine.Engine) *Backend {
 	return b
 }
 
-// handles joins the handles of an engine, which together have the methods of Reader and Sales.
 type handles struct {
 	*engine.Engine
 	*engine.Admin

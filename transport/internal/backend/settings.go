@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file reads an event's settings for websockets and gateways, which must be told when the settings change. A revision
-// identifies one state of the settings: the event's epoch, which a restore replaces, its settings version, and whether it is
-// cancelled.
-
 // maxSettings bounds Settings.Event, in bytes, because it is sent to every websocket. Only prices by seat make an event longer.
 const maxSettings = 16 << 10
 
@@ -23,18 +19,18 @@ type Settings struct {
 	Revision serving.EventRevision `json:"revision"`
 	// Event is the event as the API shows it to visitors. It is nil if it is unpublished or too long.
 	Event json.RawMessage `json:"event,omitempty"`
-	// Private means that staff, or buyers with access to a channel such as a presale, see more than Event shows.
+	// Private means that staff, or buyers with access to a channel, see more than Event shows.
 	Private bool `json:"private,omitempty"`
 	// Limited is the status of the ticket types that have dates or a cap. It changes within a revision, so gateways get it
 	// separately.
 	Limited serving.LimitedTypes `json:"-"`
 }
 
-// Newer reports whether s is newer than the given revision. Epochs have no order, so any different epoch counts as newer.
+// Newer reports whether s is newer than the revision. Epochs have no order, so any different epoch counts as newer.
 func (s *Settings) Newer(than serving.EventRevision) bool {
 	r := s.Revision
 	switch {
-	case r.Epoch == "": // s is the zero value
+	case r.Epoch == "":
 		return false
 	case r.Epoch != than.Epoch:
 		return true
@@ -43,7 +39,6 @@ func (s *Settings) Newer(than serving.EventRevision) bool {
 	return r.SettingsVersion > than.SettingsVersion || newlyCancelled
 }
 
-// readSettings implements Backend.Settings on a node, by reading the event with the permissions of staff.
 func (b *Backend) readSettings(ctx context.Context, eventID string, known serving.EventRevision) (Settings, error) {
 	asStaff := engine.WithCaller(ctx, engine.Caller{}) // a caller without an identity is trusted
 	s, err := b.readRevision(asStaff, eventID, known)
@@ -53,15 +48,12 @@ func (b *Backend) readSettings(ctx context.Context, eventID string, known servin
 	return s, err
 }
 
-// readRevision reads everything except Settings.Limited.
 func (b *Backend) readRevision(asStaff context.Context, eventID string, known serving.EventRevision) (s Settings, err error) {
-	// Stop early if the caller already knows this revision.
 	s.Revision, err = b.Node.EventRevision(asStaff, eventID)
 	if err != nil || !s.Newer(known) {
 		return s, err
 	}
 
-	// Read the event. If staff see more than visitors do, read it again as a visitor.
 	e, err := b.Event(asStaff, eventID)
 	s.Private = e.Audience != "" // Audience is empty if all callers get the same settings
 	if err == nil && s.Private {
@@ -73,7 +65,6 @@ func (b *Backend) readRevision(asStaff context.Context, eventID string, known se
 		e = public
 	}
 
-	// Encode the public form, unless it is unpublished, not newer, or too long.
 	e = response.Event(e)
 	s.Revision = revisionOf(&e)
 	if err != nil || e.Unpublished || !s.Newer(known) {

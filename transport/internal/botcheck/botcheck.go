@@ -1,13 +1,8 @@
-// Package botcheck implements bot protection: whoever joins a queue or holds seats must pass a verification service, or
-// at least do a proof of work.
+// Package botcheck implements bot protection: whoever joins a queue or holds seats must pass a verification service, or at least
+// do a proof of work.
 //
-//	botcheck  decides who is challenged, and checks the solutions
-//	work      a proof of work, which the buyer's browser solves automatically
-//	verifier  a service that the operator names, such as Turnstile
-//	verdict   what that service's response means
-//
-// A solution is valid for one holder (buyer) and one event, on all nodes, because it is signed with an event secret that they
-// share. Nothing has to be stored about it.
+// A solution is valid for one holder and one event on all nodes, because it is signed with an event secret that they share.
+// Nothing is stored.
 package botcheck
 
 import (
@@ -30,22 +25,19 @@ import (
 // then on.
 const Header = "Usher-Check"
 
-// maxSolution is the maximum length of a solution, in characters. Turnstile's tokens have up to 2,048.
+// Turnstile's tokens have up to 2,048 characters.
 const maxSolution = 4096
 
-// solutionTTL is how long a solution is valid.
 const solutionTTL = 10 * time.Minute
 
 // Action is an operation that can require a challenge.
 type Action string
 
-// The actions.
 const (
 	Join Action = "join"
 	Hold Action = "hold"
 )
 
-// Actions lists all actions.
 var Actions = []Action{Join, Hold}
 
 // Secrets returns the secret of an event that is for this purpose alone. known is false if there is no such event.
@@ -53,15 +45,15 @@ type Secrets func(ctx context.Context, eventID, purpose string) (secret [32]byte
 
 // Checker issues challenges. A nil Checker challenges nobody. Its methods are safe for concurrent use.
 type Checker struct {
-	asks     []Action // the actions that require a challenge
-	trusted  bool     // callers without an identity are not asked
+	asks     []Action
+	trusted  bool
 	secrets  Secrets
 	verifier *Verifier // nil if there is none
 	outcomes *prometheus.CounterVec
 }
 
-// New returns a Checker for these actions. trusted means that callers without an identity are not asked. verifier may be nil. The
-// only errors are the Registerer's, which may be nil.
+// New returns a Checker. If trusted is set, callers without an identity are not challenged. verifier and r may be nil. The only
+// errors are those of r.
 func New(asks []Action, trusted bool, secrets Secrets, verifier *Verifier, r prometheus.Registerer) (*Checker, error) {
 	c := &Checker{asks: asks, trusted: trusted, secrets: secrets, verifier: verifier, outcomes: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "usher_checks_total", Help: "Holds and joins that required a bot check, by result.",
@@ -75,15 +67,13 @@ func New(asks []Action, trusted bool, secrets Secrets, verifier *Verifier, r pro
 	return c, r.Register(c.outcomes)
 }
 
-// Check returns nil if the caller may perform the action for the holder, because they need no challenge or have solved it. Otherwise
-// its error contains a challenge to solve.
+// Check returns nil if the caller needs no challenge or has solved it. Otherwise the error contains a challenge.
 func (c *Checker) Check(ctx context.Context, action Action, holderID, eventID string) error {
 	caller := engine.CallerFrom(ctx)
 	if !c.Asks(caller, action) {
 		return nil
 	}
 
-	// Derive the secret that binds challenges to this holder and event.
 	if id, err := engine.CanonicalHolderID(holderID); err == nil {
 		holderID = id
 	}
@@ -92,7 +82,6 @@ func (c *Checker) Check(ctx context.Context, action Action, holderID, eventID st
 		return err // nil for an unknown event, which the engine will refuse
 	}
 
-	// Judge the request's solution, if it has one. Unless it is valid, respond with a new challenge.
 	sent, _ := ctx.Value(exchangeKey{}).(*exchange)
 	why := errNoSolution
 	if sent != nil && sent.solution != "" {
@@ -115,7 +104,6 @@ const (
 	refused = "refused"
 )
 
-// exchange holds a request's solution and its response's headers.
 type exchange struct {
 	solution string
 	header   http.Header // of the response
@@ -128,11 +116,9 @@ func With(ctx context.Context, solution string, response http.Header) context.Co
 	return context.WithValue(ctx, exchangeKey{}, &exchange{solution, response})
 }
 
-// InContext reports whether ctx already has a solution from With. That is the case for a call inside a batch if the batch's own request
-// has sent a solution.
+// InContext reports whether ctx has a solution from With, as a call inherits from the request of its batch.
 func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
 
-// SolutionIn returns the solution that With has put into ctx, or "".
 func SolutionIn(ctx context.Context) string {
 	if sent, ok := ctx.Value(exchangeKey{}).(*exchange); ok {
 		return sent.solution
@@ -140,7 +126,7 @@ func SolutionIn(ctx context.Context) string {
 	return ""
 }
 
-// Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.
+// Asks reports whether the caller must solve a challenge. A shop's server, which has a key, need not.
 func (c *Checker) Asks(caller engine.Caller, action Action) bool {
 	if c == nil || !slices.Contains(c.asks, action) {
 		return false
@@ -162,8 +148,6 @@ var (
 	errWrong      = errors.New("the solution in " + Header + " is wrong: solve the new challenge")
 )
 
-// judge returns nil if the solution is valid, and otherwise the reason. A solution is a proof of work, a token for the
-// verification service, or an exemption, which this server has issued after the service accepted a token.
 func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, sent *exchange) error {
 	switch {
 	case len(sent.solution) > maxSolution:
@@ -185,15 +169,14 @@ func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Call
 
 // check is the challenge that the client must solve.
 type check struct {
-	Kind      string          `json:"kind"`                // work or verifier
+	Kind      string          `json:"kind"`
 	Challenge json.RawMessage `json:"challenge,omitempty"` // for work: of ALTCHA
 	Verifier  string          `json:"verifier,omitempty"`  // the service's name, as the operator gave it
 	SiteKey   string          `json:"site_key,omitempty"`  // what the service's widget needs
 	Action    string          `json:"action,omitempty"`    // what the widget must be given as its action
 }
 
-// ask returns the problem that carries a new challenge: the verifier's widget if the service is available, otherwise a proof of
-// work.
+// ask returns the problem that carries a new challenge.
 func (c *Checker) ask(secret [32]byte, why error) error {
 	var how check
 	if c.verifier != nil && !c.verifier.isSkipped() {

@@ -7,10 +7,6 @@ import (
 	"strings"
 )
 
-// This file interprets the response of a bot protection service, to which the server has sent the token that a buyer's browser got
-// from the service's widget. The response may show that the service is not working (fault), or that an accepted token still falls
-// short of the operator's settings (objection).
-
 // verdict is a service's response. The services differ in which of the optional fields they send.
 type verdict struct {
 	Success  *bool    `json:"success"`
@@ -30,14 +26,11 @@ var mismatches = []string{
 	"bad-request", "missing-remoteip", "invalid-remoteip",
 }
 
-// fault returns an error if the service could not judge the token. The caller then stops using the service for a while. There are three
-// cases:
-//   - The service reports success together with an error code. Some services accept everybody once their quota is used up.
-//   - An error code is listed in outages.
-//   - An error code is listed in mismatches, and proven is false.
+// fault returns an error if the service could not judge the token. That includes success with an error code: some services accept
+// everybody once their quota is used up.
 //
-// proven means that the service has accepted an earlier token with the same secret. A mismatch is then blamed on the token, so that a bot
-// cannot switch the service off for everybody.
+// proven means that the service has accepted an earlier token with the same secret. A mismatch is then blamed on the token, so
+// that a bot cannot switch the service off for everybody.
 func (v *verdict) fault(proven bool) error {
 	for _, code := range v.Errors {
 		misconfigured := !proven && slices.Contains(mismatches, code)
@@ -56,7 +49,7 @@ func (v *Verifier) objection(result *verdict) string {
 	if result.Score != nil {
 		score := *result.Score
 		if v.isHCaptcha() {
-			score = 1 - score // it reports the risk
+			score = 1 - score // hCaptcha reports the risk
 		}
 		const rounding = 1e-9
 		if least := cmp.Or(v.MinScore, defaultMinScore); score+rounding < least {
@@ -75,7 +68,6 @@ func (v *Verifier) objection(result *verdict) string {
 	return ""
 }
 
-// namesHost reports whether the verdict says which host has shown the widget.
 func (v *Verifier) namesHost(result *verdict) bool {
 	if result.Hostname == nil {
 		return false

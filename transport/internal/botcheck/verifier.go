@@ -34,10 +34,9 @@ type Verifier struct {
 
 const (
 	verifyTimeout = 3 * time.Second
-	// outageBackoff is how long a verifier is skipped after it failed to respond. Buyers get the proof of work meanwhile.
+	// outageBackoff is how long buyers get the proof of work after the service has failed.
 	outageBackoff = 30 * time.Second
-	// logInterval is the least time between two log lines about rejected tokens.
-	logInterval = time.Minute
+	logInterval   = time.Minute
 )
 
 var verifying = &http.Client{
@@ -45,18 +44,15 @@ var verifying = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // a redirect's target would get the secret
 }
 
-// isSkipped reports whether the service is being skipped, because it has failed recently.
 func (v *Verifier) isSkipped() bool { return time.Now().UnixMilli() < v.skipUntil.Load() }
 
 var errUnavailable = errors.New("the verification service is unavailable: solve the new challenge instead")
 
-// verify checks a token with the service. It returns nil if the token is valid, and otherwise the reason.
 func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr) error {
 	if v.isSkipped() {
 		return errUnavailable
 	}
 
-	// Ask the service. If it fails or cannot judge the token, skip it for a while.
 	secret := v.Secret()
 	result, err := v.ask(ctx, secret, token, address)
 	if err == nil {
@@ -74,7 +70,7 @@ func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr)
 		return errWrong
 	}
 
-	// The service has accepted the token, so the secret is right. Now apply the operator's own conditions.
+	// The service has accepted the token, so the secret is right.
 	v.proven.Store(&secret)
 	if why := v.objection(result); why != "" {
 		// A wrong setting rejects every buyer, so operators must be able to see why.
@@ -89,11 +85,10 @@ func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr)
 	return nil
 }
 
-// ask posts the token to the service, and returns its verdict.
 func (v *Verifier) ask(ctx context.Context, secret, token string, address netip.Addr) (*verdict, error) {
 	form := url.Values{"secret": {secret}, "response": {token}}
 	if v.isHCaptcha() && v.SiteKey != "" {
-		form.Set("sitekey", v.SiteKey) // its secret is valid for all sites of an account
+		form.Set("sitekey", v.SiteKey) // hCaptcha's secret is valid for all sites of an account
 	}
 	if address.IsValid() {
 		form.Set("remoteip", address.String())

@@ -14,9 +14,6 @@ import (
 	altcha "github.com/altcha-org/altcha-lib-go/v2"
 )
 
-// This file makes and verifies the two kinds of solution that the server can check by itself: proofs of work, and exemptions. Both
-// are signed with a secret that belongs to one holder and one event.
-
 // The proof of work (ALTCHA) is to find the counter whose slow hash has a given prefix. The browser tries each counter in turn,
 // whereas the server verifies the solution without a slow hash. docs/operations/rate-limits.md says how long that takes on a
 // phone.
@@ -29,7 +26,6 @@ const (
 
 var derive = altcha.DeriveKeyPBKDF2()
 
-// newWork returns a challenge of ALTCHA, as JSON.
 func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
 	number := minHashes + rand.IntN(maxHashes-minHashes)
 	challenge, err := altcha.CreateChallenge(altcha.CreateChallengeOptions{
@@ -42,10 +38,9 @@ func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
 	return json.Marshal(challenge)
 }
 
-// isWork reports whether a solution is for a proof-of-work challenge: a JSON object in base64, which begins with "eyJ".
+// isWork recognizes a JSON object in base64.
 func isWork(solution string) bool { return strings.HasPrefix(solution, "eyJ") }
 
-// judgeWork returns nil if the solution solves a challenge that was signed with the secret and has not expired.
 func judgeWork(secret [32]byte, solution string) error {
 	text, err := base64.StdEncoding.DecodeString(solution)
 	var p altcha.Payload
@@ -72,14 +67,13 @@ func judgeWork(secret [32]byte, solution string) error {
 	return nil
 }
 
-// derivedKey returns a key for one use of the secret.
 func derivedKey(secret [32]byte, use string) string {
 	return hex.EncodeToString(signature(secret, []byte(use)))
 }
 
 func signature(secret [32]byte, text []byte) []byte {
 	h := hmac.New(sha256.New, secret[:])
-	_, _ = h.Write(text) // a hash never returns an error
+	_, _ = h.Write(text)
 	return h.Sum(nil)
 }
 

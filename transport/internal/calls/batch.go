@@ -20,10 +20,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves POST /v1/batch, whose body is a list of calls: API requests written as JSON. The claims among them go to the
-// engine together, and so do the bookings. A few goroutines serve the other calls. The responses, called frames, are returned in the order of the calls.
-
-// The limits of a batch.
 const (
 	maxBatch       = 1000    // calls
 	maxBatchBytes  = 8 << 20 // of the request
@@ -32,10 +28,9 @@ const (
 	batchTime      = 20 * time.Second // a call must begin within this time, because the whole response may take only a minute
 )
 
-// BatchPath is where clients send batches.
 const BatchPath = "/v1/batch"
 
-// BatchRoute returns POST /v1/batch: many independent calls in one request. Each needs its own permission and scope.
+// BatchRoute returns POST /v1/batch. Each call needs its own permission and scope.
 func (s *Server) BatchRoute() dispatch.Route {
 	return dispatch.Define("POST", BatchPath, access.Ask, scope.None, s.readBatch, runBatch, (*batch).reply).Long()
 }
@@ -48,12 +43,11 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 	return &batch{server: s, texts: body.Elements("calls", maxBatch), inherited: Inherited(r.Header), relayed: r.Header.Values(link.ClientHeader) != nil, request: r}
 }
 
-// batch is a batch that is being served.
 type batch struct {
 	server    *Server
-	texts     []string // the JSON of each call
-	inherited []string // the batch's header that names a buyer, for whom its calls then act
-	relayed   bool     // it has come through a gateway
+	texts     []string
+	inherited []string
+	relayed   bool // it has come through a gateway
 	request   *dispatch.Request
 	memory    *limits.Grant // the caller's memory for the calls in flight and the responses; nil if there are only claims
 	begun     time.Time
@@ -64,7 +58,7 @@ type batch struct {
 	full      atomic.Pointer[error] // why no more responses can be kept; nil until then
 }
 
-// runBatch makes all calls. It returns when they have ended, or earlier if their responses are to be streamed.
+// runBatch returns when all calls have ended, or earlier if their responses are to be streamed.
 func runBatch(ctx context.Context, b *batch) (*batch, error) {
 	if b.server.BatchCaller != nil {
 		ctx = b.server.BatchCaller(b.request)
@@ -74,7 +68,6 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 	b.answers = make([]Frame, len(texts))
 	b.answered = make([]atomic.Bool, len(texts))
 
-	// Decode the calls, and separate the claims and the bookings from the other calls.
 	calls := make([]*Call, len(texts))
 	claims := make([]*Call, 0, len(texts))
 	claimIndexes := make([]int, 0, len(texts))
@@ -87,7 +80,7 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 	}
 	for i, text := range texts {
 		var id string
-		id, ids, _ = strings.Cut(ids, " ") // take the next ID
+		id, ids, _ = strings.Cut(ids, " ")
 		calls[i] = readCall(request.ReadPart(text), b.inherited, id)
 		calls[i].Base = base
 		calls[i].Mount = mount
@@ -102,8 +95,7 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 		}
 	}
 
-	// Reserve memory for the calls other than claims before any call has an effect. If the bookings cannot all be in flight, they
-	// take turns with the other calls.
+	// Reserve memory before any call has an effect. If the bookings cannot all be in flight, they take turns with the other calls.
 	if others := len(texts) - len(claims); others > 0 {
 		b.memory = b.request.Memory()
 		if err := b.memory.Grow(min(others, batchAtOnce)*CallCost + others*limits.SmallFrame); err != nil {
@@ -116,7 +108,6 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 		}
 	}
 
-	// Hand all claims to the engine at once.
 	var pending sync.WaitGroup
 	pending.Add(len(claims))
 	b.server.Decide(ctx, claims, func(i int, frame Frame) {
@@ -128,7 +119,6 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 		pending.Go(func() { b.bookTogether(ctx, calls, bookingIndexes) })
 	}
 
-	// Meanwhile, each worker takes the next of the other calls until none is left.
 	var next atomic.Int64
 	for range min(len(otherIndexes), batchAtOnce) {
 		pending.Go(func() {
@@ -142,8 +132,8 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 	return b, nil
 }
 
-// callIDs returns the request ids of a batch's n calls, each followed by a space: the batch's id, a dot and the call's index. They are
-// one string, so that a claim needs no allocation for its own.
+// callIDs returns the request ids of a batch's calls, each followed by a space. They are one string, so that a claim needs no
+// allocation for its own.
 func callIDs(batch string, n int) string {
 	var ids strings.Builder
 	ids.Grow(n * (len(batch) + len(".999 ")))
@@ -157,7 +147,6 @@ func callIDs(batch string, n int) string {
 	return ids.String()
 }
 
-// do serves one call by itself.
 func (b *batch) do(ctx context.Context, c *Call) Frame {
 	if err := b.mayBegin(ctx); err != nil {
 		return b.server.Refuse(c, err)
@@ -165,13 +154,10 @@ func (b *batch) do(ctx context.Context, c *Call) Frame {
 	return b.count(c, b.server.Do(ctx, c, nil))
 }
 
-// count counts a call's response against the batch's limits, and returns the response to send.
 func (b *batch) count(c *Call, frame Frame) Frame {
-	// Counted returns the bytes of a large response, which count against the caller's memory. It returns nil for a small response, whose
-	// memory runBatch has already reserved.
+	// runBatch has already reserved the memory of small responses.
 	if counted := frame.Counted(); counted != nil {
-		// keep fails if the batch's responses take too much memory. The response to a read is then replaced by that error. A write has
-		// already had its effect, so the client gets its response anyway.
+		// A write has already had its effect, so the client gets its response even if memory is short.
 		if err := b.keep(frame.Len(), counted); err != nil && c.Method == http.MethodGet {
 			return b.server.Refuse(c, err)
 		}
@@ -179,7 +165,6 @@ func (b *batch) count(c *Call, frame Frame) Frame {
 	return frame
 }
 
-// mayBegin returns an error if the batch makes no further calls.
 func (b *batch) mayBegin(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil:
@@ -192,8 +177,7 @@ func (b *batch) mayBegin(ctx context.Context) error {
 	return nil
 }
 
-// keep counts a response of size bytes against the batch's limit, and charges the bytes in counted to the caller's memory budget.
-// After an error, no further call begins.
+// keep charges size to the batch's limit, and counted to the caller's memory. After an error, no further call begins.
 func (b *batch) keep(size int, counted []byte) (err error) {
 	total := b.bytes.Add(int64(size))
 	if earlier := total - int64(size); earlier > maxAnswerBytes {
@@ -207,8 +191,7 @@ func (b *batch) keep(size int, counted []byte) (err error) {
 	return err
 }
 
-// batchReply joins the responses into {"answers":[…]}. A frame's long Body is not copied: it becomes a chunk of its own, between two
-// pieces of text.
+// batchReply joins the responses into {"answers":[…]}. A long Body is not copied, but becomes a chunk of its own.
 func batchReply(responses []Frame) dispatch.Response {
 	size := len(`{"answers":[]}`) + 1
 	for _, frame := range responses {

@@ -39,7 +39,6 @@ type bookings struct {
 // exchangePool has slices of exchanges, which finish has cleared.
 var exchangePool = sync.Pool{New: func() any { return new([]exchange) }}
 
-// bookTogether serves the calls at indexes, which are bookings.
 func (b *batch) bookTogether(ctx context.Context, calls []*Call, indexes []int) {
 	memory := exchangePool.Get().(*[]exchange)
 	*memory = slices.Grow((*memory)[:0], len(indexes))[:len(indexes)]
@@ -113,8 +112,8 @@ func (b *bookings) finish(decided <-chan struct{}, which []int) {
 	})
 }
 
-// keepResponse returns the response to send. A full batch stops other calls before they begin. Its bookings have all begun, so it drops
-// their large responses instead.
+// keepResponse drops large responses once the batch is full, because its bookings have all begun and cannot be stopped like other
+// calls.
 func (b *bookings) keepResponse(c *Call, frame Frame) Frame {
 	if b.full.Load() != nil && frame.Counted() != nil {
 		return b.server.Refuse(c, &problem.Problem{

@@ -17,7 +17,6 @@ const (
 	flushInterval = 25 * time.Millisecond
 )
 
-// answer stores the response to call i.
 func (b *batch) answer(i int, frame Frame) {
 	b.answers[i] = frame
 	b.answered[i].Store(true)
@@ -49,8 +48,8 @@ func (b *batch) reply() dispatch.Response {
 	return dispatch.Response{Status: http.StatusOK, Stream: b.stream, KeepsGrants: true}
 }
 
-// stream writes each response as a line, soon after its call has ended. It returns only when all calls have ended, even if the client has
-// gone, because they use the request's memory.
+// stream writes each response as a line. It returns only when all calls have ended, even if the client has gone, because they use
+// the request's memory.
 func (b *batch) stream(w http.ResponseWriter, _ *http.Request) error {
 	w.Header().Set("Content-Type", linesType)
 	w.Header().Set("Cache-Control", "no-store")
@@ -72,8 +71,7 @@ func (b *batch) stream(w http.ResponseWriter, _ *http.Request) error {
 	}
 }
 
-// writeAnswered writes the responses that are not marked as written, and marks them. An error means that the client has gone, which also
-// cancels the remaining calls.
+// writeAnswered ignores write errors: they mean that the client has gone, which cancels the remaining calls.
 func (b *batch) writeAnswered(w http.ResponseWriter, written []bool) {
 	var lines []byte
 	for i := range b.answers {

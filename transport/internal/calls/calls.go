@@ -1,15 +1,5 @@
-// Package calls is the adapter of package dispatch for calls that are not HTTP requests of their own: those in the frames of a
-// websocket, and those of a batch.
-//
-//	calls     the server, which hands each call to the pipeline
-//	frame     decodes the JSON of a call
-//	exchange  carries one call through the pipeline, and encodes its response
-//	response  the encoded response, which shares a long body with the cache
-//	claims    lets the engine decide claims together, which are nearly all calls during an on-sale
-//	batch     POST /v1/batch, whose bookings are decided together as well
-//	mount     sends calls through the router and middleware of an application that has mounted the API
-//
-// Package live has the websockets. It decides how many calls may be in flight there.
+// Package calls is the adapter of package dispatch for calls that are not HTTP requests of their own: those of a websocket or a
+// batch. Package live has the websockets, and decides how many calls may be in flight there.
 package calls
 
 import (
@@ -28,7 +18,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// CallCost is the memory, in bytes, that a call's goroutine and request are charged to the caller's share of the server's memory.
+// CallCost is the bytes charged to the caller's memory share for a call's goroutine and request.
 const CallCost = 8 << 10
 
 // Server serves calls. Its methods are safe for concurrent use.
@@ -40,21 +30,21 @@ type Server struct {
 	// NodeOnly lists the routes that gateways lack. A gateway forwards a batch without reading it, so its calls to these routes are
 	// refused here.
 	NodeOnly []dispatch.Route
-	// MountOf, if not nil, returns the way by which a batch has come through an application's server, or nil.
+	// MountOf, if not nil, returns the Mount through which a batch has come, or nil.
 	MountOf func(*dispatch.Request) *Mount
 	// BatchCaller, if not nil, returns the context for the calls of a batch. A gateway describes the client there.
 	BatchCaller func(*dispatch.Request) context.Context
 }
 
-// Do serves a call, and takes as long as the same HTTP request.
+// Do serves a call, and blocks until it ends.
 //
-// backlog, which may be nil, keeps responses from piling up for a slow client. While the client has not read its earlier responses,
-// backlog returns a channel, and a call that reads data waits until that channel is closed.
+// backlog, which may be nil, keeps responses from piling up for a slow client. If it returns a channel, a call that reads data
+// waits until the channel is closed.
 func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}) Frame {
 	return s.do(ctx, c, backlog, nil)
 }
 
-// do serves a call through the pipeline. span is the call's trace span if that has been started already, and otherwise nil.
+// do takes the call's span if that has been started already, and otherwise nil.
 func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}, span trace.Span) Frame {
 	if c.err != nil {
 		return s.Refuse(c, nil)
@@ -68,7 +58,6 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	return x.frame
 }
 
-// serve takes a call that has begun through the pipeline, which leaves the response in x.frame.
 func (x *exchange) serve(c *Call) {
 	s := x.server
 	x.Method = strings.Clone(c.Method) // routes may keep strings, and these strings share the frame's memory
@@ -106,7 +95,7 @@ func (c *Call) inheritSolution(ctx context.Context) {
 	}
 }
 
-// Refuse responds to a call with an error instead of making it. If the call itself is invalid, the response says that.
+// Refuse responds to a call with err, or with the call's own error if it is invalid.
 func (s *Server) Refuse(c *Call, err error) Frame {
 	x := &exchange{server: s}
 	x.begin(c)
@@ -114,8 +103,7 @@ func (s *Server) Refuse(c *Call, err error) Frame {
 	return x.frame
 }
 
-// Inherited returns the values of the header Usher-Holder in the request that opened a websocket or a batch. That header names a holder
-// (buyer). All calls in the websocket or batch then act for this holder.
+// Inherited returns the Usher-Holder of the request that opened a websocket or a batch. All its calls act for that holder.
 func Inherited(opened request.Header) []string {
 	return slices.Clone(opened.Values(dispatch.HolderHeader))
 }

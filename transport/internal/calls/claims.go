@@ -18,21 +18,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file is the fast path for claims that arrive together, in a batch or on a websocket. Other calls each take a goroutine
-// through the request pipeline. Claims go through only its admission step (authentication, rate limit and permission), are given to
-// the engine in one call, and have their responses encoded directly.
-
-// IsClaim reports whether a call can take the fast path of Decide. All other calls must be served by Do, and so must
-// the claims that an interceptor is to see, since it may block.
+// IsClaim reports whether a call can take the fast path of Decide. All other calls go to Do, as do claims that an interceptor
+// must see, since it may block.
 func (s *Server) IsClaim(c *Call) bool {
 	isDirect := c.Mount == nil || c.Mount.directClaims
 	return isDirect && c.err == nil && s.API.Engine != nil && s.Pipeline.Intercept == nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
 
-// claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.
+// claims is the fast path for claims that arrive together. They pass only the pipeline's admission step, and go to the engine in
+// one call, without a goroutine each.
 type claims struct {
 	*Server
-	ctx      timing.Context     // shared by the claims, which wait together
+	ctx      timing.Context
 	resource *dispatch.Resource // the route of claims, for metrics and the log
 	begun    time.Time
 	calls    []*Call
@@ -46,7 +43,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 	if len(calls) == 0 {
 		return
 	}
-	x := &exchange{server: s, ctx: ctx} // one exchange is reused for all claims
+	x := &exchange{server: s, ctx: ctx}
 	x.begin(calls[0])
 	s.Pipeline.Match(&x.Request)
 	c := &claims{
@@ -54,7 +51,6 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 		calls: calls, done: make([]atomic.Bool, len(calls)), answered: answered,
 	}
 
-	// After a panic, every claim that has no response yet gets an error.
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
@@ -64,10 +60,9 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 		}
 	}()
 
-	// Admit and decode each claim. A claim that is traced, or that needs a step that may wait, takes the ordinary route in its own
-	// goroutine.
-	requests := make([]engine.HoldRequest, len(calls)) // filled from the start with the claims for the engine
-	callIndexes := make([]int, 0, len(calls))          // for each of those requests, the index of its call
+	// A claim that is traced, or that needs a step that may wait, takes the ordinary route in its own goroutine.
+	requests := make([]engine.HoldRequest, len(calls))
+	callIndexes := make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
 		x.Resource = c.resource
@@ -89,11 +84,9 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 		}
 	}
 
-	// Let the engine decide the rest. k is an index into requests.
 	s.API.HoldAsync(&c.ctx, nil, requests[:len(callIndexes)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(callIndexes[k], r, res) })
 }
 
-// decided sends the response to claim i, which the engine has decided.
 func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 	// Searching for other seats to suggest takes time, and this function must not block.
 	if res.Err != nil && c.API.MaySearch(*r, res.Err) {
@@ -101,7 +94,7 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 		return
 	}
 
-	// Encode the two common results, "granted" and "seats taken", by hand. Any other error goes through the pipeline.
+	// Encode the two common results, "granted" and "seats taken", by hand.
 	to := make([]byte, 0, 3*response.UsualSize) // enough for a stay of three weeks
 	status := http.StatusCreated
 	call := c.calls[i]
@@ -125,10 +118,9 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 			c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, searchSeats))
 			return
 		}
-		to = problem.HelpBelow(call.Base, taken) // puts the base path before the error's link to the documentation
+		to = problem.HelpBelow(call.Base, taken)
 	}
 
-	// Log, measure and deliver the response, unless the claim already has one.
 	if c.done[i].Swap(true) {
 		return
 	}
@@ -142,12 +134,10 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 	c.answered(i, Frame{Text: bytes.Clone(append(to, FrameEnd...))}) // so that the buffer stays on the stack
 }
 
-// endHeaders appends a response's last header, and begins its body.
 func (c *Call) endHeaders(to []byte) []byte {
 	return append(append(append(to, `"`+observe.IDHeader+`":"`...), c.requestID...), `"},"body":`...) // an id needs no escaping
 }
 
-// refuseWithSeats refuses claim i, and names the seats that could be had instead.
 func (c *claims) refuseWithSeats(i int, r engine.HoldRequest, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -158,7 +148,6 @@ func (c *claims) refuseWithSeats(i int, r engine.HoldRequest, err error) {
 	c.refuse(i, c.API.Refusal(&c.ctx, r, err, searchSeats))
 }
 
-// refuse responds to claim i with an error, unless the claim already has a response.
 func (c *claims) refuse(i int, err error) {
 	if !c.done[i].Swap(true) {
 		x := c.exchangeOf(i)
@@ -168,7 +157,6 @@ func (c *claims) refuse(i int, err error) {
 	}
 }
 
-// exchangeOf returns claim i as a request that has not been served.
 func (c *claims) exchangeOf(i int) *exchange {
 	x := &exchange{server: c.Server, ctx: &c.ctx}
 	x.begin(c.calls[i])

@@ -16,20 +16,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// colCode is the field of codes. It must be the first of a Kind's layout.
+// colCode must be the first field of a Kind's layout.
 const colCode = 0
 
-// hasCode is the Layout.IsHeader of all lists: a row can be the header if it names a code column.
 func hasCode(has []bool, _ int) bool { return has[colCode] }
 
-// commonRisks match unrecognized columns that may restrict a code. Usher has no field for such columns, so it asks the user.
-// Header matches a column's header, Matters says whether a cell is a reason to ask, and Could completes the question.
+// commonRisks match columns that may restrict a code, and for which Usher has no field.
 var commonRisks = []spreadsheet.Risk{
 	{
 		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
 		Matters: func(cell, _ string) bool {
-			// IsBlank treats the word "no" like an empty cell. But below a header such as "Valid", "no" restricts the code, so it is a
-			// reason to ask.
+			// IsBlank treats "no" like an empty cell, but below a header such as "Valid" it restricts the code.
 			saysNo := spreadsheet.No[spreadsheet.Word(cell)] && cell != "0"
 			return saysNo || !spreadsheet.IsBlank(cell)
 		},
@@ -43,16 +40,14 @@ var commonRisks = []spreadsheet.Risk{
 
 // A Kind is one kind of list, with items of type T.
 type Kind[T any] struct {
-	Layout  *spreadsheet.Layout            // which headers name which fields
-	Max     int                            // the most items in a list
-	TooMany error                          // for a list with more than Max items
-	JSON    func(text []byte) ([]T, error) // reads a list that is JSON
-	// Lines returns the function that reads the lines of a sheet. finish, unless it is nil, is called after the last line, and
-	// returns what was guessed about the sheet's amounts and dates.
+	Layout  *spreadsheet.Layout
+	Max     int
+	TooMany error
+	JSON    func(text []byte) ([]T, error)
+	// Lines returns the reader of a sheet's lines. finish, which may be nil, is called after the last line.
 	Lines func(*spreadsheet.Sheet) (read Line[T], finish func() spreadsheet.Guessed)
 }
 
-// A Line function reads one line.
 type Line[T any] func(code string, row spreadsheet.Row) (T, error)
 
 // Reading says how a spreadsheet was read. It is zero for JSON.
@@ -67,16 +62,14 @@ func readingOf(s *spreadsheet.Sheet) Reading {
 	return Reading{Columns: s.Readings(), Sheet: s.Sheet, Sheets: s.Sheets}
 }
 
-// List is a list that was read.
 type List[T any] struct {
 	Reading
 	Items    []T
 	Warnings []chart.Problem
-	location func(i int) string // returns the line of item i, for messages; nil for JSON
+	location func(i int) string // the line of item i, for messages; nil for JSON
 }
 
-// Read reads a list, and detects from its content whether it is JSON or a spreadsheet. charset may be empty. Read stops when
-// ctx ends.
+// Read reads a list, and detects whether it is JSON or a spreadsheet. charset may be empty.
 func (k Kind[T]) Read(ctx context.Context, file []byte, charset string, o spreadsheet.Options) (l List[T], _ error) {
 	data, err := spreadsheet.Decode(file, charset)
 	if err != nil {
@@ -93,14 +86,12 @@ func (k Kind[T]) Read(ctx context.Context, file []byte, charset string, o spread
 	return l, err
 }
 
-// Sheet.Ask records a question for the user. Its second argument names the import option that answers the question, such as "column", and
-// its third says what the option applies to, such as a column's header. These constants stand for neither.
+// noOption and noKey are the arguments of Sheet.Ask for a question that no import option answers.
 const noOption, noKey = "", ""
 
-// readSheet reads a list from a spreadsheet. Whatever is unclear or invalid becomes a question for the user, and the error lists
-// them all.
+// readSheet returns all its questions for the user in one error.
 func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], _ error) {
-	// Find the header. Without a code column, show the user the likely columns, so that they can choose one.
+	// Without a code column, show the user the likely columns to choose from.
 	sheet, err := spreadsheet.Open(ctx, data, k.Layout, o)
 	if err != nil {
 		return l, spreadsheet.Explain(err)
@@ -111,11 +102,10 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 		l.Reading = readingOf(sheet.Likely(o.Columns))
 		return l, sheet.Err()
 	}
-	for _, other := range sheet.Others { // other sheets of the workbook that also have a code column
+	for _, other := range sheet.Others {
 		sheet.AskWhichSheet(other)
 	}
 
-	// Read an item from each line, and remember its line number for messages.
 	read, finish := k.Lines(sheet)
 	var lines []int
 	for row := range sheet.Lines() {
@@ -135,12 +125,11 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 		return List[T]{}, err
 	}
 
-	// Report how the sheet was read, and free its rows.
 	l.Reading = readingOf(sheet)
 	if finish != nil {
 		l.Guessed = finish()
 	}
-	sheet.Finish() // adds the warnings about skipped rows, such as totals
+	sheet.Finish()
 	sheet.Discard()
 	l.Warnings = sheet.Warnings
 	l.location = func(i int) string { return sheet.Location(lines[i]) }
@@ -149,7 +138,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 
 func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (item T, _ error) {
 	switch code := s.Text(row, colCode); {
-	case row.Flaw != "": // the row could not be parsed
+	case row.Flaw != "":
 		return item, errors.New(row.Flaw)
 	case code == "":
 		return item, errors.New("the code is missing")
@@ -160,7 +149,7 @@ func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (i
 	}
 }
 
-// parseCount reads a number from 1 to limit. It returns 0 for an empty cell.
+// parseCount returns 0 for an empty cell.
 func parseCount(name, cell string, limit int) (int, error) {
 	n, ok := spreadsheet.Count(cell, limit)
 	if !ok && cell != "" {
@@ -169,8 +158,8 @@ func parseCount(name, cell string, limit int) (int, error) {
 	return n, nil
 }
 
-// Explain rewrites the engine's error about one item, whose field is named like items[3].code, so that it names the item's line in
-// the spreadsheet. It returns any other error unchanged.
+// Explain rewrites the engine's error about a field such as items[3].code to name the item's line in the spreadsheet. Other
+// errors are returned unchanged.
 func (l *List[T]) Explain(err error) error {
 	invalid, ok := errors.AsType[*engine.InvalidError](err)
 	if !ok || l.location == nil {

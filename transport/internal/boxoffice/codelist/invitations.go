@@ -11,13 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file reads and writes lists of invitations. An invitation is a code with which a buyer joins a waiting room, optionally with
-// a limit on their seats. A list is JSON, or a spreadsheet whose columns are recognized by their headers. The layout's Risks
-// describe other columns that look as if they restrict a code, and about which the user is asked.
-
 var errTooManyInvitations = fmt.Errorf("%w: a list may have at most %d", engine.ErrTooManyInvitations, engine.MaxInvitations)
 
-// Invitations is how lists of invitations are read.
 var Invitations = Kind[engine.Invitation]{Layout: invitationLayout, Max: engine.MaxInvitations, TooMany: errTooManyInvitations, JSON: readInvitationJSON, Lines: invitationLines}
 
 // readInvitationJSON reads [{"code":"…","seats":2}, …], or {"count":100,"seats":2} for codes that Usher makes.
@@ -44,26 +39,19 @@ func readInvitationJSON(text []byte) ([]engine.Invitation, error) {
 
 const colSeats = 1
 
-// invitationHeader is the header row of exported invitations.
 var invitationHeader = []string{"code", "seats", "holder_id", "holder_seats"}
 
-// invitationLayout describes the columns of a spreadsheet of invitations.
 var invitationLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
-		// Words lists other headers for a field. EvenEmpty accepts the column even if all its cells are empty.
 		colCode: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},
-		// A Weak header is used only if no other column gives the seats.
 		colSeats: {Name: "seats", Weak: "seat count, seat limit, num seats, ticket count, ticket limit, num tickets",
 			Words: "places, tickets, quantity, qty, max seats, max tickets, number of seats, number of tickets, Plätze, Anzahl, Karten, quantité, asientos, entradas, cantidad"},
 	},
 	IsHeader: hasCode,
-	// A row of data is recognized by its code. That is how rows of totals are found and skipped.
-	Keys: []int{colCode},
-	// Usher's own export has two more columns, which are ignored when it is imported again.
-	Presets: []spreadsheet.Preset{{When: invitationHeader, Columns: map[string]string{"holder_id": spreadsheet.Ignore, "holder_seats": spreadsheet.Ignore}}},
-	// This header contains the word "seats", but is no reason to ask the user.
+	Keys:     []int{colCode},
+	// Usher's own export has two more columns.
+	Presets:  []spreadsheet.Preset{{When: invitationHeader, Columns: map[string]string{"holder_id": spreadsheet.Ignore, "holder_seats": spreadsheet.Ignore}}},
 	Harmless: "holder_seats",
-	// An unknown column with one of these headers may restrict the invitations, so the user is asked what it means.
 	Risks: append([]spreadsheet.Risk{{
 		Header:  regexp.MustCompile(`\b(seats?|tickets?|max\w*|limit|allowance|allocation|quota|uses|guests|persons|count|number of)\b|anzahl|platz|kontingent`),
 		Matters: spreadsheet.Filled, Could: "limit the seats of an invitation", Fields: "seats",
@@ -72,11 +60,9 @@ var invitationLayout = &spreadsheet.Layout{
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Could:   "limit the seats of an invitation", Fields: "seats",
 	}}, commonRisks...),
-	// A row with more cells than the header causes a warning instead of an error.
 	Ragged: true,
 }
 
-// invitationLines returns the function that reads one line of a sheet. Invitations need no finish function.
 func invitationLines(s *spreadsheet.Sheet) (Line[engine.Invitation], func() spreadsheet.Guessed) {
 	return func(code string, row spreadsheet.Row) (engine.Invitation, error) {
 		seats, err := parseCount("seats", s.Text(row, colSeats), engine.MaxInvitationSeats)
@@ -84,7 +70,6 @@ func invitationLines(s *spreadsheet.Sheet) (Line[engine.Invitation], func() spre
 	}, nil
 }
 
-// NewInvitationWriter returns a writer of CSV that has written the header.
 func NewInvitationWriter(w io.Writer) (Writer[engine.Invitation], error) {
 	return newWriter(w, invitationHeader, func(v *engine.Invitation) []string {
 		taken := ""

@@ -14,13 +14,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file reads lists of vouchers from JSON, and writes them as CSV. A voucher is a code that gives a discount. The reading of a
-// spreadsheet's lines is in vouchers_sheet.go.
-
 var errTooManyVouchers = fmt.Errorf("%w: a list may have at most %d", engine.ErrTooManyVouchers, engine.MaxVouchers)
 
-// VoucherDefaults is what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates and
-// amounts.
+// VoucherDefaults gives the values for cells that a spreadsheet lacks, and its formats.
 type VoucherDefaults struct {
 	Percent, Amount, Currency, Uses, ValidUntil, Tickets, TicketsPerUse, Scope string
 	Dates                                                                      string // "day" or "month": which comes first in 03/04/2029
@@ -39,7 +35,7 @@ func Vouchers(d VoucherDefaults, currency func() string) Kind[pricing.CodedVouch
 	return k
 }
 
-// VoucherCodes is like Vouchers, but reads only the codes of a spreadsheet, and ignores discounts and limits.
+// VoucherCodes is like Vouchers, but reads only the codes of a spreadsheet.
 func VoucherCodes() Kind[pricing.CodedVoucher] {
 	lines := func(*spreadsheet.Sheet) (Line[pricing.CodedVoucher], func() spreadsheet.Guessed) {
 		return func(code string, _ spreadsheet.Row) (pricing.CodedVoucher, error) {
@@ -73,10 +69,9 @@ func (d VoucherDefaults) readJSON(text []byte) (list []pricing.CodedVoucher, _ e
 	return list, body.Done()
 }
 
-// voucherHeader is the header row of exported vouchers. Add new columns at the end: some applications read them by position.
+// Add new columns at the end: some applications read them by position.
 var voucherHeader = []string{"code", "percent", "amount", "currency", "uses", "used", "valid_until", "tickets", "tickets_per_use", "tickets_used", "scope"}
 
-// NewVoucherWriter returns a writer of CSV that has written the header.
 func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
 	return newWriter(w, voucherHeader, func(v *engine.VoucherUse) []string {
 		percent := ""

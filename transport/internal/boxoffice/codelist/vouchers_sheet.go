@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file reads vouchers from the lines of a spreadsheet. voucherLayout says which headers name which field (a Weak header counts
-// only if no other column has the field), and which unknown columns are a Risk that the user must be asked about. A voucherReader
-// then converts each line, and fills empty cells from the request's defaults.
-
 // The fields of a list, after colCode.
 const (
 	colPercent = iota + 1
@@ -49,9 +45,8 @@ var voucherLayout = &spreadsheet.Layout{
 		colScope:         {Name: "scope"},
 	},
 	IsHeader: hasCode,
-	// A row of data is recognized by its code. That is how rows of totals are found and skipped.
-	Keys: []int{colCode},
-	// Usher's own export has two more columns, which are ignored when it is imported again.
+	Keys:     []int{colCode},
+	// Usher's own export has two more columns.
 	Presets: []spreadsheet.Preset{{When: exportedColumns, Columns: map[string]string{"used": spreadsheet.Ignore, "tickets_used": spreadsheet.Ignore}}},
 	Risks: append([]spreadsheet.Risk{{
 		Header: regexp.MustCompile(`\b(discount|value|price|off|type|mode|min\w*|max\w*|limit|uses?|usages?|quantity|tickets?|seats?|products?|category|quota|remise|valeur|descuento|valor)\b|` +
@@ -64,9 +59,7 @@ var voucherLayout = &spreadsheet.Layout{
 	}}, commonRisks...),
 }
 
-// A voucherReader reads the lines of one sheet.
 type voucherReader struct {
-	// The sheet provides At, the index of a field's column, Text, a row's cell for a field, and Report, which adds warnings.
 	*spreadsheet.Sheet
 	defaults   VoucherDefaults
 	amounts    spreadsheet.Amounts
@@ -74,7 +67,7 @@ type voucherReader struct {
 	currencies spreadsheet.Currencies // for all lines
 }
 
-// newVoucherReader returns a reader for the sheet. It scans all lines once, to learn how the file writes amounts and dates.
+// newVoucherReader scans all lines once, to learn how the file writes amounts and dates.
 func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() string) *voucherReader {
 	r := &voucherReader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), amounts: spreadsheet.Amounts{Decimal: d.Decimal}, currencies: spreadsheet.Currencies{Chosen: d.Currency}}
 	if s.Has(colAmount) {
@@ -87,7 +80,7 @@ func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() s
 	// In Usher's own export an empty "uses" cell means no limit, so the default must not be applied to it.
 	lacksColumn := func(header string) bool { return !slices.Contains(s.Header.Cells, header) }
 	isExport := d.Uses != "" && !slices.ContainsFunc(exportedColumns, lacksColumn)
-	var unlimited spreadsheet.Repeated // one warning for all such lines
+	var unlimited spreadsheet.Repeated
 	for row := range s.Lines() {
 		if isExport && s.Text(row, colUses) == "" {
 			r.defaults.Uses = ""
@@ -100,25 +93,21 @@ func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() s
 	return r
 }
 
-// currenciesOf returns what is known about the currency of a line's amount.
 func (r *voucherReader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
 	c := r.currencies
 	c.Line = r.Text(row, colCurrency)
 	return c
 }
 
-// finish adds the warnings about amounts to the sheet, and returns what was guessed about amounts and dates.
 func (r *voucherReader) finish() spreadsheet.Guessed {
 	r.Report(r.amounts.Notes()...)
 	return spreadsheet.Guesses(&r.amounts, r.dates)
 }
 
-// line converts one line into a voucher.
 func (r *voucherReader) line(code string, row spreadsheet.Row) (v pricing.CodedVoucher, err error) {
 	v.Code = code
 	v.Scope = strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
 
-	// Read the three limits, each from its cell or else from the request's default.
 	for _, limit := range []struct {
 		field, maximum int
 		fallback       string
@@ -144,15 +133,13 @@ func (r *voucherReader) line(code string, row spreadsheet.Row) (v pricing.CodedV
 // venueZone is a placeholder for the event's time zone, which only the engine knows. No real zone has an offset of one second.
 var venueZone = time.FixedZone("venue", 1)
 
-// validUntil returns a line's expiry time in one of the formats that the engine accepts.
 func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 	text := r.Text(row, colValidUntil)
 	if text == "" {
 		return r.defaults.ValidUntil, nil
 	}
 
-	// Choose the format that is exactly as precise as the cell: with a zone, with seconds, with a time of day, or only the date. The
-	// result is still in venueZone if the cell names no zone, and the engine then applies the venue's real zone.
+	// Choose the format that is exactly as precise as the cell. If the cell names no zone, the engine applies the venue's.
 	switch t, err := r.dates.Read(text, venueZone); {
 	case errors.Is(err, spreadsheet.ErrOtherZone): // an abbreviation such as CET, which the engine checks against the venue's zone
 		return t.Format(time.DateTime + " MST"), nil
@@ -169,7 +156,6 @@ func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 	}
 }
 
-// discount reads a line's percentage and amount, or the default if it has neither.
 func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err error) {
 	percent, amount := r.Text(row, colPercent), r.Text(row, colAmount)
 	hasOwnDiscount := percent != "" || amount != ""
@@ -186,7 +172,6 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 		}
 	}
 
-	// The amount comes from the line, or from the default if the line has no discount of its own.
 	var m engine.Money
 	switch {
 	case amount != "":

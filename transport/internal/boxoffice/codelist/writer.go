@@ -8,19 +8,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// Writer writes a list as CSV, which Read can read again.
 type Writer[T any] struct {
 	to   *csv.Writer
 	line func(*T) []string
 }
 
-// newWriter returns a Writer that has written the header. line returns the cells of an item.
 func newWriter[T any](w io.Writer, header []string, line func(*T) []string) (Writer[T], error) {
 	out := Writer[T]{csv.NewWriter(w), line}
 	return out, out.to.Write(header)
 }
 
-// Write writes some items.
 func (w Writer[T]) Write(list []T) error {
 	for i := range list {
 		cells := w.line(&list[i])
@@ -38,7 +35,6 @@ func (w Writer[T]) Write(list []T) error {
 // Close does nothing, because Write leaves nothing buffered.
 func (Writer[T]) Close() error { return nil }
 
-// limitCell returns the cell for a limit, which is empty for 0.
 func limitCell(n int) string {
 	if n == 0 {
 		return ""

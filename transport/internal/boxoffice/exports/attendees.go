@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file writes an event's attendee list for the door, with one row for each ticket: as a spreadsheet, as NDJSON, or as an HTML
-// page to print. boxoffice.Guest is the engine's type for an attendee.
-
-// Attendees writes the header of an event's attendee list, and returns a writer for its tickets.
 func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[boxoffice.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
@@ -24,7 +20,7 @@ func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[boxoffice.Gu
 	return NDJSON[boxoffice.Guest](to), nil
 }
 
-// attendeeColumns names the columns of the sheet. Add new columns at the end, because some applications read columns by position.
+// Add new columns at the end: some applications read them by position.
 var attendeeColumns = []string{
 	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
 	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
@@ -40,10 +36,8 @@ func attendeeRow(s *sheet, g *boxoffice.Guest, event *engine.Event) error {
 	return s.row(g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode)
 }
 
-// htmlPage writes the list as an HTML table with a box to tick for each ticket. Printers repeat the table's head on each sheet.
 type htmlPage struct{ to io.Writer }
 
-// AttendeesPolicy is the Content-Security-Policy of the HTML attendee list. It allows only inline styles.
 const AttendeesPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 var pageHead = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>

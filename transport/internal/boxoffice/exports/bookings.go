@@ -13,12 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file exports bookings for applications, with IDs and exact amounts. A sheet has one row for each ticket. The money comes from
-// the booking's ledger, which is its list of payments and refunds with their totals. An export can be limited to one event, and then
-// shows only that event's tickets and its share of the ledger.
-
-// ticketColumns names the columns: of the booking, of the ticket, of the order, and of the booking's money. price_text and the
-// local times are for people. Add new columns at the end, because some applications read columns by position.
+// Add new columns at the end: some applications read them by position. price_text and the local times are for people.
 var ticketColumns = slices.Concat([]string{
 	"booking_id", "event_id", "holder_id", "status", "payment_status", "payment_method", "payment_id", "booked_at", "cancelled_at",
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
@@ -27,8 +22,7 @@ var ticketColumns = slices.Concat([]string{
 	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at", "price_tax", "price_without_tax", "price_tax_rates"}, taxColumns,
 	[]string{"transferred", "package", "through", "nights"})
 
-// Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
-// booking that has none left.
+// Bookings returns a writer of bookings for applications, with IDs and exact amounts.
 func Bookings(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error) {
 	if !f.IsSheet() {
 		return NDJSON[engine.Booking](to), nil
@@ -59,7 +53,6 @@ func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) e
 		tickets = []engine.Ticket{{EventID: cmp.Or(eventID, b.EventID)}}
 	}
 
-	// Format once what all rows share.
 	share := ledgerOf(b, eventID)
 	texts := bookingTexts{bookedAt: timeCell(&b.BookedAt), cancelledAt: timeCell(b.CancelledAt), metadata: metadataCell(b.Metadata)}
 	if share != nil {
@@ -72,7 +65,6 @@ func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) e
 	terms := strings.Join(b.AcceptedTerms, " ")
 	termsAt := timeCell(b.TermsAcceptedAt)
 
-	// Write the rows, in the order of ticketColumns.
 	for i := range tickets {
 		t := &tickets[i]
 		zone, err := times.zone(t.EventID)
@@ -100,13 +92,11 @@ func nightsCell(b *engine.Booking) any {
 	return count(len(slices.CompactFunc(slices.Clone(b.Tickets), func(x, y engine.Ticket) bool { return x.EventID == y.EventID })))
 }
 
-// bookingTexts are cells that are the same in all rows of a booking.
 type bookingTexts struct {
 	bookedAt, cancelledAt, metadata, imported string
 	currency                                  string // for a ticket without a price
 }
 
-// addTicket adds the first cells of a ticket's row, up to the column seller.
 func addTicket(s *sheet, b *engine.Booking, t *engine.Ticket, texts *bookingTexts) {
 	status := b.Status
 	if nightStatus(b, t.EventID) != "" { // marked as cancelled, so that an import of this file skips the row
@@ -122,8 +112,7 @@ func addTicket(s *sheet, b *engine.Booking, t *engine.Ticket, texts *bookingText
 	s.add(t.TicketType, cmp.Or(t.Name, b.Names[t.SeatID]), b.OrderReference, b.Email, texts.metadata, texts.imported, timeCell(t.CheckedInAt), b.Seller)
 }
 
-// nightStatus returns how a booking for several events (its nights) has ended in one of them, for example by a cancellation or an
-// exchange. It returns "" if the booking is still valid there.
+// nightStatus returns how a booking for several events has ended in one of them, or "" if it is still valid there.
 func nightStatus(b *engine.Booking, eventID string) engine.ItemStatus {
 	if i := slices.IndexFunc(b.Items, func(it engine.HoldItem) bool { return it.EventID == eventID }); i >= 0 {
 		return b.Items[i].Status
@@ -131,7 +120,6 @@ func nightStatus(b *engine.Booking, eventID string) engine.ItemStatus {
 	return ""
 }
 
-// addMoney adds the cells for totalColumns, for_resale, booking_fee and voucher. They are empty if share is nil.
 func addMoney(s *sheet, share *ledger.Ledger, b *engine.Booking, eventID string) {
 	if share == nil {
 		s.skip(len(totalColumns) + 3)
@@ -150,8 +138,8 @@ func metadataCell(fields map[string]any) string {
 	return jsonCell(fields)
 }
 
-// jsonCell returns a value as JSON. It escapes all control and bidirectional characters, which could manipulate a
-// terminal. encoding/json escapes control characters only below U+0020.
+// jsonCell escapes all control and bidirectional characters, which could manipulate a terminal. encoding/json escapes control
+// characters only below U+0020.
 func jsonCell(value any) string {
 	raw, _ := json.Marshal(value) // the engine stores only strings, numbers and bools
 	var cell strings.Builder

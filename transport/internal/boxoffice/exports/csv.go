@@ -17,8 +17,8 @@ import (
 type csvFile struct {
 	to       io.Writer
 	readable bool
-	row      []byte // the current row
-	commas   int    // how many separators row has
+	row      []byte
+	commas   int // how many separators row has
 }
 
 func newCSV(to io.Writer, f Format) (_ *csvFile, err error) {
@@ -28,7 +28,6 @@ func newCSV(to io.Writer, f Format) (_ *csvFile, err error) {
 	return &csvFile{to: to, readable: f.Readable}, err
 }
 
-// moveTo appends the separators that come before a column.
 func (c *csvFile) moveTo(column int) {
 	for ; c.commas < column; c.commas++ {
 		c.row = append(c.row, ',')
@@ -69,7 +68,6 @@ func needsQuotes(s string) bool {
 	return strings.ContainsAny(s, ",\"\r\n") || unicode.IsSpace(first) || s == `\.`
 }
 
-// hasAny reports whether s has a byte of the set.
 func hasAny(s string, set *[256]bool) bool {
 	for i := range len(s) {
 		if set[s[i]] {

@@ -7,17 +7,15 @@ import (
 	"io"
 )
 
-// Writer writes a list page by page.
 type Writer[T any] interface {
 	Write(page []T) error
-	Close() error // writes the end of the list
+	Close() error
 }
 
 const bufferSize = 32 << 10
 
-// Pages writes all pages of a list. open writes the list's header. read returns the page after a cursor, and the next cursor,
-// which is empty after the last page. Nothing reaches w until the first buffer is full, so an early error can still become an HTTP
-// error response.
+// Pages writes all pages of a list. read returns an empty cursor after the last page. Nothing reaches w until the first buffer is
+// full, so an early error can still become an HTTP error response.
 func Pages[T any](w io.Writer, open func(io.Writer) (Writer[T], error), read func(after string) (page []T, next string, err error)) error {
 	buffer := bufio.NewWriterSize(w, bufferSize)
 	list, err := open(buffer)
@@ -44,7 +42,6 @@ func Pages[T any](w io.Writer, open func(io.Writer) (Writer[T], error), read fun
 	return buffer.Flush()
 }
 
-// NDJSON returns a writer of one JSON value a line.
 func NDJSON[T any](to io.Writer) Writer[T] { return ndjson[T]{json.NewEncoder(to)} }
 
 type ndjson[T any] struct{ to *json.Encoder }

@@ -8,11 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file exports ledgers. A booking's ledger lists its payments, refunds and other movements of money as entries, and has their
-// totals.
-
-// totalColumns names the cells that the function addTotals adds. owed is the refunds that the shop or an earlier system has yet to pay
-// out, and kept is the money that was paid for cancelled tickets and not refunded.
+// owed is the refunds that the shop or an earlier system has yet to pay out. kept is the money that was paid for cancelled
+// tickets and not refunded.
 var totalColumns = []string{"paid", "refunded", "charged_back", "net", "owed", "kept"}
 
 func addTotals(s *sheet, l *ledger.Ledger) {
@@ -25,8 +22,6 @@ func addAmounts(s *sheet, currency string, amounts ...int64) {
 	}
 }
 
-// addTaxAndTransferred adds the cells for taxColumns, and one for the money that has moved into a ledger because tickets were
-// exchanged for another event. They are empty if l is nil.
 func addTaxAndTransferred(s *sheet, l *ledger.Ledger) {
 	taxOfLedger(l).addTo(s, forApplications)
 	if l == nil {
@@ -36,7 +31,7 @@ func addTaxAndTransferred(s *sheet, l *ledger.Ledger) {
 	addAmounts(s, l.Currency, l.Transferred)
 }
 
-// ledgerOf returns a booking's ledger or, unless event is empty, only that event's share of it. The result may be nil.
+// ledgerOf returns one event's share of a ledger, or all of it if event is empty. The result may be nil.
 func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 	if b.Ledger == nil || event == "" {
 		return b.Ledger
@@ -49,8 +44,8 @@ var entryColumns = slices.Concat([]string{
 	"paid_out_at", "paid_out_by", "currency", "amount",
 }, totalColumns, []string{"at_local", "paid_out_local", "paid_out_with"}, taxColumns, []string{"transferred"})
 
-// Ledgers writes the head of a sheet with a row for each entry of the bookings' ledgers, and returns a writer for them. Each row
-// has what it adds to the totals, so that any selection of rows can be added up.
+// Ledgers returns a writer of a row for each ledger entry. Each row has what it adds to the totals, so that any selection of rows
+// can be added up.
 func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error) {
 	times := newVenueTimes(s)
 	return newRows(f, to, entryColumns, func(out *sheet, b *engine.Booking) error {
@@ -65,7 +60,6 @@ func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error
 				return err
 			}
 
-			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
 			single := ledger.New(share.Currency, share.Entries[i:i+1])
 			out.add(
 				b.BookingID, entry.EventID, b.OrderReference, timeCell(&entry.At), entry.Type, entry.Reason, entry.State, entry.Method, entry.PaymentID, entry.Seller, entry.Voucher,

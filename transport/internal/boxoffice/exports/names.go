@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// Names looks up the names of events, places and buyers that a human-readable export shows instead of IDs. It serves one export, and
-// caches what it finds. Lookups return no errors: the first error is kept in err, and aborts the export.
+// Names looks up and caches the names that one human-readable export shows instead of IDs. The first error of a lookup is kept in
+// err, and aborts the export.
 type Names struct {
 	ctx     context.Context
 	backend *backend.Backend
@@ -25,8 +25,7 @@ type Names struct {
 	err     error
 }
 
-// NewNames returns the Names for one request. Lookups read the local replica, which is fresh enough because reading the exported
-// list has already waited for the leader.
+// NewNames reads from the local replica, which is fresh enough because reading the exported list has already waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return &Names{
 		ctx: engine.WithConsistency(ctx, engine.Local), backend: e, fees: e.Office.Reports().Fees, booking: e.Engine.BookingByID,
@@ -34,12 +33,11 @@ func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	}
 }
 
-// waiting returns the context for reading a booking. A booking for several events can be stored in several Raft logs, and this node may
-// not have applied all of them yet. A read with n.ctx (engine.Local) would then fail, whereas engine.Stale waits briefly for the node to
-// catch up.
+// waiting returns the context for reading a booking, which can span several groups. If this node has not applied all their logs,
+// engine.Local would fail, whereas engine.Stale waits briefly.
 func (n *Names) waiting() context.Context { return engine.WithConsistency(n.ctx, engine.Stale) }
 
-// found reports whether a lookup succeeded, and records its error. An unknown event or booking does not abort the export.
+// found records a lookup's error. An unknown event or booking does not abort the export.
 func (n *Names) found(err error) bool {
 	if !errors.Is(err, engine.ErrUnknownEvent) && !errors.Is(err, engine.ErrUnknownBooking) {
 		n.err = cmp.Or(n.err, err)
@@ -47,10 +45,8 @@ func (n *Names) found(err error) bool {
 	return err == nil
 }
 
-// maxRemembered bounds the entries in each cache of a Names.
 const maxRemembered = 4096
 
-// remember returns the cached value for a key, and calls read if there is none. A full cache is emptied.
 func remember[V any](cache map[string]V, key string, read func() V) V {
 	v, known := cache[key]
 	if !known {
@@ -63,17 +59,15 @@ func remember[V any](cache map[string]V, key string, read func() V) V {
 	return v
 }
 
-// namedEvent is what an export shows about an event.
 type namedEvent struct {
 	name      string
-	when      string // the date and the time of the show
+	when      string
 	chart     string // the SHA-256 of its chart
 	zone      *time.Location
 	types     map[string]engine.TicketTypeInfo
 	cancelled bool
 }
 
-// event returns the names of an event. If the lookup fails, the event is named by its ID.
 func (n *Names) event(id string) *namedEvent {
 	return remember(n.events, id, func() *namedEvent {
 		e, err := n.backend.Event(n.ctx, id)
@@ -87,7 +81,6 @@ func (n *Names) event(id string) *namedEvent {
 	})
 }
 
-// Title returns an event's name, or else that of its venue.
 func (n *Names) Title(e *engine.Event) string {
 	if e.Name != "" {
 		return e.Name
@@ -97,13 +90,11 @@ func (n *Names) Title(e *engine.Event) string {
 	return cmp.Or(p.Name, e.VenueID)
 }
 
-// Zone returns the time zone of an event.
 func (n *Names) Zone(eventID string) (*time.Location, error) {
 	zone := n.event(eventID).zone
 	return zone, n.err
 }
 
-// localCell returns a time as the clocks of a zone show it, or an empty cell.
 func localCell(t *time.Time, zone *time.Location) any {
 	if t == nil || t.IsZero() {
 		return nil
@@ -111,7 +102,6 @@ func localCell(t *time.Time, zone *time.Location) any {
 	return t.In(zone)
 }
 
-// chartNames maps the IDs of a chart's sections, areas and categories to their display names.
 type chartNames struct{ sections, areas, categories map[string]string }
 
 func namesOfChart(c *chart.Chart) chartNames {
@@ -130,8 +120,6 @@ func namesOfChart(c *chart.Chart) chartNames {
 
 var placeHeadings = []string{"Section", "Row", "Seat", "Category", "Ticket type"}
 
-// place returns the cells for placeHeadings, which say where a ticket's holder sits or stands. Each cell falls back to an ID if
-// there is no display name.
 func (n *Names) place(ticket *engine.Ticket) []any {
 	event := n.event(ticket.EventID)
 	names := remember(n.charts, event.chart, func() chartNames {
@@ -156,7 +144,7 @@ func (n *Names) order(bookingID string) namedOrder {
 	})
 }
 
-// feesOf returns all fees of a booking, by event.
+// feesOf returns a booking's fees by event.
 func (n *Names) feesOf(b *engine.Booking) map[string]int64 {
 	if b.Ledger == nil {
 		return nil

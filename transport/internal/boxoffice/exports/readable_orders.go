@@ -14,16 +14,10 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file writes the human-readable forms of three exports: orders, ledger entries and attendees. They have names instead of IDs,
-// and local times. The money comes from a booking's ledger, which lists its payments and refunds. Each function builds its rows in
-// the order of the headings above it.
-
-// moneyHeadings name the cells of readableMoney. Net is Paid − Refunded − To pay out − Charged back + Exchanged. Package
-// bookinglist detects a human-readable export (Format.Readable) by these headings.
+// Net is Paid − Refunded − To pay out − Charged back + Exchanged. Package bookinglist detects a human-readable export by these
+// headings.
 var moneyHeadings = []string{"Currency", "Paid", "Refunded", "To pay out", "Charged back", "Exchanged", "Net", "Of which kept"}
 
-// readableMoney returns the cells for moneyHeadings. It shows what is still owed separately from what has been refunded. If the
-// ledger has no currency, the cells are empty.
 func readableMoney(l *ledger.Ledger) []any {
 	if l.Currency == "" {
 		return make([]any, len(moneyHeadings))
@@ -37,13 +31,11 @@ var orderHeadings = slices.Concat(
 	taxHeadings("Price"), taxHeadings("Net"),
 )
 
-// Orders begins a sheet with a row for each ticket, and returns a writer for bookings. If eventID is set, the sheet shows only that
-// event's tickets and money.
+// Orders returns a writer of a row for each ticket. If eventID is set, it shows only that event's tickets and money.
 func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, orderHeadings, func(s *sheet, b *engine.Booking) error {
 		fees := n.feesOf(b)
 
-		// List the events to show: the selected event, or else all events of the booking.
 		events := []string{cmp.Or(eventID, b.EventID)}
 		for _, it := range b.Items {
 			if eventID == "" && !slices.Contains(events, it.EventID) {
@@ -61,7 +53,6 @@ func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Bo
 
 // orderRows writes a booking's rows in one event. Only the first has the money, so that the columns can be added up.
 func (n *Names) orderRows(s *sheet, booking *engine.Booking, eventID string, fees map[string]int64) error {
-	// Compute the cells that belong to the booking as a whole.
 	event := n.event(eventID)
 	share := cmp.Or(ledgerOf(booking, eventID), &ledger.Ledger{})
 	money := append(readableMoney(share), nil) // the extra cell is "Of which fees"
@@ -74,7 +65,6 @@ func (n *Names) orderRows(s *sheet, booking *engine.Booking, eventID string, fee
 	details := detailsCell(booking.Metadata)
 	tax := taxOfLedger(share)
 
-	// write writes the row of one ticket, and then clears the booking's sums for the following rows.
 	write := func(t *engine.Ticket, place []any) error {
 		var price any
 		if t.Price != nil {
@@ -93,7 +83,7 @@ func (n *Names) orderRows(s *sheet, booking *engine.Booking, eventID string, fee
 		return n.endRow(s)
 	}
 
-	// Write the event's tickets. A booking without any still gets one row, for its money.
+	// A booking without tickets still gets a row, for its money.
 	hasTickets := false
 	for i := range booking.Tickets {
 		if t := &booking.Tickets[i]; t.EventID == eventID {
@@ -109,7 +99,6 @@ func (n *Names) orderRows(s *sheet, booking *engine.Booking, eventID string, fee
 	return nil
 }
 
-// endRow writes the current row, unless a name could not be looked up.
 func (n *Names) endRow(s *sheet) error {
 	if n.err != nil {
 		return n.err
@@ -117,7 +106,6 @@ func (n *Names) endRow(s *sheet) error {
 	return s.row()
 }
 
-// paymentMethodsCell names the methods of a ledger's payments, each once.
 func paymentMethodsCell(l *ledger.Ledger) string {
 	var names []string
 	for _, entry := range l.Entries {
@@ -128,7 +116,6 @@ func paymentMethodsCell(l *ledger.Ledger) string {
 	return strings.Join(names, " and ")
 }
 
-// detailsCell lists a booking's metadata, with spaces in place of control and bidirectional characters.
 func detailsCell(fields map[string]any) string {
 	var list []string
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
@@ -147,15 +134,12 @@ var ledgerHeadings = slices.Concat(
 	[]string{"Voucher", "Paid out on", "Time zone", "Reference", "Payment reference"}, taxHeadings("Net"),
 )
 
-// Ledgers begins a sheet with a row for each ledger entry, and returns a writer for bookings. If eventID is set, the sheet shows
-// only that event's entries.
 func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, ledgerHeadings, func(s *sheet, b *engine.Booking) error {
 		share := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
 		for i, entry := range share.Entries {
 			event := n.event(entry.EventID)
 
-			// Name who took or paid out the money, and the state of the entry.
 			by := entry.PaidOutBy
 			state := entryStates[entry.State]
 			if entry.Type == ledger.Payment {
@@ -168,7 +152,6 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 				state = "Refused"
 			}
 
-			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
 			single := ledger.New(share.Currency, share.Entries[i:i+1])
 			s.add(localCell(&entry.At, event.zone), b.Code, b.BuyerName, event.name, event.when, entryName(&entry), state)
 			s.add(methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: share.Currency})
@@ -185,7 +168,7 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 
 var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
-// Attendees begins a sheet with a row for each attendee, and returns a writer for them. It omits ticket IDs, since they grant entry.
+// Attendees omits ticket IDs, since they grant entry.
 func (n *Names) Attendees(f Format, to io.Writer) (Writer[boxoffice.Guest], error) {
 	return newRows(f, to, attendeeHeadings, func(s *sheet, g *boxoffice.Guest) error {
 		zone := n.event(g.EventID).zone

@@ -10,12 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file writes sales and attendance reports as sheets for people, with names instead of keys. A report is grouped by something,
-// such as category or day (report.By), and has one item, and so one row, for each value.
-
-// itemName returns the first cell of a row in a human-readable report (Format.Readable): the name of what the row is about. key is the
-// value that the row's sales have in common, such as a voucher's code. It is empty for the sales without such a value, and keyNames then
-// has a label such as "No voucher".
+// itemName returns the first cell of a row. key is empty for sales that lack the value by which the report is grouped, such as a
+// voucher.
 func itemName(by report.By, key, name string) any {
 	switch {
 	case key == "":
@@ -29,7 +25,6 @@ func itemName(by report.By, key, name string) any {
 	return name
 }
 
-// readableReport writes a sales report. taxedSheet appends the columns for the tax in each item's net amount.
 func readableReport(f Format, to io.Writer, by report.By, items []report.Item) error {
 	headings := slices.Concat([]string{keyNames[by].heading, "Tickets", "Places", "Checked in", "Orders"}, moneyHeadings, []string{"Of which fees", "Discounts"})
 	layout := taxedSheet[report.Item]{
@@ -37,7 +32,6 @@ func readableReport(f Format, to io.Writer, by report.By, items []report.Item) e
 		amountName: "Net",
 		amount:     taxOfItem,
 		row: func(it *report.Item) ([]any, error) {
-			// readableMoney formats the totals of a ledger for moneyHeadings, so put the item's totals into one.
 			money := append(readableMoney(&ledger.Ledger{
 				Currency: it.Paid.Currency, Paid: it.Paid.Amount, Refunded: it.Refunded.Amount, Owed: it.Owed.Amount,
 				ChargedBack: it.ChargedBack.Amount, Transferred: it.Transferred.Amount, Net: it.Net.Amount, Kept: it.Kept.Amount,

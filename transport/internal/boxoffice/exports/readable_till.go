@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// This file writes the reports of a till as sheets for people, with names and local times. A till is the money that one seller has
-// taken and paid out at the counter. Each sheet is a taxedSheet, which appends columns for the tax in one of a row's amounts.
-
-// TillEntries writes a row for each payment and payout of a till's report.
 func (n *Names) TillEntries(f Format, to io.Writer, r *till.Report) error {
 	headings := []string{"Time", "Order", "Entry", "Event", "Event date", "Tickets", "Payment", "Amount", "Currency", "Till", "Time zone"}
 	layout := taxedSheet[till.Entry]{
@@ -31,7 +27,6 @@ func (n *Names) TillEntries(f Format, to io.Writer, r *till.Report) error {
 	return layout.write(f, to, r.Entries)
 }
 
-// ReadableTillItems writes a row for each payment method and currency of a till's report.
 func ReadableTillItems(f Format, to io.Writer, r *till.Report, zone *time.Location) error {
 	headings := []string{"Till", "From", "To", "Payment", "Tickets sold", "Currency", "Taken", "Paid out", "Net", "Time zone"}
 	layout := taxedSheet[till.Item]{
@@ -46,8 +41,6 @@ func ReadableTillItems(f Format, to io.Writer, r *till.Report, zone *time.Locati
 	return layout.write(f, to, r.Items)
 }
 
-// ReadableTillClosings writes a row for each payment method and currency of each closing, which compares the expected money with
-// what the seller counted.
 func ReadableTillClosings(f Format, to io.Writer, all []till.Closing, zone *time.Location) error {
 	headings := []string{
 		"Till", "From", "To", "Payment", "Currency", "Opening float", "Taken", "Paid out", "Expected", "Counted", "Difference", "Closed by", "Reason", "Time zone",

@@ -13,8 +13,7 @@ var renewalColumns = []string{
 	"hold_id", "amount", "currency", "expires_at", "booking_id", "link",
 }
 
-// Renewals begins a sheet with a row for each subscriber, and returns a writer for them. A renewal offers a subscriber of last
-// season the same places again. The column "missed" lists the places that could not be held for them, with the reasons.
+// Renewals returns a writer of a row for each subscriber. The column "missed" lists the places that could not be held.
 func Renewals(f Format, to io.Writer) (Writer[renewal.Item], error) {
 	return newRows(f, to, renewalColumns, func(s *sheet, it *renewal.Item) error {
 		var areas, missed []string

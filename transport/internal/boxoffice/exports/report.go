@@ -7,10 +7,6 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file writes sales and attendance reports as spreadsheets. A report has one item for each value of what it is grouped by, such
-// as category or day. If it is not grouped, it has only a total.
-
-// capacity returns the cell for an item's number of places, which is empty for 0.
 func capacity(n int) any {
 	if n == 0 {
 		return nil
@@ -18,8 +14,7 @@ func capacity(n int) any {
 	return count(n)
 }
 
-// Report writes a row for each item of a report, in all its currencies. There is no row of sums, so that columns can be added up.
-// A report without items has a row for each total.
+// Report writes a row for each item, in all currencies. There is no row of sums, so that columns can be added up.
 func Report(f Format, to io.Writer, r *report.Report) error {
 	var items []report.Item
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
@@ -57,7 +52,6 @@ func taxOfItem(it *report.Item) taxed {
 	return taxed{it.Net.Currency, it.Net.Amount, it.Tax}
 }
 
-// Attendance writes a row for each item of an attendance report, or one for the total if the report is not grouped.
 func Attendance(f Format, to io.Writer, a *report.Attendance) error {
 	items := a.Items
 	if a.By == "" {

@@ -10,9 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Format says in which form a list is written.
 type Format struct {
-	Media string // the media type, such as response.TypeCSV
+	Media string
 	// BOM starts CSV with a byte order mark, without which Excel does not read it as UTF-8. It is optional, because many
 	// programs take the mark for part of the first column's name.
 	BOM bool
@@ -20,10 +19,8 @@ type Format struct {
 	Readable bool
 }
 
-// IsSheet reports whether the format has rows and columns.
 func (f Format) IsSheet() bool { return f.Media == response.TypeCSV || f.Media == response.TypeXLSX }
 
-// sheet writes rows for a spreadsheet, cell by cell.
 type sheet struct {
 	cells  encoder
 	column int // of the next cell, from 0
@@ -39,7 +36,6 @@ type encoder interface {
 	Close() error
 }
 
-// newSheet begins a sheet with the names of its columns.
 func newSheet(f Format, to io.Writer, columns []string) (s *sheet, err error) {
 	s = new(sheet)
 	if f.Media == response.TypeXLSX {
@@ -85,10 +81,8 @@ func (s *sheet) addText(text string) {
 	}
 }
 
-// skip appends n empty cells to the current row.
 func (s *sheet) skip(n int) { s.column += n }
 
-// row adds the last cells of the current row, and writes the row.
 func (s *sheet) row(cells ...any) error {
 	s.add(cells...)
 	columns := s.column
@@ -96,13 +90,11 @@ func (s *sheet) row(cells ...any) error {
 	return s.cells.endRow(columns)
 }
 
-// majorUnits returns an amount such as 208.33, with as many decimals as its currency has.
 func majorUnits(m engine.Money) string {
 	number, _, _ := strings.Cut(m.String(), " ")
 	return number
 }
 
-// rowWriter is a Writer that turns each item into rows of a sheet.
 type rowWriter[T any] struct {
 	sheet    *sheet
 	itemRows func(*sheet, *T) error
@@ -132,7 +124,6 @@ func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
 	return rowsOf(f, to, columns, rows, func(s *sheet, cells *[]any) error { return s.row(*cells...) })
 }
 
-// rowsOf writes a whole sheet, with the rows of each item.
 func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, itemRows func(*sheet, *T) error) error {
 	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, itemRows) }
 	return Pages(to, open, func(string) ([]T, string, error) { return items, "", nil })

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file produces the tax columns of exports. Amounts include their tax. For each amount a sheet shows the tax in it, the amount
-// without tax, and the breakdown by rate.
-
 // taxed is an amount with the tax in it. The zero value stands for an amount whose tax is unknown, and has empty cells.
 type taxed struct {
 	currency string
@@ -23,7 +20,6 @@ type taxed struct {
 	tax      *tax.Breakdown // nil if the amount contains no tax
 }
 
-// taxOfLedger returns a ledger's net amount with its tax. l may be nil.
 func taxOfLedger(l *ledger.Ledger) taxed {
 	if l == nil {
 		return taxed{}
@@ -40,7 +36,6 @@ func taxOfTicket(t *engine.Ticket) taxed {
 
 var taxColumns = []string{"tax", "without_tax", "tax_rates"}
 
-// taxHeadings returns the human-readable headings of the tax columns. of names the amount, such as "Price".
 func taxHeadings(of string) []string {
 	return []string{"Tax in " + of, of + " without tax", "Tax rates in " + of}
 }
@@ -56,14 +51,12 @@ func (t taxed) rates() []tax.Item {
 	return t.tax.Rates
 }
 
-// The values of the argument of taxed.addTo.
 const (
 	forPeople       = true
 	forApplications = false
 )
 
-// addTo adds the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up. The breakdown
-// by rate is text if readable is true, and otherwise JSON.
+// addTo adds the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up.
 func (t taxed) addTo(s *sheet, readable bool) {
 	switch {
 	case t.currency == "":
@@ -89,17 +82,16 @@ func (t taxed) ratesText() string {
 // its size would be quadratic in the number of rates.
 const maxRateColumns = 50
 
-// taxedSheet describes a sheet with one row for each item, to which write adds the columns for the tax in one of the item's amounts.
+// taxedSheet is a sheet with a row for each item, and columns for the tax included in one of the item's amounts.
 type taxedSheet[T any] struct {
-	columns     []string // the headings of the cells that come before the tax
-	lastColumns []string // the headings of row's remaining cells, which follow the tax because new columns go at the end
+	columns     []string
+	lastColumns []string // these follow the tax, because new columns go at the end
 	amountName  string   // the name of the taxed amount in readable headings
 	amount      func(*T) taxed
 	row         func(*T) ([]any, error)
 }
 
-// write writes the whole sheet. A readable sheet has two more columns for each tax rate, or no tax columns at all if no item has
-// tax.
+// write gives a readable sheet two more columns for each tax rate, or no tax columns if no item has tax.
 func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 	taxHeads := taxColumns
 	rates := []tax.Key(nil)
@@ -112,14 +104,12 @@ func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 			return err
 		}
 
-		// Insert the tax cells between the row's first cells and its remaining cells.
 		out.add(row[:len(s.columns)]...)
 		amount := s.amount(item)
 		if taxHeads != nil {
 			amount.addTo(out, f.Readable)
 		}
 
-		// Each rate has two cells, its base and its tax. They are empty if the item has no tax at that rate.
 		for _, rate := range rates {
 			if at := slices.IndexFunc(amount.rates(), func(it tax.Item) bool { return it.Key == rate }); at >= 0 {
 				out.add(amount.money(amount.tax.Rates[at].Base), amount.money(amount.tax.Rates[at].Amount))

@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// This file exports the reports of a till, which is the money that one seller has taken and paid out at the counter. A report covers
-// a period (a till.Span). A closing ends a period, and compares the expected money with what the seller counted. Each sheet is a
-// taxedSheet, which appends columns for the tax in one of a row's amounts.
-
-// spanCells returns the cells seller, from and to. The times have full precision, so that the same period can be queried again.
+// spanCells writes times with full precision, so that the same period can be queried again.
 func spanCells(s till.Span) []any {
 	cells := []any{s.Seller, nil, s.To.Format(time.RFC3339Nano)}
 	if !s.From.IsZero() {
@@ -21,7 +17,6 @@ func spanCells(s till.Span) []any {
 	return cells
 }
 
-// withAmounts appends a cell for the currency, and then a cell for each amount.
 func withAmounts(cells []any, currency string, amounts ...int64) []any {
 	cells = append(cells, currency)
 	for _, amount := range amounts {
@@ -34,7 +29,6 @@ func taxOfTillItem(it *till.Item) taxed { return taxed{it.Currency, it.Net, it.T
 
 func taxOfTillEntry(e *till.Entry) taxed { return taxed{e.Currency, e.Amount, e.Tax} }
 
-// TillItems writes a row for each payment method and currency of a till's report.
 func TillItems(f Format, to io.Writer, r *till.Report) error {
 	columns := []string{"seller", "from", "to", "method", "tickets", "currency", "paid", "paid_out", "net"}
 	layout := taxedSheet[till.Item]{
@@ -47,7 +41,6 @@ func TillItems(f Format, to io.Writer, r *till.Report) error {
 	return layout.write(f, to, r.Items)
 }
 
-// TillEntries writes a row for each payment and payout of a till's report.
 func TillEntries(f Format, to io.Writer, r *till.Report) error {
 	columns := []string{"seller", "at", "type", "booking_id", "event_id", "method", "tickets", "currency", "amount"}
 	layout := taxedSheet[till.Entry]{
@@ -60,7 +53,6 @@ func TillEntries(f Format, to io.Writer, r *till.Report) error {
 	return layout.write(f, to, r.Entries)
 }
 
-// balance is one item of a closing, for one payment method and currency, together with that closing.
 type balance struct {
 	*till.Closing
 	*till.Balance
@@ -82,7 +74,6 @@ func taxOfBalance(b *balance) taxed {
 	return taxed{b.Currency, b.Paid - b.PaidOut, b.Tax}
 }
 
-// TillClosings writes a row for each payment method and currency of each closing of a till.
 func TillClosings(f Format, to io.Writer, all []till.Closing) error {
 	columns := []string{
 		"seller", "from", "to", "closed_at", "closed_by", "reason", "method", "currency", "float", "paid", "paid_out", "expected", "counted", "difference",

@@ -7,14 +7,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Selection says what a sheet of bookings shows.
 type Selection struct {
 	EventID string // if set, only this event's tickets and money
-	// Event looks up an event, for its time zone. A sheet calls it once for each event.
+	// Event is called once for each event, for its time zone.
 	Event func(id string) (engine.Event, error)
 }
 
-// venueTimes knows the time zone of each event's venue.
 type venueTimes struct {
 	lookUp func(id string) (engine.Event, error)
 	zones  map[string]*time.Location
@@ -24,7 +22,6 @@ func newVenueTimes(s Selection) venueTimes {
 	return venueTimes{s.Event, map[string]*time.Location{}}
 }
 
-// zone returns the time zone of an event.
 func (v venueTimes) zone(eventID string) (*time.Location, error) {
 	if zone := v.zones[eventID]; zone != nil {
 		return zone, nil
@@ -41,7 +38,6 @@ func (v venueTimes) zone(eventID string) (*time.Location, error) {
 	return v.zones[eventID], nil
 }
 
-// localText returns a time as the clocks of a zone show it, or "" for a time that is nil or zero.
 func localText(t *time.Time, zone *time.Location) string {
 	if t == nil || t.IsZero() {
 		return ""
@@ -49,7 +45,6 @@ func localText(t *time.Time, zone *time.Location) string {
 	return engine.FormatTime(t.In(zone))
 }
 
-// timeCell returns a time for programs to read, or "" for a time that is nil or zero.
 func timeCell(t *time.Time) string {
 	if t == nil || t.IsZero() {
 		return ""

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file holds the labels of human-readable exports, which match those in the console.
+// The labels of human-readable exports match those in the console.
 
 const standardType = "Standard" // the label of a ticket without a ticket type
 
@@ -20,7 +20,7 @@ var methodNames = map[string]string{
 
 func methodName(method string) string { return cmp.Or(methodNames[method], method) }
 
-// keyNames gives, for each way to group a report, the heading of the first column and the name of the item that has no key.
+// keyNames gives the heading of a report's first column, and the name of the item that has no key.
 var keyNames = map[report.By]struct{ heading, none string }{
 	"":                     {"Report", "Total"},
 	report.ByEvent:         {"Event", ""},
@@ -41,8 +41,7 @@ var paymentProblems = map[engine.PaymentStatus]string{
 	engine.PaymentDisputed: "disputed", engine.PaymentChargedBack: "charged back", engine.PaymentUncollected: "payment failed",
 }
 
-// orderStatus describes a booking's status in one of its events, with anything that is unsettled about its money. l is that
-// event's share of the ledger, the booking's list of payments and refunds.
+// orderStatus describes a booking's status in one event. l is that event's share of the ledger.
 func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Ledger) string {
 	has := func(f func(ledger.Entry) bool) bool { return slices.ContainsFunc(l.Entries, f) }
 	statusInEvent := nightStatus(b, eventID)
@@ -60,7 +59,6 @@ func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Led
 		status = "Paid"
 	}
 
-	// Append whatever is unsettled about the money.
 	if problem := paymentProblems[b.PaymentStatus]; problem != "" {
 		status += ", " + problem
 	}
@@ -78,7 +76,6 @@ func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Led
 	return status
 }
 
-// entryName returns the label of a ledger entry. The reason Move means that a booking was changed to other seats or another date.
 func entryName(e *ledger.Entry) string {
 	switch {
 	case e.Type == ledger.Payment && e.Reason == ledger.Move:

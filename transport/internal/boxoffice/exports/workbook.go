@@ -21,11 +21,11 @@ import (
 // an encoding or a separator, takes 007 for a number, or runs a formula. Money is in major units.
 type workbook struct {
 	zip    *zip.Writer
-	sheet  io.Writer // the archive's last file, to which rows are appended
-	bold   bool      // whether the header row is bold
-	rows   int       // begun so far
-	number string    // rows, as text
-	buf    []byte    // the XML of the current row
+	sheet  io.Writer
+	bold   bool
+	rows   int    // begun so far
+	number string // rows, as text
+	buf    []byte
 }
 
 const (
@@ -65,15 +65,13 @@ var workbookEntries = [][2]string{
 // The attributes that select a style of cellXfs.
 const timeStyle, boldStyle = ` s="3"`, ` s="4"`
 
-// styleByDecimals maps a currency's number of decimals to the attribute that selects the style for its amounts.
 var styleByDecimals = map[int]string{2: ` s="1"`, 3: ` s="2"`}
 
-// newWorkbook writes the fixed files of the archive, and the start of the sheet. readable adds formatting for people.
 func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, err error) {
 	w := &workbook{zip: zip.NewWriter(to), bold: readable}
 
-	// The fastest level takes a sixth of the default's time. The archive's files are written in turn, and so share one compressor.
-	compressor, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is a valid one
+	// The fastest level takes a sixth of the default's time. The files are written in turn, and so can share one compressor.
+	compressor, _ := flate.NewWriter(nil, flate.BestSpeed)
 	w.zip.RegisterCompressor(zip.Deflate, func(file io.Writer) (io.WriteCloser, error) {
 		compressor.Reset(file)
 		return compressor, nil
@@ -114,7 +112,6 @@ func (w *workbook) endRow(int) error {
 	return err
 }
 
-// beginCell writes a cell's start tag up to its attribute style, which may be empty.
 func (w *workbook) beginCell(column int, style string) {
 	w.write(`<c r="`)
 	w.buf = appendColumnName(w.buf, column)
@@ -162,7 +159,6 @@ func (w *workbook) text(column int, s string) {
 	w.write(`</t></is></c>`)
 }
 
-// escapedInXML marks the bytes that xml.EscapeText may change.
 var escapedInXML = func() (is [256]bool) {
 	for c := range is {
 		is[c] = c < ' ' || c > '~' || strings.ContainsRune(`"'&<>`, rune(c))
@@ -170,7 +166,6 @@ var escapedInXML = func() (is [256]bool) {
 	return is
 }()
 
-// appendCellText appends s as XML, cut to the length that a cell can hold.
 func appendCellText(to []byte, s string) []byte {
 	if len(s) > maxCell {
 		s = fmt.Sprintf("%.*s", maxCell, s)
@@ -182,7 +177,7 @@ func appendCellText(to []byte, s string) []byte {
 		return append(to, s...)
 	}
 	out := bytes.NewBuffer(to)
-	_ = xml.EscapeText(out, []byte(s)) // a buffer does not fail
+	_ = xml.EscapeText(out, []byte(s))
 	return out.Bytes()
 }
 

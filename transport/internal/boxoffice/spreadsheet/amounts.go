@@ -8,12 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file reads amounts of money from a spreadsheet's cells. The hard case is a number such as 1.200, whose separator may be a
-// decimal mark or a thousands separator. So a file is read twice: Amounts.Learn first sees every cell and notes how the unambiguous
-// ones are written, and Amounts.Read then converts each cell. If that does not settle it, the habits of the currency's country
-// decide, or else the user is asked.
-
-// These lists of currency codes say how amounts are written in each currency's country.
 const (
 	// pricedWithoutDecimals have decimals in ISO 4217, but prices do not use them.
 	pricedWithoutDecimals = "AFN ALL AMD ARS CDF COP CRC HUF IDR IRR KHR KZT LAK LBP MGA MMK MNT MWK NGN PKR RSD SOS SYP TZS UZS YER"
@@ -22,20 +16,21 @@ const (
 
 var markNames = map[byte]string{'.': "point", ',': "comma"}
 
-// Amounts reads the amounts of a file.
+// Amounts reads the amounts of a file. The separator in 1.200 may mark decimals or thousands, so Learn must see every cell before
+// Read converts any.
 type Amounts struct {
 	Decimal string // the decimal mark as the user has chosen it: "point", "comma" or empty
 
 	styles           map[string]style // by currency, since a file of several events may have several
-	currencies       []string         // the currencies that were assumed, for Guesses
-	marks            []string         // the decimal marks that were detected, for Guesses
-	guessed, rounded Repeated         // the warnings about amounts that were guessed or rounded
+	currencies       []string
+	marks            []string
+	guessed, rounded Repeated
 }
 
 // style is how a file writes the amounts of one currency.
 type style struct {
 	mark   byte // the decimal mark; 0 if all amounts are ambiguous
-	mixed  bool // some amounts have a decimal point, and others a decimal comma
+	mixed  bool
 	padded bool // some amount has three zero decimals, such as 7500.000 from a database
 }
 
@@ -61,11 +56,8 @@ func (a *Amounts) Learn(row Row, column int, currencies Currencies) {
 	}
 }
 
-// markFor returns the decimal mark of an ambiguous number such as 1.200, given the separator in it. The result is the separator itself if
-// the number means 1.2, the other mark if it means 1200, and 0 if the user must choose.
-//
-// The evidence is tried from the strongest: a currency whose prices have no decimals, the file's unambiguous amounts, a currency with
-// three decimals, and last the convention of the currency's country. The euro has no single convention.
+// markFor returns the decimal mark of an ambiguous number such as 1.200: the separator itself if the number means 1.2, the other
+// mark if it means 1200, and 0 if the user must choose. The strongest evidence is tried first. The euro has no single convention.
 func (s style) markFor(separator byte, currency string) byte {
 	decimals := payment.Decimals(currency)
 	hasWholePrices := decimals == 0 || strings.Contains(pricedWithoutDecimals, currency)
@@ -79,26 +71,25 @@ func (s style) markFor(separator byte, currency string) byte {
 
 	switch {
 	case !s.padded && hasWholePrices:
-		return otherMark(separator) // prices have no decimals, so it separates thousands
+		return otherMark(separator)
 	case s.mark != 0 && !s.mixed:
-		return s.mark // the file's other amounts agree on it
+		return s.mark
 	case decimals == 3 && usualDecimalMark:
-		return separator // the currency has three decimals, so the digits after the separator are decimals
+		return separator
 	case currency == "IQD":
-		return otherMark(separator) // it has three decimals too, but a comma separates its thousands
+		return otherMark(separator) // IQD has three decimals, but a comma separates its thousands
 	case followsCountry && separator == localThousandsSeparator:
-		return otherMark(separator) // it is the thousands separator of the currency's country
+		return otherMark(separator)
 	}
 	return 0
 }
 
-// Read returns the amount in a cell. currencies is what the rest of the file, the user and the event say about its currency.
 func (a *Amounts) Read(row Row, column int, currencies Currencies) (payment.Money, error) {
 	t := row.Type(column)
 	return a.read(row.Number, strings.TrimSpace(row.Cell(column)+" "+t.Unit), t.Number, currencies)
 }
 
-// ParseAmount reads a single amount, without the context of a file. It returns an error instead of rounding.
+// ParseAmount reads an amount without the context of a file. It fails instead of rounding.
 func ParseAmount(text string, currencies Currencies) (payment.Money, error) {
 	var a Amounts
 	m, err := a.read(0, text, false, currencies)
@@ -116,16 +107,15 @@ func tooPrecise(text, currency string) error {
 	return fmt.Errorf("the amount %s would have to be rounded, since %s has %d decimals", Quote(text), currency, payment.Decimals(currency))
 }
 
-// read parses an amount such as "1.234,50 €". It rounds only what a formula may have computed: a workbook's number, or a text with
-// more than three decimals. Other excess decimals suggest another currency, or a thousands separator.
+// read rounds only what a formula may have computed: a workbook's number, or a text with more than three decimals. Other excess
+// decimals suggest another currency, or a thousands separator.
 func (a *Amounts) read(line int, text string, isNumber bool, currencies Currencies) (payment.Money, error) {
 	amount, ok := splitAmount(text)
 	if !ok {
 		return payment.Money{}, notAmount(text)
 	}
-	amount.exact = amount.exact || isNumber // exact means that a point is certainly a decimal point
+	amount.exact = amount.exact || isNumber
 
-	// Determine the currency, and then the decimal mark, which can depend on the currency.
 	code, assumed, err := currencies.resolve(amount)
 	if err != nil {
 		return payment.Money{}, err
@@ -138,7 +128,6 @@ func (a *Amounts) read(line int, text string, isNumber bool, currencies Currenci
 		return payment.Money{}, err
 	}
 
-	// Convert the number. excess is how many more decimals it has than the currency. Rounding and guessing are reported as warnings.
 	n, excess, ok := minorUnits(amount.number, mark, payment.Decimals(code))
 	m := payment.Money{Amount: n, Currency: code}
 	mayBeComputed := isNumber || payment.Decimals(code)+excess > 3
@@ -156,7 +145,7 @@ func (a *Amounts) read(line int, text string, isNumber bool, currencies Currenci
 	return m, nil
 }
 
-// markOf returns the decimal mark of an amount. guessed is true if the text alone would also allow the other mark.
+// markOf reports guessed if the text alone would also allow the other mark.
 func (a *Amounts) markOf(amount amountText, currency string) (mark byte, guessed bool, _ error) {
 	at := strings.IndexAny(amount.number, ".,")
 	mark = decimalMark(amount.number)
@@ -182,10 +171,8 @@ func (a *Amounts) markOf(amount amountText, currency string) (mark byte, guessed
 	return mark, guessed, nil
 }
 
-// Notes returns the warnings about the amounts that were read.
 func (a *Amounts) Notes() []Repeated { return []Repeated{a.guessed, a.rounded} }
 
-// Guesses returns what was assumed in reading amounts and dates.
 func Guesses(a *Amounts, d *Dates) Guessed {
 	return Guessed{Currency: strings.Join(a.currencies, ", "), Decimal: strings.Join(a.marks, ", "), Dates: d.learned}
 }

@@ -7,21 +7,12 @@ import (
 	"strings"
 )
 
-// This file decides which column of a sheet holds which field, such as the seat or the price. The Layout gives each header a Meaning, and
-// if several columns then claim one field, settle chooses among them. Whatever cannot be decided becomes a question for the user
-// (Sheet.Ask), which stops the import.
-
-// newSheet gives a table's columns their meanings. mapped is the user's mapping from headers to fields.
-//
-// A Meaning has a Field, which is negative if the header names none, and a rank, which is lower if the header is more certain. The rank
-// is negative if the column is mapped: the user, or a preset for a known system's export, has named its field.
 func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 	s := &Sheet{Table: t, layout: l, columnsOf: make([][]int, len(l.Fields)), asked: map[[2]string]bool{}}
 	if t.Header.Number == 0 {
 		return s
 	}
 
-	// Name the columns. A column without a header is named by its letters.
 	firsts, hasLines := s.firstCells()
 	headers := make([]string, len(firsts))
 	for i := range headers {
@@ -31,9 +22,9 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 		}
 	}
 
-	// Look up each header. A recognized header does not count if the column's first cell does not fit the field.
+	// A recognized header does not count if the column's first cell does not fit the field.
 	for i, meaning := range l.meanings(headers, mapped) {
-		isRecognized := meaning.Field >= 0 && meaning.rank >= 0 // as opposed to unknown, or mapped
+		isRecognized := meaning.Field >= 0 && meaning.rank >= 0
 		if isRecognized && firsts[i] != "" {
 			if fits := l.Fields[meaning.Field].Fits; fits != nil && !fits(firsts[i]) {
 				meaning = Meaning{Field: unknownField}
@@ -42,16 +33,14 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 		s.Columns = append(s.Columns, Column{Meaning: meaning, Header: headers[i], First: firsts[i], Extra: firsts[i] != "" && meaning.Field != ignored})
 	}
 
-	// Choose the columns of each field.
 	for f := range l.Fields {
 		s.assign(f, hasLines)
 	}
 	return s
 }
 
-// A Column is one column of a sheet.
 type Column struct {
-	Meaning // has Field, rank, and Weak, which says that the header counts only if no other column has the field
+	Meaning
 
 	Header string // "column F" if it has none
 	First  string // its first cell with text; empty if there is none
@@ -127,10 +116,7 @@ func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 	return firsts, hasLines
 }
 
-// assign chooses the columns from which field f is read. It prefers columns with a certain header to those with a weak header.
-//
-// An empty column is used only if there is no other, and the field allows it (EvenEmpty). But a column is not treated as empty if the user
-// has mapped it, or if the sheet has no data at all.
+// assign chooses the columns from which field f is read.
 func (s *Sheet) assign(f int, hasLines bool) {
 	field := &s.layout.Fields[f]
 	var strong, weak, empty []int
@@ -161,15 +147,12 @@ func (s *Sheet) assign(f int, hasLines bool) {
 	}
 }
 
-// settle chooses which of several columns with the same field are read, and returns their indexes. The field's Twice rule decides:
-// Join reads all columns, Add sums them, Prefer reads the most certain column that has text, Agree requires equal cells, and
-// Refuse allows only one column.
 func (s *Sheet) settle(field *Field, columns []int) []int {
 	if field.Twice == Join || len(columns) == 1 {
 		return columns
 	}
 
-	// Put the most certain column first. A mapped column displaces those of a worse rank.
+	// A mapped column displaces those of a worse rank.
 	slices.SortStableFunc(columns, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
 	best := &s.Columns[columns[0]]
 	if field.Twice == Add {
@@ -188,8 +171,7 @@ func (s *Sheet) settle(field *Field, columns []int) []int {
 	return s.settleSingle(field, columns)
 }
 
-// settleSingle applies the rule Refuse, which allows only one column: the one whose header is the field's own name, or else the
-// leftmost. Each other column causes a question or a warning.
+// settleSingle applies the rule Refuse.
 func (s *Sheet) settleSingle(field *Field, columns []int) []int {
 	line := s.Header.Number
 	if own := slices.IndexFunc(columns, func(at int) bool { return s.Columns[at].Header == field.Name }); own >= 0 {
@@ -214,9 +196,8 @@ func (s *Sheet) settleSingle(field *Field, columns []int) []int {
 	return columns[:1]
 }
 
-// settleSum chooses the columns of a field whose columns are added up. If every column is mapped, all are read. Otherwise only the first
-// is read, and the user is asked about the others, unless they are mere copies of it. Columns with different units in their headers are
-// never copies: "Tickets (adult)" and "Tickets (child)" count different things, even if their cells agree.
+// settleSum applies the rule Add. Columns with different units are never copies of each other: "Tickets (adult)" and "Tickets
+// (child)" count different things, even if their cells agree.
 func (s *Sheet) settleSum(field *Field, columns []int) []int {
 	if !slices.ContainsFunc(columns, func(at int) bool { return !s.Columns[at].Mapped() }) {
 		return columns
@@ -235,7 +216,6 @@ func (s *Sheet) settleSum(field *Field, columns []int) []int {
 	return columns[:1]
 }
 
-// checkAgreement asks the user about each of the columns that differs from the first in some row.
 func (s *Sheet) checkAgreement(field *Field, columns []int) {
 	others := slices.Clone(columns[1:])
 	for row := range s.Below() {
@@ -264,8 +244,7 @@ func (s *Sheet) askWhichColumn(row int, field *Field, a, b *Column) {
 		strings.ReplaceAll(field.Name, "_", " "), Choice(strings.ReplaceAll(field.Name, " ", "_")), Choice(Ignore))
 }
 
-// checkMapping asks about each header in the user's mapping that the file does not have, because the column that the user meant
-// might otherwise be misread.
+// checkMapping asks about mapped headers that the file lacks, because the column that the user meant might otherwise be misread.
 func (s *Sheet) checkMapping(columns map[string]string) {
 	has := map[string]bool{}
 	for _, c := range s.Columns {

@@ -12,12 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file determines the currency of an amount in a spreadsheet. A sign such as $ or kr can stand for several currencies, so the
-// evidence is combined: the cell itself, the line's currency column, the column's header, the user's choice, and the event's
-// currency.
-
-// Currencies holds what is known about an amount's currency, apart from its own cell. Each field is an ISO code or a sign, and may
-// be empty.
+// Currencies is what is known about an amount's currency besides its own cell. Each field is an ISO code, a sign, or empty.
 type Currencies struct {
 	Line, Header string // what the file says
 	Chosen       string // what the user says
@@ -27,8 +22,8 @@ type Currencies struct {
 // defaultBySign maps signs that several currencies share to their most likely currency.
 var defaultBySign = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "¥": "JPY"}
 
-// resolve returns the currency of an amount, and whether it had to be assumed. The cell, the line and the header narrow down the
-// candidates. The user's choice, and then the event's currency, decide among the rest.
+// resolve returns the currency of an amount. A sign such as $ can stand for several, so the cell, the line and the header narrow
+// down the candidates. The user's choice, and then the event's currency, decide among the rest.
 func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ error) {
 	candidates, sign, err := c.candidates(amount)
 	if err != nil {
@@ -36,15 +31,14 @@ func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ err
 	}
 
 	switch {
-	case payment.IsCurrency(sign): // the file gives an ISO code
+	case payment.IsCurrency(sign):
 		return sign, false, nil
 	case candidates != nil:
 		return c.choose(amount, sign, candidates)
 	}
 
-	// The file gives no sign at all.
 	switch {
-	case c.Chosen != "": // treat the user's choice as if the line had said it
+	case c.Chosen != "":
 		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(amount)
 	case c.Event != "":
 		return c.Event, true, nil
@@ -52,17 +46,16 @@ func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ err
 	return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(amount.text))
 }
 
-// choose decides among the candidates, which are the currencies that an amount's sign can stand for.
 func (c Currencies) choose(amount amountText, sign string, candidates []string) (code string, assumed bool, _ error) {
 	chosen := currenciesOfSign(c.Chosen)
 	choiceApplies := c.Chosen != "" && c.Line == "" // a line's own currency overrides the user's choice
 	mayBeYuan := sign == "¥" && c.Event != ""       // for an event in a third currency, yen is not a safe guess
 	switch {
-	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]): // the user's choice fits the sign
+	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]):
 		return chosen[0], false, nil
-	case slices.Contains(candidates, c.Event): // the event's currency fits; it is assumed unless the sign can mean nothing else
+	case slices.Contains(candidates, c.Event):
 		return c.Event, len(candidates) != 1, nil
-	case choiceApplies && plainSign(c.Chosen) != sign: // the user's choice contradicts the sign
+	case choiceApplies && plainSign(c.Chosen) != sign:
 		return "", false, amount.notIn(c.Chosen)
 	case len(candidates) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
 		return candidates[0], false, nil
@@ -74,12 +67,12 @@ func (c Currencies) choose(amount amountText, sign string, candidates []string) 
 	return "", false, Needs("currency", "the sign of the amount %s can mean several currencies: choose the currency", Quote(amount.text))
 }
 
-// candidates returns the currencies that fit all signs in the file: those after and before the number in the cell, and those of
-// the line and the header. It returns nil if there is no sign. sign is the first of these signs, or an ISO code if there is one.
+// candidates returns the currencies that fit all signs of the cell, the line and the header, or nil if there is no sign. sign is
+// the first of them, or an ISO code if there is one.
 func (c Currencies) candidates(amount amountText) (candidates []string, sign string, _ error) {
 	for i, unit := range []string{amount.after, amount.before, c.Line, c.Header} {
-		outsideCell := i >= 2                                 // Line or Header
-		overridden := outsideCell && payment.IsCurrency(sign) // by an ISO code that was found earlier
+		outsideCell := i >= 2
+		overridden := outsideCell && payment.IsCurrency(sign)
 		if unit == "" || overridden {
 			continue
 		}
@@ -132,7 +125,6 @@ func (s *Sheet) Currency(at int) string {
 	c := &s.Columns[at]
 	header := norm.NFKC.String(c.Header[:min(len(c.Header), maxHeader)])
 
-	// Look in the brackets at the end of the header first.
 	unit := strings.TrimPrefix((&Column{Header: header}).Unit(), "in ")
 	if currenciesOfSign(unit) != nil {
 		return unit
@@ -142,7 +134,6 @@ func (s *Sheet) Currency(at int) string {
 			Quote(c.Header), Quote(unit), Choice(s.Use(at)))
 	}
 
-	// Otherwise take the header's last word, or any currency symbol in it.
 	_, sign := cutCurrency(strings.TrimSpace(inBrackets.ReplaceAllString(header, "")))
 	return cmp.Or(sign, symbol.FindString(header))
 }

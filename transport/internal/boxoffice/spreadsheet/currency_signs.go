@@ -10,8 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file knows which currencies a sign such as ¥, kr or KD can stand for.
-
 // standardSigns lists each currency's code and then its symbols in CLDR 48, in English and in the language of its country.
 // golang.org/x/text has only CLDR 32, which lacks the newer currencies.
 const standardSigns = "AED دإ, AFN ؋, ALL Lekë, AMD ֏, AOA Kz, ARS $, AUD A$ $, AWG Afl, AZN ₼, BAM KM, BBD $, BDT ৳, BHD دب, BIF FBu, BMD $, BND $, BOB Bs, " +
@@ -35,7 +33,7 @@ const informalSigns = "AED Dh Dhs درهم, AFN Af Afs, ALL L Lek, AMD դր, AWG
 	"TRY TL, TWD 元 NT NTD, TZS Sh, UAH грн, UGX Sh, USD U$S, UYU $U, UZS сум сўм som sum, VED Bs, VES Bs, VND đ VNĐ đồng, WST $, XAF CFA F, " +
 	"XCG ƒ, XOF CFA F, XPF CFP F, YER ريال ریال, ZWG ZiG"
 
-// bySign maps a sign, in the form that plainSign returns, to the codes of the currencies that use it.
+// bySign maps the result of plainSign to currency codes.
 var bySign = func() map[string][]string {
 	all := map[string][]string{}
 	for entry := range strings.SplitSeq(standardSigns+", "+informalSigns, ", ") {
@@ -56,7 +54,6 @@ var bySign = func() map[string][]string {
 	return all
 }()
 
-// plainSign returns a sign in upper case, without dots, spaces, quotes and marks of direction.
 func plainSign(sign string) string {
 	return strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`. '"״`, r) || unicode.Is(unicode.Cf, r) {

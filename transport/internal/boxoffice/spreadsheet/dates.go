@@ -12,10 +12,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// This file reads dates and times from a spreadsheet's cells. A date such as 03/04/2029 is ambiguous, so a file is read twice:
-// Dates.Learn first looks for a cell that shows whether the day or the month comes first, and Dates.Read then converts each cell.
-
-// dayOrder says how a file writes dates such as 03/04/2029.
 type dayOrder int
 
 const (
@@ -43,15 +39,14 @@ var clockForms = func() []string {
 	return forms
 }()
 
-// Dates reads the dates of a file.
+// Dates reads the dates of a file. 03/04/2029 is ambiguous, so Learn should see every cell before Read converts any.
 type Dates struct {
 	order   dayOrder
 	day0    int    // days from 1899-12-30 to the workbook's day 0
 	learned string // the order, if Learn has found it
 }
 
-// Dates returns a reader of the sheet's dates. first is "day" or "month": which comes first in 03/04/2029. If it is empty,
-// Learn must find out.
+// Dates returns a reader of the sheet's dates. first is "day", "month", or empty if Learn must find the order.
 func (s *Sheet) Dates(first string) *Dates {
 	d := &Dates{order: map[string]dayOrder{"day": dayFirst, "month": monthFirst}[first]}
 	if s.Date1904 {
@@ -60,7 +55,6 @@ func (s *Sheet) Dates(first string) *Dates {
 	return d
 }
 
-// Learn looks at a cell for whether the file writes the day or the month first.
 func (d *Dates) Learn(text string) {
 	if d.order != dayUnknown {
 		return
@@ -78,7 +72,6 @@ func (d *Dates) Learn(text string) {
 	}
 }
 
-// ErrAmbiguous is the error for a date such as 03/04/2029 in a file whose order is not known.
 var ErrAmbiguous = Needs("dates", "is ambiguous: choose whether the day or the month comes first")
 
 // ErrOtherZone is the error for an abbreviation that the zone does not have. The time that comes with it has the text's date,
@@ -96,7 +89,6 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		return notBefore(in(zone), in(time.UTC)), nil
 	}
 
-	// Normalize the text, and drop a weekday and the words around the time of day.
 	plain := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)]))
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
 
@@ -107,7 +99,6 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
 	}
 
-	// Find the layout of the date alone, and then try it with each layout of a time of day.
 	day := plain
 	clocks := []string{""}
 	if at := clockStart.FindStringIndex(plain); at != nil {
@@ -158,7 +149,6 @@ var (
 	}
 )
 
-// withEnglishMonth rewrites a date that begins with a day and the name of a month as 3 May 2030.
 func withEnglishMonth(text string) string {
 	found := namedMonth.FindStringSubmatch(text)
 	if found == nil {
@@ -172,8 +162,7 @@ func withEnglishMonth(text string) string {
 	return text
 }
 
-// formsOf returns the layouts that the date in a text may have. For a date of three numbers, they follow from its separator and the
-// order of day and month. ambiguous is true if that order matters and is not known.
+// formsOf returns the layouts that a date may have. ambiguous is true if the order of day and month matters and is unknown.
 func (d *Dates) formsOf(text string) (forms []string, ambiguous bool) {
 	first, second, ok := threeNumbers(text)
 	if !ok {
@@ -191,22 +180,21 @@ func (d *Dates) formsOf(text string) (forms []string, ambiguous bool) {
 		}
 	}
 	separator := string(text[strings.IndexAny(text, "./-")])
-	form := "2" + separator + "1" + separator // in the layouts of package time, 2 is the day and 1 the month
+	form := "2" + separator + "1" + separator
 	if order == monthFirst {
 		form = "1" + separator + "2" + separator
 	}
 	return []string{form + "2006", form + "06"}, false
 }
 
-// hasUnknownAbbreviation reports whether t, which was parsed in zone from a text with an abbreviation such as CET, has one that the
-// zone does not know. Package time then gives t a location of its own, with the offset of UTC, which is right only for UTC and GMT.
+// hasUnknownAbbreviation reports whether t was parsed from an abbreviation such as CET that zone does not know. Package time then
+// gives t a location of its own with offset 0, which is right only for UTC and GMT.
 func hasUnknownAbbreviation(t time.Time, zone *time.Location) bool {
 	name, _ := t.Zone()
 	isUniversal := name == "UTC" || name == "GMT"
 	return t.Location() != zone && !isUniversal
 }
 
-// maxDate is more bytes than any date has.
 const maxDate = 80
 
 var (

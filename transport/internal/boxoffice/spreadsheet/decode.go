@@ -7,8 +7,7 @@ import (
 	"github.com/usherhq/usher/internal/charset"
 )
 
-// Decode returns a workbook as it is, and any other file as UTF-8. charsetName is what the user says about it, and may be empty.
-// The error is an *UnclearError with one question, which the option "charset" answers.
+// Decode returns a workbook as it is, and any other file as UTF-8. charsetName may be empty. The error is an *UnclearError.
 func Decode(file []byte, charsetName string) ([]byte, error) {
 	if IsZip(file) {
 		return file, nil

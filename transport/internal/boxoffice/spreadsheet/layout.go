@@ -7,19 +7,14 @@ import (
 	"sync"
 )
 
-// This file recognizes the headers of an uploaded spreadsheet. A Layout lists the fields that one kind of file can have, and the
-// headers, in several languages, that name each field. A mapping from headers to fields, given by the user or by a Preset, overrides
-// what is recognized.
-
 // A Layout describes the columns of one kind of file. Lists of words are separated by commas, and normalized by Word.
 type Layout struct {
 	Fields []Field // a field is known by its index
 	// IsHeader reports whether a row can be the header. has[f] says whether the row names field f, and n is how many it names.
 	IsHeader func(has []bool, n int) bool
-	// Keys are the fields that identify a row with data, such as the seat or the code. They distinguish such rows from rows with totals.
+	// Keys are the fields that distinguish a row of data from a total, such as the seat or the code.
 	Keys []int
-	// Group, if set, reports whether a row stands for a number of items instead of a single item. Such a row may be a total even if one
-	// of the Keys has text.
+	// Group, if set, reports whether a row stands for several items. Such a row may be a total even if one of the Keys has text.
 	Group    func(s *Sheet, row Row) bool
 	Harmless string // headers of extra columns that only look like a Risk
 	Risks    []Risk
@@ -29,18 +24,16 @@ type Layout struct {
 	FirstSheet bool // a workbook's first sheet with a header is read, whatever the others have
 	Ragged     bool // a row with more cells than the header gets a warning instead of an error
 
-	// index builds these tables on first use. Their keys are headers, normalized by Word.
 	once     sync.Once
 	words    map[string]Meaning
 	harmless map[string]bool
 }
 
-// A Field is a meaning that a column can have, such as the seat or the price.
 type Field struct {
 	Name  string // as users write it in a mapping; it is a header for the field too
 	Words string // other headers, the most certain first
 	Weak  string // headers that count only if no other column has the field
-	Twice Twice  // what happens if several columns have this field
+	Twice Twice
 	// Fits, if set, reports whether the first cell of a column confirms its header.
 	Fits func(cell string) bool
 	// EvenEmpty gives the field to a column without any text, if no other column has it.
@@ -70,10 +63,8 @@ type Risk struct {
 	Fields  string                        // what the user may want to map it to; empty if no field can take it
 }
 
-// Filled is a Risk's Matters for columns that are harmless while they are blank.
 func Filled(cell, _ string) bool { return !IsBlank(cell) }
 
-// Varies is a Risk's Matters for columns that are harmless while they have one value.
 func Varies(cell, first string) bool { return cell != first }
 
 // A Preset is the mapping for the export of one system, where its headers would mislead.
@@ -91,22 +82,20 @@ const (
 // The values of Meaning.Field for columns without a field.
 const (
 	unknownField = -1 - iota
-	harmless     // listed in Layout.Harmless
-	ignored      // mapped to Ignore
-	kept         // mapped to Metadata
+	harmless
+	ignored
+	kept
 )
 
-// A Meaning is what a header says.
 type Meaning struct {
-	Field int  // an index in Layout.Fields, or one of the negative values above
-	Weak  bool // the header is one of Field.Weak
-	rank  int  // lower is more certain: the header's index in the field's list, or byUser or byPreset
+	Field int // an index in Layout.Fields, or one of the negative values above
+	Weak  bool
+	rank  int // lower is more certain: the index in the field's list, or byUser or byPreset if the column is mapped
 }
 
 // maxHeader is how many bytes a header can have and still be recognized.
 const maxHeader = 200
 
-// index builds the table from normalized headers to their meanings.
 func (l *Layout) index() {
 	l.harmless = WordSet(l.Harmless)
 	l.words = map[string]Meaning{}
@@ -114,7 +103,7 @@ func (l *Layout) index() {
 		l.words[w] = Meaning{Field: harmless}
 	}
 
-	// Later entries overwrite earlier entries, so weak headers come first, and each list is walked from its least certain word.
+	// Later entries overwrite earlier ones, so the least certain words come first.
 	for f, field := range l.Fields {
 		for rank, w := range slices.Backward(strings.Split(field.Weak, ", ")) {
 			l.addWord(w, Meaning{Field: f, Weak: true, rank: rank})
@@ -128,8 +117,7 @@ func (l *Layout) index() {
 	delete(l.words, "")
 }
 
-// addWord gives a header a meaning, which replaces any earlier meaning. There is one exception. A field's own name, which has rank 0, is
-// normally a certain header. But if the field also lists its name in Weak, the name stays weak.
+// addWord replaces any earlier meaning, except that a field's own name (rank 0) stays weak if the field also lists it in Weak.
 func (l *Layout) addWord(header string, m Meaning) {
 	earlier := l.words[Word(header)]
 	isListedAsWeak := earlier.Weak && earlier.Field == m.Field
@@ -145,7 +133,6 @@ func (l *Layout) Meaning(text string) (m Meaning, known bool) {
 	return m, m.Field >= 0
 }
 
-// meaning looks up a header: as a whole, then each of its pieces between slashes, and then without a currency at its end.
 func (l *Layout) meaning(header string) Meaning {
 	l.once.Do(l.index)
 	if len(header) > maxHeader {
@@ -174,7 +161,6 @@ func (l *Layout) meaning(header string) Meaning {
 	return Meaning{Field: unknownField}
 }
 
-// target returns the Meaning.Field that a mapping's value, such as "price" or "ignore", stands for.
 func (l *Layout) target(name string) int {
 	name = Key(name)
 	switch {
@@ -186,7 +172,6 @@ func (l *Layout) target(name string) int {
 	return slices.IndexFunc(l.Fields, func(f Field) bool { return Key(f.Name) == name }) // −1 is unknownField
 }
 
-// Targets returns the values that a mapping can have.
 func (l *Layout) Targets() []string {
 	var names []string
 	for _, f := range l.Fields {
@@ -198,15 +183,13 @@ func (l *Layout) Targets() []string {
 	return append(names, Ignore)
 }
 
-// meanings returns the meaning of each cell of a header. mapped is the user's mapping from headers to fields. Its headers have been
-// normalized by the function Key, which ignores only case, spaces and underscores, and is unrelated to Layout.Keys.
+// meanings expects the headers in mapped, the user's mapping, to be normalized by Key.
 func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 	keys := make([]string, len(header))
 	for i, cell := range header {
 		keys[i] = Key(cell[:min(len(cell), maxHeader)])
 	}
 
-	// A preset applies if the file has all of its identifying headers.
 	var preset map[string]string
 	for _, p := range l.Presets {
 		if !slices.ContainsFunc(p.When, func(h string) bool { return !slices.Contains(keys, Key(h)) }) {
@@ -215,7 +198,6 @@ func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 		}
 	}
 
-	// The user's mapping overrides the preset, which overrides recognition.
 	all := make([]Meaning, len(header))
 	for i, cell := range header {
 		if name, ok := mapped[keys[i]]; ok {
@@ -229,7 +211,6 @@ func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 	return all
 }
 
-// The ranks of columns that are mapped.
 const (
 	byUser   = -2
 	byPreset = -1

@@ -9,10 +9,6 @@ import (
 	"unicode/utf8"
 )
 
-// This file separates a sheet's lines, which are the rows with data, from the other rows that people put below a header: rules of
-// dashes, repeated headers, totals, and remarks at the end.
-
-// Below returns all rows below the header.
 func (s *Sheet) Below() iter.Seq[Row] {
 	return func(yield func(Row) bool) {
 		for row := range s.Rows() {
@@ -23,8 +19,8 @@ func (s *Sheet) Below() iter.Seq[Row] {
 	}
 }
 
-// Lines returns the rows below the header, except those for which Skips is true, and remarks at the end. A row with too many cells
-// has a Flaw. The rows can be iterated more than once; Finish reports what the last iteration has left out.
+// Lines returns the rows with data: those below the header, except what Skips matches and remarks at the end. A row with too many
+// cells has a Flaw. The rows can be iterated again, and Finish reports what the last iteration left out.
 func (s *Sheet) Lines() iter.Seq[Row] {
 	return func(yield func(Row) bool) {
 		s.Totals = Repeated{}
@@ -46,7 +42,6 @@ func (s *Sheet) Lines() iter.Seq[Row] {
 	}
 }
 
-// checkWidth returns the row, with a Flaw if it has too many cells. If the layout allows such rows (Ragged), it only counts a warning.
 func (s *Sheet) checkWidth(row Row) Row {
 	switch flaw := s.Overflow(row); {
 	case flaw == "":
@@ -58,7 +53,6 @@ func (s *Sheet) checkWidth(row Row) Row {
 	return row
 }
 
-// Finish adds the warnings about what Lines has left out.
 func (s *Sheet) Finish() { s.Report(s.Totals, s.remarks, s.ragged) }
 
 // lastLine returns the number of the row that ends the list. Only remarks, totals and rules follow it.
@@ -73,7 +67,6 @@ func (s *Sheet) lastLine() int {
 	return s.lastLineNumber
 }
 
-// mayFollowList reports whether a row is of a kind that people put below a list.
 func (s *Sheet) mayFollowList(row Row) bool { return s.isRemark(row) || s.isTotal(row) || isRule(row) }
 
 // isRemark reports whether a row is a sentence in a single cell. In a sheet with only one column the sentence must contain a
@@ -87,7 +80,6 @@ func (s *Sheet) isRemark(row Row) bool {
 	return len(s.Columns) > 1 && hasThreeWords && strings.ToUpper(cell) != cell
 }
 
-// Only returns a row's text if exactly one of its cells has text, and otherwise "".
 func Only(row Row) (text string) {
 	for _, cell := range row.Cells {
 		if cell != "" && text != "" {
@@ -99,19 +91,17 @@ func Only(row Row) (text string) {
 	return text
 }
 
-// Skips reports whether a row is a rule of dashes, a repeated header, or a total. It counts the totals for a warning, and asks the
-// user about a repeated header whose columns differ from those of the first.
+// Skips reports whether a row is a rule of dashes, a repeated header, or a total. It counts the totals, and asks about a repeated
+// header whose columns have moved.
 func (s *Sheet) Skips(row Row) bool {
 	switch {
 	case isRule(row):
 	case s.isHeader(row):
-		// A repeated header in which a field has moved begins a different list. s.columnsOf holds the columns of each field.
 		moved := func(columns []int) bool {
 			return slices.ContainsFunc(columns, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
 
-		// A report repeats its header on every page, but the user should be asked only once. Ask drops repeated questions only if an
-		// import option answers them. No option answers this question, so check s.asked here.
+		// A report repeats its header on every page, and Ask does not deduplicate questions without an option.
 		alreadyAsked := s.asked[[2]string{noOption, noKey}]
 		if slices.ContainsFunc(s.columnsOf, moved) && !alreadyAsked {
 			s.Ask(row.Number, noOption, noKey, "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
@@ -124,8 +114,7 @@ func (s *Sheet) Skips(row Row) bool {
 	return true
 }
 
-// isHeader reports whether a row has more than half of the headers that name fields, in any order. Reports repeat the header on
-// each page.
+// isHeader reports whether a row has more than half of the headers that name fields, in any order.
 func (s *Sheet) isHeader(row Row) bool {
 	if s.fieldHeaders == nil {
 		s.fieldHeaders = map[string]bool{}
@@ -134,7 +123,6 @@ func (s *Sheet) isHeader(row Row) bool {
 		}
 	}
 
-	// Count down the headers that are still needed for a majority. Stop once too few cells remain.
 	missing := len(s.fieldHeaders)/2 + 1
 	for i := 0; missing > 0 && missing <= len(row.Cells)-i; i++ {
 		if s.fieldHeaders[row.Cells[i]] {
@@ -144,10 +132,8 @@ func (s *Sheet) isHeader(row Row) bool {
 	return missing == 0
 }
 
-// isTotal reports whether a row is a total. The layout's Keys are the fields that identify a line, such as the seat. A row with text in
-// one of them is normally data, and is a total only if the first of those fields holds a label such as "Total".
-//
-// The label may be in any cell if those fields are all empty, or if the layout's Group reports that the row counts several items.
+// isTotal reports whether a row is a total. If one of the layout's Keys has text and the row is not a Group, only the first key
+// can hold the label. Otherwise any cell can.
 func (s *Sheet) isTotal(row Row) bool {
 	if s.layout.Group == nil || !s.layout.Group(s, row) {
 		for rank, field := range s.layout.Keys {
@@ -164,8 +150,7 @@ func (s *Sheet) isTotal(row Row) bool {
 	return false
 }
 
-// labelsTotal reports whether a cell in the column with index at labels a total or a subtotal. A label such as "1001 Total" is a
-// subtotal if "1001" occurs elsewhere in that column.
+// labelsTotal takes a label such as "1001 Total" for a subtotal if "1001" occurs elsewhere in the column.
 func (s *Sheet) labelsTotal(at int, cell string) bool {
 	if IsTotal(cell) {
 		return true
@@ -175,7 +160,6 @@ func (s *Sheet) labelsTotal(at int, cell string) bool {
 		return false
 	}
 
-	// Collect the column's texts once, to see whether the subject is one of them.
 	if s.texts == nil {
 		s.texts = map[int]map[string]bool{}
 	}
@@ -217,12 +201,11 @@ var (
 	trailingNumber = regexp.MustCompile(`[: ][^\pL]*$`)
 )
 
-// IsTotal reports whether a cell labels a total.
 func IsTotal(cell string) bool {
 	if len(cell) < 3 || len(cell) > 40 {
 		return false
 	}
-	lowerInitial := cell[0] | 0x20 // lower case, if it is an ASCII letter
+	lowerInitial := cell[0] | 0x20
 	if cell[0] < utf8.RuneSelf && lowerInitial >= 'a' && !strings.Contains("egistz", string(lowerInitial)) {
 		return false // fast path: every word in totals begins with one of these letters
 	}
@@ -248,8 +231,7 @@ func isBracketedUnit(cell string) bool {
 	return allInBrackets && !IsAmount(cell)
 }
 
-// Overflow returns a message if a line of a text file has more cells than the header, and otherwise "". The likely cause is a
-// separator within a cell, which has shifted the following cells.
+// Overflow returns a message if a line of a text file has more cells than the header, and otherwise "".
 func (s *Sheet) Overflow(row Row) string {
 	n, width := len(row.Cells), len(s.Header.Cells)
 	if s.Sheet != "" || n <= width || !slices.ContainsFunc(row.Cells[width:], func(cell string) bool { return cell != "" }) {

@@ -11,9 +11,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// This file parses the text of numbers and amounts, as people in any country write them. A mark is the character before the
-// decimals: a point or a comma. Minor units are a currency's smallest units, such as cents.
-
 // signForm matches what may be a currency: $, kr., S/, F CFA.
 const signForm = `((?:[\pL\p{Sc}\x{20c1}][\pL\pM\p{Sc}./'"״]*(?: [\pL\p{Sc}.]{1,3})?)?)`
 
@@ -26,18 +23,15 @@ var (
 	noWhole = regexp.MustCompile(`^(\pL*[$€£] ?|.+ |)(\.[0-9]+(?:[^0-9.,]|$))`)
 )
 
-// amountText is a cell's text, split into the number and the currency signs before and after it.
 type amountText struct {
 	text, before, number, after string
 	exact                       bool // a point in number is a decimal point
 }
 
-// splitAmount splits an amount such as "1.234,50 €".
 func splitAmount(text string) (amount amountText, ok bool) {
 	amount = amountText{text: text}
 	text, amount.exact = PlainNumber(text)
 
-	// Turn ".50" into "0.50".
 	if i := strings.IndexAny(text, "0123456789"); i > 0 && text[i-1] == '.' {
 		text = noWhole.ReplaceAllString(text, "${1}0$2")
 	}
@@ -51,7 +45,7 @@ func splitAmount(text string) (amount amountText, ok bool) {
 	return amount, true
 }
 
-// PlainNumber rewrites scientific notation, and the digits and separators of other scripts, in ASCII digits. exact reports whether a
+// PlainNumber rewrites scientific notation, and the digits and separators of other scripts, in ASCII. exact reports whether a
 // point in the result is certainly a decimal point.
 func PlainNumber(cell string) (text string, exact bool) {
 	if n, err := strconv.ParseFloat(cell, 64); err == nil && n >= 0 && strings.ContainsAny(cell, "Ee") {
@@ -61,7 +55,6 @@ func PlainNumber(cell string) (text string, exact bool) {
 	return text, strings.Contains(cell, "٫") // the Arabic decimal separator is never ambiguous
 }
 
-// latin maps the digits and separators of other scripts, and drops marks of direction.
 func latin(r rune) rune {
 	switch {
 	case r < 0x80:
@@ -103,7 +96,6 @@ func Count(cell string, limit int) (n int, ok bool) {
 	return n, err == nil && 1 <= n && n <= limit
 }
 
-// signedForm matches an optional sign, and a number with its separators.
 var signedForm = regexp.MustCompile(`^([-+−]?) ?([0-9](?:[0-9.,' ]*[0-9])?)$`)
 
 // Whole reads a cell as a whole number, which may have a sign, thousands separators and zero decimals. It refuses 12.000, which is
@@ -120,7 +112,7 @@ func (r Row) Whole(at int) (int, error) {
 	}
 	sign, number := groups[1], groups[2]
 
-	// Find the decimal mark. Where it is unknown, a separator is one of thousands, or the number would have a fraction.
+	// If the decimal mark is unknown, a separator marks thousands, or the number would have a fraction.
 	mark := decimalMark(number)
 	if exact || r.Type(at).Number {
 		mark = '.'
@@ -138,7 +130,6 @@ func (r Row) Whole(at int) (int, error) {
 	return int(n), nil
 }
 
-// otherMark returns a comma for a point, and a point for a comma.
 func otherMark(mark byte) byte {
 	if mark == '.' {
 		return ','
@@ -163,12 +154,12 @@ func decimalMark(number string) byte {
 	return 0
 }
 
-// minorUnits converts a number to minor units, and rounds half up. decimals is how many the currency has. excess is how many more
-// the number has, not counting final zeros.
+// minorUnits converts a number to minor units, rounding half up. excess is how many more decimals the number has than the
+// currency, not counting final zeros.
 func minorUnits(number string, mark byte, decimals int) (n int64, excess int, ok bool) {
 	whole, fraction, _ := strings.Cut(number, string(rune(mark)))
 	if !wholeForm.MatchString(whole) || strings.ContainsAny(fraction, ".,' ") {
-		return 0, 0, false // a separator is misplaced
+		return 0, 0, false
 	}
 	isSeparator := func(r rune) bool { return r < '0' } // point, comma, apostrophe and space all sort before the digits
 	digits := strings.Join(strings.FieldsFunc(whole, isSeparator), "")
@@ -178,7 +169,6 @@ func minorUnits(number string, mark byte, decimals int) (n int64, excess int, ok
 	}
 	excess = max(0, len(strings.TrimRight(fraction, "0"))-decimals)
 
-	// Append the currency's decimals to n, padded with zeros, and round by the digit that follows them.
 	fraction += strings.Repeat("0", decimals+1)
 	for _, digit := range fraction[:decimals] {
 		n = 10*n + int64(digit-'0')

@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// An import does not guess where a wrong guess would matter. It collects questions about the file instead, and fails with all of
-// them. Each question names the import option that answers it, such as "column" or "currency", and for some options a key, such as
-// the column's header.
-
-// A Question tells the user what is unclear in a file. Package bookinglist returns these types, so package unclear defines them.
+// Package bookinglist returns these types, so package unclear defines them.
 type (
 	Question     = unclear.Question
 	UnclearError = unclear.Error
@@ -50,11 +46,10 @@ func newQuestion(option, key, format string, args ...any) Question {
 // maxQuestions bounds the response to a file that is unclear throughout.
 const maxQuestions = 100
 
-// The arguments of Ask for a question that no import option answers, and for an option without a key.
 const noOption, noKey = "", ""
 
-// Ask adds a question about a row, unless a question with the same option and key has been asked. The format's arguments of type
-// Choice also become the question's possible answers.
+// Ask adds a question about a row, once for each option and key. option is the import option that answers it, such as "column",
+// and key what the option applies to, such as a header. Arguments of type Choice become the possible answers.
 func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
 	isRepetition := option != noOption && s.asked[[2]string{option, key}]
 	if isRepetition || len(s.Questions) == maxQuestions {
@@ -66,7 +61,6 @@ func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
 	s.Questions = append(s.Questions, q)
 }
 
-// AskWhichSheet adds the question of which of two sheets to read.
 func (s *Sheet) AskWhichSheet(other *Sheet) {
 	s.Ask(s.Header.Number, "sheet", other.Sheet, "sheet %s has such a list too. Choose a sheet, and import them one by one", Quote(other.Sheet))
 }
@@ -74,7 +68,6 @@ func (s *Sheet) AskWhichSheet(other *Sheet) {
 // Refuse stops the import because of a row. Similar errors become one question.
 func (s *Sheet) Refuse(row int, err error) { s.refused.Add(s.About(row, err)) }
 
-// Err returns an *UnclearError if there are questions.
 func (s *Sheet) Err() error {
 	all := append(s.Questions, s.refused.List()...)
 	if len(all) == 0 {
@@ -83,7 +76,6 @@ func (s *Sheet) Err() error {
 	return &UnclearError{Questions: all[:min(len(all), maxQuestions)]}
 }
 
-// optionError is an error that the user can fix by setting an import option, such as the currency.
 type optionError struct{ Question }
 
 func (e *optionError) Error() string { return e.Problem }
@@ -98,7 +90,6 @@ func NeedsMapping(header, format string, args ...any) error {
 	return &optionError{newQuestion("column", header, format, args...)}
 }
 
-// About converts a row's error to a Question, with its location and the option that fixes it, if there is one.
 func (s *Sheet) About(row int, err error) (q Question) {
 	if e, ok := errors.AsType[*optionError](err); ok {
 		q = e.Question

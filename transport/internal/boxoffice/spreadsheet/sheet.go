@@ -1,11 +1,8 @@
-// Package spreadsheet is the one reader of the spreadsheets that people upload: charts, bookings, invitations and vouchers.
+// Package spreadsheet reads the spreadsheets that people upload: charts, bookings, invitations and vouchers. Each kind of file
+// has a [Layout]. Start at [Open]. Whoever writes a spreadsheet calls [EscapeFormula].
 //
-// Each kind of file has a [Layout]. Start at [Open]: it parses the bytes (table.go), and finds the header and the meaning of each
-// column (columns.go). [Sheet.Lines] leaves out totals and remarks (lines.go). amounts.go and dates.go read cells. Whoever writes
-// a spreadsheet calls [EscapeFormula].
-//
-// What is assumed is reported as [Guessed]. What could change the import and is not understood becomes a [Question], which the user
-// answers with a mapping. docs/reference/spreadsheets.md has the rules.
+// What is assumed is reported as [Guessed]. What could change the import and is not understood becomes a [Question], which the
+// user answers with a mapping. docs/reference/spreadsheets.md has the rules.
 package spreadsheet
 
 import (
@@ -22,11 +19,11 @@ import (
 
 // Options is what the user says about a file.
 type Options struct {
-	Sheet   string            // the sheet of a workbook; may be empty
+	Sheet   string
 	Columns map[string]string // by header: a field's name, Ignore or Metadata
 
-	// Review, if set, is called for a sheet with a header, before its extra columns are examined. It may correct what the headers have
-	// suggested, with [Sheet.Reassign] and [Sheet.Keep]. Its error is that of Open.
+	// Review, if set, is called for a sheet with a header, before its extra columns are examined. It may call [Sheet.Reassign]
+	// and [Sheet.Keep]. Open returns its error.
 	Review func(*Sheet) error
 }
 
@@ -39,14 +36,14 @@ type Sheet struct {
 	Totals    Repeated   // the lines with totals that Skips has seen
 
 	layout         *Layout
-	columnsOf      [][]int                 // the columns of each field, the most certain first
-	asked          map[[2]string]bool      // the option and key of each question, so that none is asked twice
-	fieldHeaders   map[string]bool         // the headers of all fields
+	columnsOf      [][]int            // the columns of each field, the most certain first
+	asked          map[[2]string]bool // the option and key of each question, so that none is asked twice
+	fieldHeaders   map[string]bool
 	lastLineNumber int                     // the number of the last row that is not a remark; 0 until lastLine has found it
 	texts          map[int]map[string]bool // the cells of each column that may have subtotals
 
-	remarks, ragged Repeated       // the warnings about remarks below the list, and about rows with too many cells
-	refused         unclear.Groups // the errors of rows, with similar errors grouped
+	remarks, ragged Repeated
+	refused         unclear.Groups
 }
 
 // Open reads the header of a file that [Decode] has returned. The error is a *chart.BadChart or that of ctx. When ctx ends, so do
@@ -81,8 +78,7 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 	return s, ctx.Err()
 }
 
-// Explain converts an error of Open into an *UnclearError. Open reports an invalid file as a *chart.BadChart, which suits only the
-// import of charts.
+// Explain converts Open's *chart.BadChart, which suits only the import of charts, into an *UnclearError.
 func Explain(err error) error {
 	if bad, ok := errors.AsType[*chart.BadChart](err); ok && len(bad.Problems) > 0 {
 		return &UnclearError{Questions: []Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}
@@ -90,7 +86,6 @@ func Explain(err error) error {
 	return err
 }
 
-// Warn adds a warning about a row.
 func (s *Sheet) Warn(row int, format string, args ...any) {
 	s.Warnings = append(s.Warnings, chart.Problem{Where: s.Location(row), Problem: fmt.Sprintf(format, args...)})
 }
@@ -98,7 +93,7 @@ func (s *Sheet) Warn(row int, format string, args ...any) {
 // All returns the columns that have a field, the most certain first. With Join they are in the order of the file.
 func (s *Sheet) All(field int) []int { return s.columnsOf[field] }
 
-// At returns the index of the most certain column of a field, or −1 if the sheet has no such column.
+// At returns the index of the most certain column of a field, or −1.
 func (s *Sheet) At(field int) int {
 	if len(s.columnsOf[field]) == 0 {
 		return -1
@@ -106,12 +101,11 @@ func (s *Sheet) At(field int) int {
 	return s.columnsOf[field][0]
 }
 
-// Has reports whether the sheet has one of the fields.
 func (s *Sheet) Has(fields ...int) bool {
 	return slices.ContainsFunc(fields, func(f int) bool { return len(s.columnsOf[f]) > 0 })
 }
 
-// Text returns what a row says about a field: the first of its cells that has text.
+// Text returns the first of a field's cells that has text.
 func (s *Sheet) Text(row Row, field int) string {
 	for _, at := range s.columnsOf[field] {
 		if cell := row.Cell(at); cell != "" {
@@ -127,7 +121,6 @@ type Repeated struct {
 	Text        string
 }
 
-// Add counts a line.
 func (r *Repeated) Add(line int, text string) {
 	r.Count++
 	if r.Count == 1 {
@@ -136,7 +129,6 @@ func (r *Repeated) Add(line int, text string) {
 	}
 }
 
-// Report adds each repeated warning that has a line.
 func (s *Sheet) Report(all ...Repeated) {
 	for _, r := range all {
 		if r.Count > 1 {

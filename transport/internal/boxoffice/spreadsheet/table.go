@@ -10,21 +10,16 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The table*.go files turn a spreadsheet's bytes into rows of cells. They read CSV, TSV, .xlsx and .ods.
-// They do not interpret columns: the caller's function says which row is the header.
-
 // maxColumns is how many columns are read. Further ones are left out, with a warning.
 const maxColumns = 256
 
 // headerRows is how many rows are searched for the header. Titles, logos and addresses may come before it.
 const headerRows = 100
 
-// tableOptions is what is known about a table besides its bytes.
 type tableOptions struct {
 	Header func(cells []string) int // returns how many columns a row names, 0 if it is not a header
 	Sheet  string                   // the sheet of a workbook to read; if empty, the first with a header
-	// Compare makes readTable read all visible sheets, unless Sheet is set, and return the sheet whose header names the most
-	// columns.
+	// Compare, unless Sheet is set, selects the visible sheet whose header names the most columns.
 	Compare bool
 }
 
@@ -34,13 +29,13 @@ type Table struct {
 	Header   Row             // the row that names most columns, the first of several; zero if none does
 	Warnings []chart.Problem // what was uncertain in reading it
 	Others   []*Table        // with tableOptions.Compare, the other sheets that have a header
-	Sheets   []string        // the names of all sheets of the workbook
-	Date1904 bool            // the workbook counts days from 1904, not from 1900
+	Sheets   []string
+	Date1904 bool // the workbook counts days from 1904, not from 1900
 	ctx      context.Context
 	rows     func(yield func(Row) bool)
 }
 
-// A Row is one line with its cells, without white space around them and with single spaces within them.
+// A Row's cells have no white space around them, and single spaces within them.
 type Row struct {
 	Number int         // as a text editor or spreadsheet shows it, from 1
 	Cells  []string    // valid only until the next row
@@ -56,10 +51,8 @@ func (r Row) Cell(at int) string {
 	return ""
 }
 
-// readTable finds a table's format and header. A row that cannot be read has a Flaw when Rows returns it. The error is a
-// *chart.BadChart, or that of ctx.
-//
-// When ctx ends, so do the table's rows. Whoever has walked them must therefore check ctx before using the result.
+// readTable finds the format (CSV, TSV, .xlsx or .ods) and the header. The error is a *chart.BadChart, or that of ctx. The rows
+// end when ctx ends, so check ctx after walking them.
 func readTable(ctx context.Context, data []byte, o tableOptions) (t *Table, err error) {
 	if IsZip(data) {
 		t, err = readWorkbook(data, o, newBudget(ctx))
@@ -72,10 +65,9 @@ func readTable(ctx context.Context, data []byte, o tableOptions) (t *Table, err 
 	return t, err
 }
 
-// IsZip reports whether data is a ZIP archive, as workbooks are.
 func IsZip(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
 
-// WorkbookFormat returns the format of a workbook: "ods" for OpenDocument, which begins with its media type, otherwise "xlsx".
+// WorkbookFormat returns "ods" for OpenDocument, which begins with its media type, and otherwise "xlsx".
 func WorkbookFormat(data []byte) string {
 	if bytes.Contains(data[:min(len(data), 200)], []byte("opendocument.spreadsheet")) {
 		return "ods"
@@ -91,7 +83,7 @@ func (t *Table) Rows() iter.Seq[Row] {
 				return false
 			}
 			if r.blank() {
-				return true // skip the row, and continue
+				return true
 			}
 			return yield(r)
 		})
@@ -129,8 +121,7 @@ func (t *Table) Location(row int) string {
 	return fmt.Sprintf("sheet %s, row %d", t.Sheet, row)
 }
 
-// Cell returns where a cell is, for messages: "sheet Plan, row 17, column C". column counts from 0. For text it returns
-// only the line, because text shows no columns.
+// Cell returns where a cell is, for messages: "sheet Plan, row 17, column C". column counts from 0.
 func (t *Table) Cell(row, column int) string {
 	if t.Sheet == "" {
 		return t.Location(row)
@@ -138,7 +129,6 @@ func (t *Table) Cell(row, column int) string {
 	return t.Location(row) + ", column " + ColumnLetters(column)
 }
 
-// ColumnLetters returns the name of a column: A…Z, AA…ZZ and so on.
 func ColumnLetters(column int) string {
 	name := ""
 	for ; column >= 0; column = column/26 - 1 {
@@ -147,8 +137,6 @@ func ColumnLetters(column int) string {
 	return name
 }
 
-// findHeader sets t.Header to the row that names the most columns, among the first headerRows rows, and returns that number. named
-// returns how many columns a row names.
 func (t *Table) findHeader(named func([]string) int) int {
 	best := 0
 	seen := 0

@@ -10,12 +10,6 @@ import (
 	"strings"
 )
 
-// This file reads the ZIP archive that an .xlsx or .ods workbook is. The upload is untrusted, so everything that is unpacked is
-// counted against the workbook's budget.
-//
-// A budget is a set of quotas, such as the number of uncompressed bytes; take charges a quota, and fails with a limitError if it
-// is exceeded.
-
 // Unzip opens a ZIP archive. It limits the number of files first, because archive/zip needs five times the directory's size.
 func Unzip(data []byte) (*zip.Reader, error) {
 	if bytes.Count(data, []byte("PK\x01\x02")) > maxFiles { // the signature of a central directory entry
@@ -28,7 +22,7 @@ func Unzip(data []byte) (*zip.Reader, error) {
 	return r, nil
 }
 
-// An archive holds the entries of a workbook's ZIP, which are XML files. Each can be read only once.
+// An archive is a workbook's ZIP. Each entry can be read only once, and is charged to the budget, because uploads are untrusted.
 type archive struct {
 	*budget
 	files map[string]*zip.File // by their names in lower case; nil once they have been read
@@ -46,13 +40,11 @@ func openArchive(data []byte, b *budget) (archive, error) {
 	return a, nil
 }
 
-// decode unmarshals a whole XML entry of at most maxIndex bytes.
 func (a archive) decode(entry string, into any) error {
 	return a.walk(entry, maxIndex, func(d *decoder) error { return xml.NewTokenDecoder(d).Decode(into) })
 }
 
-// walk calls visit with a decoder for an entry of at most limit bytes. If the entry is longer than it says, archive/zip
-// returns an error.
+// walk calls visit with a decoder for an entry of at most limit bytes. archive/zip fails if an entry is longer than it declares.
 func (a archive) walk(entry string, limit int, visit func(*decoder) error) error {
 	f, exists := a.files[strings.ToLower(entry)]
 	switch {
@@ -79,8 +71,7 @@ func (a archive) walk(entry string, limit int, visit func(*decoder) error) error
 	return err
 }
 
-// eachElement calls visit with the start of each element of an entry. visit may read further; eachElement then continues
-// after that.
+// eachElement calls visit with the start of each element. visit may consume further tokens.
 func (a archive) eachElement(entry string, visit func(*decoder, xml.StartElement) error) error {
 	return a.walk(entry, maxUnpacked, func(d *decoder) error {
 		for {

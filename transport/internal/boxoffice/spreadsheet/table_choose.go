@@ -9,17 +9,12 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file chooses which sheet of a workbook (.xlsx or .ods) is imported: the sheet that the user names, or else a sheet with a
-// recognized header. Visible sheets are tried before hidden sheets.
-
-// unreadSheet is a sheet of a workbook that has not been read yet.
 type unreadSheet struct {
 	name   string
 	hidden bool
 	read   func() (*grid, error)
 }
 
-// readWorkbook reads the sheet that the options select.
 func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	a, err := openArchive(data, b)
 	if err != nil {
@@ -56,7 +51,6 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	return t, err
 }
 
-// sheetsToTry returns only the requested sheet or, if requested is "", the visible sheets and then the hidden sheets.
 func sheetsToTry(sheets []unreadSheet, requested string) ([]unreadSheet, error) {
 	var visible, hidden []unreadSheet
 	for _, s := range sheets {
@@ -76,17 +70,12 @@ func sheetsToTry(sheets []unreadSheet, requested string) ([]unreadSheet, error) 
 	return ordered, nil
 }
 
-// choose returns the first sheet that has a header. With tableOptions.Compare it also reads the remaining visible sheets, and returns the
-// sheet whose header names the most columns. If no sheet has a header, it returns the first sheet.
-//
-// o.Header returns how many known columns a row names. findHeader uses it to set a table's Header, whose Number stays 0 if no row names
-// any.
+// choose returns the first sheet that has a header, or the best with tableOptions.Compare. If none has one, it returns the first sheet.
 func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	var first *Table
 	var found []*Table
-	named := map[*Table]int{} // how many columns the header of each found table names
+	named := map[*Table]int{}
 
-	// Read sheets from the front of the list. Afterwards, sheets holds those that were not read.
 	for ; len(sheets) > 0; sheets = sheets[1:] {
 		isCompared := o.Compare && !sheets[0].hidden
 		if len(found) > 0 && !isCompared {
@@ -110,7 +99,6 @@ func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 		return first, nil
 	}
 
-	// Return the best sheet, and warn of the sheets that were not read.
 	slices.SortStableFunc(found, func(a, b *Table) int { return named[b] - named[a] })
 	t := found[0]
 	t.Others = found[1:]
@@ -128,7 +116,6 @@ func namesOf(sheets []unreadSheet) string {
 	return ListNames(names)
 }
 
-// ListNames joins the first ten names for a message, and says how many more there are.
 func ListNames(names []string) string {
 	if more := len(names) - 10; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:10], ", "), more)

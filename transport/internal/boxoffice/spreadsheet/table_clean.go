@@ -11,9 +11,8 @@ import (
 // hyphens.
 var invisible = strings.NewReplacer("\ufeff", "", "\u200b", "", "\u2060", "", "\u00ad", "")
 
-// Clean trims the white space around a cell's text, and reduces white space within it to single spaces. It combines letters with
-// their accents, so that a name is the same whichever application wrote it. A formula that is only a text, ="007", becomes that
-// text. Applications write such formulas so that spreadsheets do not read the text as a number.
+// Clean normalizes a cell's white space, and combines letters with their accents, so that a name is the same whichever
+// application wrote it. It unwraps formulas such as ="007", which applications write to keep a text from being read as a number.
 func Clean(cell string) string {
 	if isClean(cell) {
 		return cell
@@ -24,8 +23,6 @@ func Clean(cell string) string {
 	return norm.NFC.String(strings.Join(strings.FieldsFunc(invisible.Replace(cell), unicode.IsSpace), " "))
 }
 
-// isClean is a quick test for cells that Clean would not change. Most cells are a few ASCII letters. It is false for
-// some clean cells too.
 func isClean(cell string) bool {
 	space := true // before the first character
 	for i := range len(cell) {

@@ -10,12 +10,10 @@ import (
 	"time"
 )
 
-// This file turns the stored values of an .xlsx workbook into text. A cell holds a number or the index of a shared string, and
-// refers to a style. Only the style's number format tells whether a number is a date, a percentage or an amount.
-
-// A cellFormat is how a cell shows a number. Numbers are always read in full, even if their format hides decimals.
+// A cellFormat is how a cell shows a number, which alone tells a date from a percentage or an amount. Numbers are read in full,
+// even if their format hides decimals.
 type cellFormat struct {
-	date     bool   // shown as a date or time
+	date     bool
 	exponent bool   // shown as 1.00E+03
 	digits   int    // the least number of digits, with zeros in front
 	unit     string // "%", or a currency's code or symbol; may be empty
@@ -30,7 +28,6 @@ var (
 	zerosOnly      = regexp.MustCompile(`^0+$`)
 )
 
-// readStyles reads the format of each style that a cell can have.
 func (w *workbook) readStyles(entry string) error {
 	var doc struct {
 		Formats []struct {
@@ -59,8 +56,7 @@ func (w *workbook) readStyles(entry string) error {
 	return nil
 }
 
-// formatOf returns the format with this code. Without a code it goes by the number of a built-in format (ECMA-376, part
-// 1, 18.8.30).
+// formatOf parses a format code or, without one, the id of a built-in format (ECMA-376, part 1, 18.8.30).
 func formatOf(id int, code string) cellFormat {
 	if code == "" {
 		f := cellFormat{date: isBuiltInDate(id), exponent: id == 11 || id == 48}
@@ -70,7 +66,6 @@ func formatOf(id int, code string) cellFormat {
 		return f
 	}
 
-	// Take the unit from the code's literal text, and then examine the code without that text.
 	unit := unitOf(code)
 	code = strings.ToLower(quotedInFormat.ReplaceAllString(code, ""))
 	f := cellFormat{unit: unit, exponent: strings.Contains(code, "e+") || strings.Contains(code, "e-")}
@@ -81,7 +76,6 @@ func formatOf(id int, code string) cellFormat {
 	return f
 }
 
-// isBuiltInDate reports whether the built-in format with this number shows a date or a time.
 func isBuiltInDate(id int) bool {
 	between := func(first, last int) bool { return first <= id && id <= last }
 	isWestern := between(14, 22) || between(45, 47)
@@ -89,8 +83,7 @@ func isBuiltInDate(id int) bool {
 	return isWestern || isEastAsian
 }
 
-// show returns a cell's text and type, given its stored value and its attributes t (kind) and s (style). Numbers have a decimal
-// point, and dates are written as 2026-02-01, or 2026-02-01 18:05:00.
+// show returns a cell's text and type, given its stored value and its attributes t (kind) and s (style).
 func (w *workbook) show(value, kind, style string) (string, CellType) {
 	switch kind {
 	case "s": // an index in the shared strings
@@ -98,14 +91,13 @@ func (w *workbook) show(value, kind, style string) (string, CellType) {
 			return w.strings[i], CellType{}
 		}
 		return "", CellType{}
-	case "b": // a boolean
+	case "b":
 		return strconv.FormatBool(value == "1"), CellType{}
-	case "", "n": // a number
+	case "", "n":
 	default:
 		return value, CellType{}
 	}
 
-	// The value is a number, which is shown in the format of the cell's style.
 	var f cellFormat
 	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(w.formats) {
 		f = w.formats[i]
@@ -121,8 +113,7 @@ func (w *workbook) show(value, kind, style string) (string, CellType) {
 	return text, typeOf(text, f.unit)
 }
 
-// number returns the text of a number in this format. A date is stored as a count of days, and date0 is the offset of the workbook's
-// day 0 from 1899-12-30.
+// number formats v. A date is a count of days from the workbook's day 0, which is date0 days after 1899-12-30.
 func (f cellFormat) number(v float64, date0 int) string {
 	if f.date && v >= 0 && v < 3_000_000 { // up to the year 9999
 		form := time.DateOnly
@@ -143,7 +134,6 @@ func (f cellFormat) number(v float64, date0 int) string {
 	return text
 }
 
-// readStrings reads the texts that cells refer to by number.
 func (w *workbook) readStrings(entry string) error {
 	return w.eachElement(entry, func(d *decoder, start xml.StartElement) error {
 		if start.Name.Local != "si" {
@@ -152,7 +142,7 @@ func (w *workbook) readStrings(entry string) error {
 		text, err := w.content(d, "si")
 		text = escaped.Replace(Clean(text))
 		w.strings = grow(w.strings, text)
-		return cmp.Or(err, w.shared.take(1), w.text.take(len(text))) // count the string against the workbook's limits
+		return cmp.Or(err, w.shared.take(1), w.text.take(len(text)))
 	})
 }
 

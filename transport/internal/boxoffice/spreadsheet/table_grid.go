@@ -9,18 +9,14 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The readers of .xlsx and .ods files fill a grid row by row: begin starts a row, put sets its cells, and cover records merged
-// cells. finish then resolves the merged cells, and table returns the result. Everything stored is counted against the workbook's
-// budget, which bounds the memory that an upload can take.
-
-// A grid is a whole sheet of a workbook in memory. That is necessary because a merged cell may come before cells that
-// it covers.
+// A grid holds a whole sheet in memory, because a merged cell may come before cells that it covers. All that it stores is charged
+// to the budget.
 type grid struct {
 	cost     *budget
 	runs     []run
 	row      Row // the row being read; its cells are reused for the next row
 	merged   []merged
-	hidden   int  // number of hidden rows
+	hidden   int
 	clipped  bool // there are cells to the right of maxColumns
 	date1904 bool
 }
@@ -28,15 +24,15 @@ type grid struct {
 // run is a sequence of equal rows with text, which is stored once. An .ods file can repeat a row many times.
 type run struct {
 	number int // of the first row
-	rows   int // how many equal rows there are
+	rows   int
 	cells  []string
-	typed  []typedCell // the cells that are numbers
+	typed  []typedCell
 }
 
 // merged is a cell that is merged vertically, from row top to row bottom.
 type merged struct{ column, top, bottom int }
 
-// begin starts a row. If number is 0, the row's number is one more than the last one's.
+// begin starts a row. Number 0 means the next row.
 func (g *grid) begin(number int, hidden bool) error {
 	if err := g.end(1); err != nil {
 		return err
@@ -51,7 +47,7 @@ func (g *grid) begin(number int, hidden bool) error {
 	return nil
 }
 
-// end stores the current row as a run of the given number of equal rows. An empty row is neither stored nor charged to the budget.
+// end stores the current row as a run of equal rows, unless it is empty.
 func (g *grid) end(rows int) error {
 	if cells := g.row.Cells; len(cells) > 0 {
 		textBytes := 0
@@ -69,7 +65,6 @@ func (g *grid) end(rows int) error {
 	return nil
 }
 
-// put writes a cell's text and type into the current row, and charges the text to the budget.
 func (g *grid) put(column int, text string, t CellType) error {
 	switch {
 	case text == "" || column < 0:
@@ -90,7 +85,6 @@ func withCell(cells []string, column int, text string) []string {
 	return cells
 }
 
-// cover records a cell that is merged over several rows. It ignores any other cell.
 func (g *grid) cover(m merged) error {
 	if m.bottom <= m.top || m.column < 0 {
 		return nil
@@ -99,14 +93,13 @@ func (g *grid) cover(m merged) error {
 	return g.cost.shared.take(1)
 }
 
-// finish stores the last row, and resolves merged cells. A file has the text of a merged cell only in its top left cell. finish copies
-// that text down into each covered row, so that every row is complete. It does not copy text to the right, so a heading that is merged
-// across the table stays one cell.
+// finish stores the last row, and copies the text of each merged cell down into the rows that it covers. It does not copy to the
+// right, so a heading that is merged across the table stays one cell.
 func (g *grid) finish() error {
 	if err := g.end(1); err != nil || len(g.merged) == 0 {
 		return err
 	}
-	runOfRow := make(map[int]int, len(g.runs)) // index in g.runs, by row number
+	runOfRow := make(map[int]int, len(g.runs))
 	for i, r := range g.runs {
 		runOfRow[r.number] = i
 	}
@@ -118,10 +111,9 @@ func (g *grid) finish() error {
 		text := g.runs[i].cells[merge.column]
 		kind := Row{typed: g.runs[i].typed}.Type(merge.column)
 
-		// Copy the top cell into each following run that the merged cell covers.
 		for i++; i < len(g.runs) && g.runs[i].number <= merge.bottom; i++ {
 			r := &g.runs[i]
-			addedCells := max(1, merge.column+1-len(r.cells)) // a short row is extended up to the column
+			addedCells := max(1, merge.column+1-len(r.cells))
 			if err := cmp.Or(g.cost.cells.take(r.rows*addedCells), g.cost.text.take(r.rows*len(text))); err != nil {
 				return err
 			}
@@ -132,7 +124,6 @@ func (g *grid) finish() error {
 	return nil
 }
 
-// table returns the grid as a Table with the name of its sheet.
 func (g *grid) table(name string) *Table {
 	t := &Table{Sheet: name, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
 		for _, r := range g.runs {

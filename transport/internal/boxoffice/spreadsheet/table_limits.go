@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// The limits of a file, for all of its sheets together. They bound the memory and time that it can cost: a ZIP archive can
-// contain a thousand times its size, and one element of an .ods file can stand for a million rows.
+// The limits of a file, for all its sheets together. A ZIP archive can contain a thousand times its size, and one element of an
+// .ods file can stand for a million rows.
 const (
 	maxFiles    = 10_000 // in the archive
 	maxSheets   = 1000
@@ -22,7 +22,6 @@ const (
 	maxName     = 100       // bytes of a folder, and of a sheet's name in messages
 )
 
-// A limitError says which limit a file exceeds.
 type limitError string
 
 func (e limitError) Error() string { return string(e) }
@@ -31,13 +30,12 @@ func exceeds(limit int, what string) error {
 	return limitError(fmt.Sprintf("is too large: at most %d %s are read", limit, what))
 }
 
-// A quota counts one thing against its limit.
 type quota struct {
 	used, limit int
 	what        string
 }
 
-// take counts n more, or returns an error if that would exceed the limit. Callers take before they do the work.
+// take charges n, unless that exceeds the limit. Callers take before they do the work.
 func (q *quota) take(n int) error {
 	if n > q.limit-q.used {
 		return exceeds(q.limit, q.what)
@@ -46,7 +44,6 @@ func (q *quota) take(n int) error {
 	return nil
 }
 
-// budget holds the quotas of one workbook.
 type budget struct {
 	ctx                                         context.Context
 	sheets, unpacked, rows, cells, text, shared quota
@@ -64,7 +61,6 @@ func newBudget(ctx context.Context) *budget {
 	}
 }
 
-// appendText adds to the text of a cell.
 func appendText(text, more []byte) ([]byte, error) {
 	if len(text)+len(more) > maxCell {
 		return nil, exceeds(maxCell, "bytes in a cell")
@@ -72,8 +68,7 @@ func appendText(text, more []byte) ([]byte, error) {
 	return append(text, more...), nil
 }
 
-// grow is like append, but doubles the capacity. While a long list is built, grow allocates about twice its final size in total, whereas
-// append would allocate about five times that size.
+// grow is like append, but doubles the capacity. A long list then allocates about twice its final size in total, instead of five times.
 func grow[T any](list []T, v T) []T {
 	if len(list) == cap(list) {
 		list = append(make([]T, 0, 2*len(list)+1), list...)

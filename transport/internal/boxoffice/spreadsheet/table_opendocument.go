@@ -8,13 +8,12 @@ import (
 	"strings"
 )
 
-// document reads an .ods file (OpenDocument 1.3, part 3, chapter 9). All sheets are in one XML file of the archive, content.xml.
-// They are read in one scan, each into a grid, which is a sheet's cells in memory.
+// document reads an .ods file (OpenDocument 1.3, part 3, chapter 9). All sheets are in content.xml, and are read in one scan.
 type document struct {
 	cost     *budget
-	grid     *grid // of the sheet being read
+	grid     *grid
 	sheets   []unreadSheet
-	text     []byte // of the cell being read
+	text     []byte
 	date1904 bool
 }
 
@@ -29,7 +28,6 @@ func openDocument(a archive) ([]unreadSheet, error) {
 	return d.sheets, nil
 }
 
-// element starts a sheet, or reads a row into the current one.
 func (d *document) element(tokens *decoder, start xml.StartElement) error {
 	if start.Name.Space != "table" {
 		return nil
@@ -41,7 +39,7 @@ func (d *document) element(tokens *decoder, start xml.StartElement) error {
 		g := &grid{cost: d.cost, date1904: d.date1904}
 		d.grid = g
 		d.sheets = append(d.sheets, unreadSheet{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.finish() }})
-		return d.cost.sheets.take(1) // fails if the file has too many sheets
+		return d.cost.sheets.take(1)
 	case "table-row":
 		if d.grid == nil {
 			return errors.New("a row is outside of all sheets")
@@ -51,8 +49,6 @@ func (d *document) element(tokens *decoder, start xml.StartElement) error {
 	return nil
 }
 
-// row reads one row element into the grid, between the grid's begin and end. The element may stand for several equal rows. Likewise, one
-// cell element may stand for several equal cells.
 func (d *document) row(tokens *decoder, e xml.StartElement) error {
 	g := d.grid
 	times := repeated(e, "number-rows-repeated")
@@ -89,8 +85,7 @@ func (d *document) row(tokens *decoder, e xml.StartElement) error {
 	}
 }
 
-// store puts the text and type of the cell element e into the current row, once for each of its repetitions, beginning at column. It
-// also records the rows over which the cell is merged. It returns the column of the next cell.
+// store puts a cell into the current row, once for each repetition, and returns the column of the next cell.
 func (d *document) store(e xml.StartElement, column int, text string, kind CellType) (next int, _ error) {
 	g := d.grid
 	bottom := g.row.Number + repeated(e, "number-rows-spanned") - 1
@@ -109,7 +104,6 @@ func (d *document) store(e xml.StartElement, column int, text string, kind CellT
 	return column + times, nil
 }
 
-// repeated returns the number in an attribute, 1 if the element does not have it.
 func repeated(e xml.StartElement, name string) int {
 	text := attribute(e, name)
 	if text == "" {
@@ -119,11 +113,8 @@ func repeated(e xml.StartElement, name string) int {
 	return max(1, min(n, maxRows))
 }
 
-// zeroPadded matches a number such as 007.
 var zeroPadded = regexp.MustCompile(`^0\d+$`)
 
-// cell reads a cell element, and returns its text and type. The text is that of its paragraphs or, for a number, date or boolean,
-// its stored value.
 func (d *document) cell(tokens *decoder, e xml.StartElement) (string, CellType, error) {
 	text, err := d.displayedText(tokens)
 	if err != nil {
@@ -150,7 +141,6 @@ func (d *document) cell(tokens *decoder, e xml.StartElement) (string, CellType, 
 	return text, CellType{}, nil
 }
 
-// displayedText reads up to the end of the current cell element, and returns its text, without that of a comment on the cell.
 func (d *document) displayedText(tokens *decoder) (string, error) {
 	d.text = d.text[:0]
 	for depth, commentDepth := 1, 0; depth > 0; { // commentDepth is 0 outside a comment

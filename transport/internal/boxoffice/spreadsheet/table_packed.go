@@ -8,9 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// unpack handles a sheet whose rows have all their columns in one cell, separators included. A CSV file looks like this when it is
-// opened in a country with another separator, and may then be saved as a workbook. unpack tries each separator, and keeps the first
-// that gives the sheet a header. named returns how many columns a row names.
+// unpack handles a sheet whose rows have all their columns in one cell. That happens when a CSV file is opened in a country with
+// another separator, and saved as a workbook.
 func (t *Table) unpack(named func([]string) int) {
 	packed := t.rows
 	for _, separator := range ",;|" {
@@ -53,7 +52,6 @@ func (s *splitter) split(row string) ([]string, bool) {
 	return cells, err == nil
 }
 
-// unpacked splits a row that is a single cell with separators.
 func (s *splitter) unpacked(cells []string) []string {
 	if len(cells) == 1 && strings.ContainsRune(cells[0], s.csv.Comma) {
 		if inner, ok := s.split(cells[0]); ok {

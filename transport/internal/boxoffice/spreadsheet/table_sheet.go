@@ -7,15 +7,13 @@ import (
 	"strings"
 )
 
-// sheet reads the XML of one sheet of an .xlsx file into a grid, which is the sheet's cells in memory. The XML has a "row" element
-// for each row, a "c" element for each cell, and "mergeCell" elements. In a cell, the attribute r is its reference, such as B7, t
+// sheet reads one sheet of an .xlsx file into a grid. A cell is a "c" element, whose attribute r is its reference, such as B7, t
 // its type, and s its style.
 type sheet struct {
-	*workbook // reads the archive's XML files (eachElement), and formats stored values (show)
-	grid      // collects the cells: begin starts a row, put sets a cell, cover records a merged cell, and finish ends the sheet
+	*workbook
+	grid
 }
 
-// read reads the sheet in an entry of the archive.
 func (w *workbook) read(entry string) (*grid, error) {
 	s := &sheet{w, grid{cost: w.budget, date1904: w.date0 != 0}}
 	if err := w.eachElement(entry, s.element); err != nil {
@@ -24,7 +22,6 @@ func (w *workbook) read(entry string) (*grid, error) {
 	return &s.grid, s.finish()
 }
 
-// element starts a row, reads a cell into the current one, or records merged cells.
 func (s *sheet) element(d *decoder, start xml.StartElement) error {
 	switch start.Name.Local {
 	case "row":
@@ -42,7 +39,7 @@ func (s *sheet) element(d *decoder, start xml.StartElement) error {
 	return nil
 }
 
-// cell reads a cell into the current row. A cell without a reference follows the one before it.
+// cell puts a cell without a reference after the one before it.
 func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	if s.row.Number == 0 {
 		return errors.New("a cell is outside of all rows")
@@ -55,7 +52,7 @@ func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	if err != nil {
 		return err
 	}
-	text, kind := s.show(text, attribute(e, "t"), attribute(e, "s")) // resolves shared strings, and formats numbers and dates
+	text, kind := s.show(text, attribute(e, "t"), attribute(e, "s"))
 	return s.put(column, Clean(text), kind)
 }
 

@@ -11,9 +11,6 @@ import (
 	"unicode"
 )
 
-// This file reads CSV and similar text files into a Table. It detects the separator. A row with broken quotes does not fail the
-// file: it is returned with a Flaw that says what is wrong.
-
 // The limits of a row of text. A longer one is not part of a table, and encoding/csv needs 40 bytes for each of its cells.
 const (
 	maxLine       = 1 << 20  // bytes
@@ -22,7 +19,7 @@ const (
 
 var longRow = fmt.Sprintf("the row has more than %d KiB or %d separators: if a quote (\") opens a cell here, it is not closed", maxLine>>10, maxSeparators)
 
-// readText reads a table of lines with separators. Quotes are as in RFC 4180. Lines may end in LF, CR LF or CR.
+// readText reads CSV and similar text, with quotes as in RFC 4180. A row with broken quotes gets a Flaw, and does not fail the file.
 func readText(ctx context.Context, text []byte, o tableOptions) (*Table, error) {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, fileError("file", "is empty")
@@ -37,7 +34,6 @@ func readText(ctx context.Context, text []byte, o tableOptions) (*Table, error) 
 		return nil, fileError("file", "%v", exceeds(maxRows, "lines"))
 	}
 
-	// Use the separator that the file declares, or else guess it.
 	t := &Table{ctx: ctx}
 	if separator, rest, found := excelSeparator(text); found {
 		t.rows = separated(rest, separator, 1)
@@ -48,7 +44,6 @@ func readText(ctx context.Context, text []byte, o tableOptions) (*Table, error) 
 	return t, nil
 }
 
-// overlong returns the first line of more than maxLine bytes.
 func overlong(text []byte) (line int, found bool) {
 	for line = 1; len(text) > maxLine; line++ {
 		end := bytes.IndexByte(text[:maxLine+1], '\n')
@@ -69,7 +64,7 @@ func excelSeparator(text []byte) (separator rune, rest []byte, found bool) {
 	}
 	separator = rune(first[4])
 	if separator > unicode.MaxASCII || strings.ContainsRune("\"\r\n", separator) {
-		return 0, nil, false // this character cannot separate cells
+		return 0, nil, false
 	}
 	return separator, rest, true
 }
@@ -95,13 +90,12 @@ func (t *Table) guessSeparator(text []byte, o tableOptions) {
 	}
 }
 
-// separated returns an iterator over the rows of a text. skipped is how many lines of the file precede the text, for numbering the
-// rows. Only one row at a time is in memory.
+// separated iterates over the rows of a text, which skipped lines of the file precede.
 func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 	return func(yield func(Row) bool) {
 		in := &rowReader{rest: text, separator: []byte{byte(separator)}}
 		r := newReader(in, separator)
-		lax := newSplitter(separator) // splits a single row, and accepts quotes anywhere
+		lax := newSplitter(separator)
 		for {
 			start := r.InputOffset()
 			in.bytes = 0
@@ -115,7 +109,6 @@ func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 			case err == nil:
 				line, _ := r.FieldPos(0)
 
-				// If the whole row is one quoted cell with separators in it, unpacked splits that cell.
 				if !yield(cleaned(line+skipped, lax.unpacked(cells))) {
 					return
 				}
@@ -157,9 +150,8 @@ func newReader(from io.Reader, separator rune) *csv.Reader {
 	return r
 }
 
-// reparse handles a row that encoding/csv has rejected. If the row only has a quote inside a cell that does not begin with one
-// (Balcony "B"), its meaning is certain, and lax splits it again. Any other error with quotes may have swallowed further rows, and
-// becomes the row's Flaw.
+// reparse handles a row that encoding/csv has rejected. A quote inside an unquoted cell (Balcony "B") is unambiguous. Any other
+// error may have swallowed further rows, and becomes the row's Flaw.
 func reparse(text []byte, lax *splitter, err *csv.ParseError, skipped int) Row {
 	if errors.Is(err.Err, csv.ErrBareQuote) && err.StartLine == err.Line {
 		if cells, ok := lax.split(string(text)); ok {
@@ -170,7 +162,6 @@ func reparse(text []byte, lax *splitter, err *csv.ParseError, skipped int) Row {
 	return Row{Number: err.Line + skipped, Flaw: flaw}
 }
 
-// cleaned returns a Row with at most maxColumns cells, whose white space is normalized.
 func cleaned(line int, cells []string) Row {
 	cells = cells[:min(len(cells), maxColumns)]
 	for i, cell := range cells {

@@ -5,9 +5,6 @@ import (
 	"unicode"
 )
 
-// A workbook, unlike a CSV file, knows which cells are numbers and in which unit it shows them. This file keeps that knowledge
-// beside the cells' text, so that amounts and percentages need not be guessed.
-
 // A CellType is what a workbook records about a numeric cell besides its text. It is zero for text cells, and for whole numbers
 // without a unit.
 type CellType struct {
@@ -21,7 +18,6 @@ type typedCell struct {
 	unit   [9]byte // padded with zeros
 }
 
-// Type returns the type of the cell with this index.
 func (r Row) Type(at int) CellType {
 	for _, c := range r.typed {
 		if int(c.column) == at {
@@ -31,7 +27,6 @@ func (r Row) Type(at int) CellType {
 	return CellType{}
 }
 
-// typeOf returns the type of a number that has this text and unit.
 func typeOf(text, unit string) CellType {
 	if len(unit) > len(typedCell{}.unit) {
 		unit = "?" // too long to store; "?" is not a currency, so the amount is rejected
@@ -56,7 +51,6 @@ func unitOf(code string) string {
 		return plainSign(currency)
 	}
 
-	// Otherwise look for a bare percent sign or currency symbol.
 	for _, r := range quotedInFormat.ReplaceAllString(code, "") {
 		if r == '%' || unicode.Is(unicode.Sc, r) {
 			return string(r)
@@ -65,7 +59,6 @@ func unitOf(code string) string {
 	return ""
 }
 
-// literalCurrency looks for a currency in the literal text of a format code: in brackets, in quotes, or escaped with backslashes.
 func literalCurrency(code string) (currency string, found bool) {
 	literal := ""
 	for _, piece := range quotedInFormat.FindAllString(code, -1) {
@@ -85,7 +78,6 @@ func literalCurrency(code string) (currency string, found bool) {
 	return literal, isCurrency(literal)
 }
 
-// isCurrency reports whether a text has a currency's symbol, or the form of its code.
 func isCurrency(text string) bool {
 	hasSymbol := strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) })
 	isThreeCapitals := len(text) == 3 && !strings.ContainsFunc(text, func(r rune) bool { return r < 'A' || r > 'Z' })

@@ -11,14 +11,13 @@ var (
 	errBinary     = errors.New("is a binary workbook (.xlsb), which is not read: save it as .xlsx")
 )
 
-// A workbook is an .xlsx file (ECMA-376, part 1, chapter 18): a ZIP of XML files that refer to each other by
-// relationships.
+// A workbook is an .xlsx file (ECMA-376, part 1, chapter 18).
 type workbook struct {
-	archive              // the files of the ZIP, called entries, and the limits on reading them
-	strings []string     // the shared strings, to which cells refer by index
+	archive
+	strings []string
 	formats []cellFormat // by the cells' style numbers
 	date0   int          // days from 1899-12-30 to the workbook's day 0: 1462 in the 1904 date system, otherwise 0
-	buffer  []byte       // of the text being read
+	buffer  []byte
 }
 
 type sheetRef struct {
@@ -27,11 +26,9 @@ type sheetRef struct {
 	Rel   string `xml:"id,attr"`
 }
 
-// openWorkbook reads the index of an .xlsx file, and returns its sheets without reading their cells.
 func openWorkbook(a archive) ([]unreadSheet, error) {
 	w := &workbook{archive: a}
 
-	// The archive's own relationships lead to the main XML file.
 	main := ""
 	relations, err := w.relations("")
 	if err != nil {
@@ -49,7 +46,6 @@ func openWorkbook(a archive) ([]unreadSheet, error) {
 		return nil, errNoWorkbook
 	}
 
-	// The main file lists the sheets, and says which date system they use.
 	var doc struct {
 		Properties struct {
 			Date1904 string `xml:"date1904,attr"`
@@ -59,7 +55,7 @@ func openWorkbook(a archive) ([]unreadSheet, error) {
 	if err := w.decode(main, &doc); err != nil {
 		return nil, err
 	}
-	if err := w.sheets.take(len(doc.Sheets)); err != nil { // the limit on the number of sheets
+	if err := w.sheets.take(len(doc.Sheets)); err != nil {
 		return nil, err
 	}
 	if v := doc.Properties.Date1904; v == "1" || v == "true" {
@@ -68,7 +64,6 @@ func openWorkbook(a archive) ([]unreadSheet, error) {
 	return w.link(main, doc.Sheets)
 }
 
-// link finds the entries to which the workbook's relationships lead, and reads those that all sheets share.
 func (w *workbook) link(main string, sheets []sheetRef) ([]unreadSheet, error) {
 	targets := map[string]string{}
 	relations, err := w.relations(main)

@@ -21,7 +21,6 @@ func newDecoder(ctx context.Context, from io.Reader) *decoder {
 	return d
 }
 
-// Read feeds d.raw. It fails once the context ends or the current token exceeds maxToken.
 func (d *decoder) Read(p []byte) (int, error) {
 	if err := d.ctx.Err(); err != nil {
 		return 0, err
@@ -34,7 +33,6 @@ func (d *decoder) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Token returns the next token, as [xml.Decoder.RawToken] does. It fails if elements are nested too deeply.
 func (d *decoder) Token() (xml.Token, error) {
 	d.bytes = 0
 	token, err := d.raw.RawToken()

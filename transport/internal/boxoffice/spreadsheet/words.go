@@ -9,11 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// This file holds the helpers for the text of headers and cells. There are three normal forms: Word for recognizing a header, Phrase
-// for matching it against a pattern, and Key for finding it in the user's mapping.
-
-// Word returns the form in which words are compared: letters and digits only, without accents, in lower case. Text in
-// brackets, such as a unit, is left out.
+// Word returns the form in which headers are recognized: letters and digits only, in lower case, without accents or text in brackets.
 func Word(s string) string {
 	var b strings.Builder
 	brackets := 0
@@ -23,7 +19,7 @@ func Word(s string) string {
 			brackets++
 		case strings.ContainsRune(")]}", r):
 			brackets--
-		case brackets > 0: // left out
+		case brackets > 0:
 		case unicode.IsLetter(r) || unicode.IsDigit(r):
 			b.WriteRune(unicode.ToLower(r))
 		}
@@ -33,7 +29,7 @@ func Word(s string) string {
 
 var camelCase = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
 
-// Phrase returns a text's words in lower case and without accents, with single spaces between them. It keeps text in brackets.
+// Phrase returns the form that patterns match: words in lower case, without accents, with single spaces. It keeps text in brackets.
 func Phrase(s string) string {
 	s = camelCase.ReplaceAllString(norm.NFKD.String(strings.ReplaceAll(s, "ß", "ss")), "$1 $2")
 	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
@@ -48,7 +44,7 @@ func Phrase(s string) string {
 }
 
 // Key returns the form in which a user's mapping is compared with the file. Only case, spaces and underscores are ignored, so
-// that "Price (net)" and "Price (gross)" can be told apart, as can "Attendee" and "Attendee #".
+// that "Price (net)" differs from "Price (gross)".
 func Key(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '_' || unicode.IsSpace(r) {
@@ -58,7 +54,6 @@ func Key(s string) string {
 	}, norm.NFC.String(s))
 }
 
-// WordSet returns the words of a list with commas, as Word returns them.
 func WordSet(list string) map[string]bool {
 	set := map[string]bool{}
 	for w := range strings.SplitSeq(list, ", ") {
@@ -67,7 +62,6 @@ func WordSet(list string) map[string]bool {
 	return set
 }
 
-// The words for yes and no.
 var (
 	Yes = WordSet("x, yes, y, ja, j, oui, o, sí, si, s, 1, true, wahr, vrai, verdadero")
 	No  = WordSet("no, n, nein, non, 0, false, falsch, faux, falso, none, kein, keine, keiner, aucun, aucune, ninguno, ninguna")
@@ -80,7 +74,6 @@ const Quantities = `\b(qty|quantity|count|number of|no of|num|positions|position
 const KindsOfAttendees = `^((number of|no of|num|qty|anzahl|tickets?) )?(adults?|child|children|kids?|infants?|youths?|juniors?|seniors?|students?|concessions?|companions?|carers?|plus ones?|` +
 	`(additional|extra) (guests?|tickets?)|erwachsene|kind|kinder|ermassigte?|senioren|begleitpersonen|adultes?|enfants?|adultos?|ninos?)( (tickets?|qty|quantity|count))?$`
 
-// IsBlank reports whether a cell says that there is nothing: it is empty, a dash, no, or an amount of zero.
 func IsBlank(cell string) bool {
 	if strings.Trim(cell, "-–—") == "" {
 		return true
@@ -99,7 +92,6 @@ func IsShortened(cell string) bool {
 	return strings.Contains(cell, "E+") && shortened.MatchString(cell)
 }
 
-// Quote returns a cell in quotes, cut to a length that fits into a message.
 func Quote(cell string) string {
 	if r := []rune(cell[:min(len(cell), 400)]); len(r) > 60 {
 		return fmt.Sprintf("%q…", string(r[:60]))
@@ -107,7 +99,6 @@ func Quote(cell string) string {
 	return fmt.Sprintf("%q", cell)
 }
 
-// QuoteAll quotes the cells that are not empty.
 func QuoteAll(cells []string) []string {
 	var all []string
 	for _, cell := range cells {
@@ -135,7 +126,6 @@ func Pairs(list []string) (map[string]string, error) {
 	return pairs, nil
 }
 
-// Keyed returns a mapping with its keys as Key returns them.
 func Keyed(mapping map[string]string) map[string]string {
 	keyed := make(map[string]string, len(mapping))
 	for key, value := range mapping {
