@@ -15,14 +15,13 @@ type periodic struct {
 	last time.Duration // when it last ran, by Scheduler.Now
 }
 
-// Poll runs job at every interval, and at every CatchUp. job does what the state says is due, so an extra run must be harmless.
-// job returns the time until it next has work, or Never. It returns 0 to be run again at once, because it has changed the state.
-// Only CatchUp uses the result.
+// Poll runs job at every interval and at every CatchUp, so an extra run must be harmless. job returns the time until it next has
+// work, Never, or 0 to be run again at once. Only CatchUp uses the result.
 func (r *Runner) Poll(interval time.Duration, job func() (next time.Duration)) {
 	r.startPeriodic(interval, &periodic{job: job})
 }
 
-// Every runs job at every interval. Unlike Poll it makes no extra runs: CatchUp runs it only if the interval has passed.
+// Every is like Poll, but makes no extra runs: CatchUp runs job only if the interval has passed.
 func (r *Runner) Every(interval time.Duration, job func()) {
 	r.startPeriodic(interval, &periodic{gap: interval, job: func() time.Duration {
 		job()

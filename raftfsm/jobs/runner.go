@@ -8,7 +8,7 @@ import (
 // Runner owns a set of background jobs, which it cancels together. Its methods may be called from any goroutine.
 type Runner struct {
 	*Scheduler
-	parent *Runner // nil for a root
+	parent *Runner
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -81,8 +81,8 @@ func (r *Runner) WhileLeading(l *Leadership, start func(term *Runner)) {
 type Leadership struct {
 	mu     sync.Mutex
 	term   uint64
-	begin  []func() context.CancelFunc // one for each call of WhileLeading
-	cancel []context.CancelFunc        // of the jobs of this term
+	begin  []func() context.CancelFunc
+	cancel []context.CancelFunc
 }
 
 // Set reports the Raft term in which the replica leads, or 0 if it does not. A change cancels the jobs of the old term, and

@@ -25,10 +25,10 @@ type Scheduler struct {
 	offset time.Duration // how far the clock was ahead of real time when both were last read
 	lag    time.Duration // how much the clock has recently lost to real time, at most maxJitter
 
-	periodic []*periodic // in the order in which they were started
+	periodic []*periodic
 	waiting  map[*Waiter]struct{}
-	active   int    // tasks that are not waiting
-	wakeups  uint64 // how often a task has started or resumed
+	active   int // tasks that are not waiting
+	wakeups  uint64
 }
 
 // New returns a Scheduler that follows c; nil means the system's clock.
@@ -52,8 +52,8 @@ func (s *Scheduler) Now() time.Duration {
 	return s.now()
 }
 
-// maxJitter is the largest step of a clock that may be due to its resolution, and not to a jump. Adding up such steps would make
-// Now run faster than both clocks, and end backoffs early.
+// maxJitter is the largest step that may be due to a clock's resolution. Adding up such steps would make Now run faster than both
+// clocks.
 const maxJitter = 20 * time.Millisecond
 
 // now wakes the tasks that are due if the clock has jumped. The caller holds mu.
@@ -105,13 +105,12 @@ func (s *Scheduler) addActive(n int) {
 	}
 }
 
-// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns the time until the next is due. It also
-// wakes the tasks that are due. Unlike Drain it does not wait for them, so it may be called from inside a task, for example by a
-// test's payment provider.
+// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns the time until the next is due. It
+// wakes the tasks that are due but, unlike Drain, does not wait for them, so a task may call it.
 func (s *Scheduler) CatchUp() (next time.Duration) {
 	for next <= 0 {
 		s.mu.Lock()
-		s.now() // wakes the tasks that are due
+		s.now()
 		all := s.periodic
 		s.mu.Unlock()
 		next = Never

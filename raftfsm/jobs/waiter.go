@@ -11,7 +11,7 @@ import (
 type Waiter struct {
 	s      *Scheduler
 	signal chan struct{}
-	woken  atomic.Bool // set by Wake until the task has resumed
+	woken  atomic.Bool
 	timer  *time.Timer
 
 	// What the task waits for; guarded by the Scheduler's mu.
@@ -69,7 +69,7 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 	s.addActive(1)
 }
 
-// isDue reports whether the task is about to resume. The caller holds the Scheduler's mu.
+// isDue requires that the caller holds the Scheduler's mu.
 func (w *Waiter) isDue(now time.Duration) bool {
 	select {
 	case <-w.done:

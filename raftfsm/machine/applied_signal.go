@@ -5,8 +5,7 @@ import (
 	"sync/atomic"
 )
 
-// Watch lets the caller wait for entries to be applied, until it calls unwatch. more returns a channel that is closed when the next
-// entry has been applied.
+// Watch lets the caller wait for entries until it calls unwatch. more returns a channel that is closed after the next applied entry.
 func (f *FSM) Watch() (more func() <-chan struct{}, unwatch func()) {
 	f.signal.waiting.Add(1)
 	return f.signal.more, func() { f.signal.waiting.Add(-1) }

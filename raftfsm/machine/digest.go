@@ -40,7 +40,7 @@ type DigestNotes struct {
 	list []NotedDigest
 }
 
-// Add records a digest, and removes the oldest one if there are already DigestsKept.
+// Add records a digest, and keeps at most DigestsKept.
 func (n *DigestNotes) Add(index, digest uint64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -50,14 +50,14 @@ func (n *DigestNotes) Add(index, digest uint64) {
 	n.list = append(n.list, NotedDigest{index, Digest(digest)})
 }
 
-// Forget removes all digests. It is called after a restore has replaced the state.
+// Forget removes all digests, after a restore.
 func (n *DigestNotes) Forget() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.list = nil
 }
 
-// At returns the digest recorded at the entry index, and whether there is one.
+// At returns the digest recorded at an entry, if any.
 func (n *DigestNotes) At(index uint64) (Digest, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -69,7 +69,7 @@ func (n *DigestNotes) At(index uint64) (Digest, bool) {
 	return 0, false
 }
 
-// Newest returns the last recorded digest, and whether there is one.
+// Newest returns the last recorded digest, if any.
 func (n *DigestNotes) Newest() (NotedDigest, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

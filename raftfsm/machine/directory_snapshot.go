@@ -21,9 +21,8 @@ const (
 	directoryMagicEra = "USHERDIR\x02" // after a restore from a backup: has an era
 )
 
-// Digest returns a hash of the snapshot's bytes. It is rarely called. From cluster version shard.HistoryVersion on, it leaves out
-// the entries of events and adds the directory's own digest of them, because encoding a million events would stop the directory
-// for seconds.
+// Digest returns a hash of the snapshot's bytes. From cluster version shard.HistoryVersion on, the directory's own digest of the
+// events replaces their entries, because encoding a million events would stop the directory for seconds.
 func (m *Directory) Digest() uint64 {
 	frozen := m.Dir.Freeze()
 	ofEvents := uint64(0)

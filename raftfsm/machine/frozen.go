@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// FreezeAt freezes the present state. A backup pauses the group's proposals, and expects the entry at index to be the last one
-// applied. If it is not, the pause must have ended, and the error wraps outcome.ErrPauseEnded.
+// FreezeAt freezes the state of a paused group for a backup. If the entry at index is not the last one applied, the error wraps
+// outcome.ErrPauseEnded.
 func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

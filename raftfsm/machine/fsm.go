@@ -78,22 +78,20 @@ type FSMConfig struct {
 	Recovery Recovery
 	// Skips lists the commands that ApplyEntry leaves out. A replica with a Recovery needs none.
 	Skips Skips
-	// The next two callbacks and OnCheckoutsChanged are called while the FSM's lock is free. They must not block, and may be nil.
+	// The next two callbacks and OnCheckoutsChanged are called without the FSM's lock. They must not block, and may be nil.
 	//
-	// OnSeatsChanged gets the numbers of the events whose seats a batch of entries has changed. After a restore it gets nil.
+	// OnSeatsChanged gets the events whose seats a batch has changed, or nil after a restore.
 	OnSeatsChanged func(events []uint32)
-	// OnSettingsChanged gets the numbers of the events that a batch has created, or whose settings it has changed. After a
-	// restore it gets nil.
+	// OnSettingsChanged gets the events that a batch has created, or whose settings it has changed, or nil after a restore.
 	OnSettingsChanged func(events []uint32)
-	// OnEvicted is called by each ArchiveEnded, with the numbers of all events that are evicted from memory. If it is nil,
-	// OnSettingsChanged is called instead.
+	// OnEvicted gets all evicted events after each ArchiveEnded. It defaults to OnSettingsChanged.
 	OnEvicted func(events []uint32)
 	// OnCheckoutsChanged is called after a restore, and after a batch that changed a checkout, the feed of bookings, or a venue's
 	// integrations.
 	OnCheckoutsChanged func()
-	// OnSnapshot is called after each written snapshot, with the time it took and its size in bytes. It may be nil.
+	// OnSnapshot, if not nil, gets the duration and the bytes of each written snapshot.
 	OnSnapshot func(time.Duration, int64)
-	// OnApplied is called after each entry that raft has committed, while the FSM's lock is held. It must only read the machine. It may be nil.
+	// OnApplied, if not nil, is called after each committed entry, under the FSM's lock. It must only read the machine.
 	OnApplied func(index uint64, m Machine)
 }
 
@@ -175,8 +173,7 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 		}
 	}
 
-	// The Recovery records which entries the replica has never applied, so it must learn of the entry before anybody sees its
-	// effects.
+	// The Recovery must learn of the entry before anybody sees its effects.
 	if err == nil && f.recovery != nil {
 		if err = f.recovery.Applied(l.Index); err != nil {
 			err = f.haltAt(l, err)
@@ -196,8 +193,7 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 	return nil
 }
 
-// ApplyEntry applies one entry during a replay of the log, which runs without raft and without the lock. An entry that cannot be
-// applied halts the replica, and no later entry is applied.
+// ApplyEntry applies one entry of a replay, without raft and without the lock. An entry that cannot be applied halts the replica.
 func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 	defer f.recoverEntry(l, &err)
 	if err := f.HaltedErr(); err != nil {
@@ -285,8 +281,7 @@ func (f *FSM) haltAt(l *raft.Log, err error) error {
 	return err
 }
 
-// Halt halts the replica: it applies no more entries and serves no more reads. It then calls FSMConfig.OnHalt, unless
-// the replica had already halted.
+// Halt halts the replica and calls FSMConfig.OnHalt, unless it had already halted.
 func (f *FSM) Halt(err error) {
 	if f.HaltQuietly(err) {
 		f.onHalt(err)
@@ -392,8 +387,8 @@ func (f *FSM) Applied() uint64 { return f.applied.Load() }
 // AppliedTerm returns the term of the last applied entry.
 func (f *FSM) AppliedTerm() uint64 { return f.term.Load() }
 
-// RaiseApplied records that the machine has all entries up to index. It is needed after a restore, because raft does not tell the FSM
-// which entry a snapshot ends with.
+// RaiseApplied records that the machine has all entries up to index. raft does not tell the FSM which entry a restored snapshot
+// ends with.
 func (f *FSM) RaiseApplied(index uint64) {
 	for {
 		current := f.applied.Load()

@@ -13,7 +13,7 @@ import (
 // Machine is the state machine of a group. The FSM holds its lock during every call.
 type Machine interface {
 	Advance(stamp int64) int64 // moves the time forward to an entry's stamp, and returns it
-	Now() int64                // the time of the last entry, unix ms
+	Now() int64                // of the last entry, unix ms
 	// Apply applies a command at the time now. It returns false if this machine has no such command.
 	Apply(now int64, e *command.Envelope, out *command.Result) bool
 	// Freeze returns the present state. It can be written while the machine applies more commands.
@@ -22,7 +22,6 @@ type Machine interface {
 	Restore(r io.Reader) error
 	// BeginEra is called after a restore from a backup, so that later ids, fencing tokens and epochs differ from the old cluster's.
 	BeginEra(seed [32]byte, at int64) error
-	// Digest returns a checksum of the state. Equal states have equal digests.
 	Digest() uint64
 	// Check verifies every invariant. It parses all evicted events, one at a time.
 	Check() error
@@ -39,7 +38,7 @@ type Machine interface {
 	changeCount() uint64
 }
 
-// New returns the empty machine of a group: the directory for group 0, else a shard group's. groups is the number of shard groups.
+// New returns the empty machine of a group. groups is the number of shard groups.
 func New(number, groups int) Machine {
 	if number == 0 {
 		return &Directory{Dir: directory.New(groups)}
@@ -100,8 +99,7 @@ func (m *Directory) Advance(stamp int64) int64 {
 
 func (m *Directory) Now() int64 { return m.Dir.Now() }
 
-// Apply applies a command, or refuses it if its API key has been revoked. It returns false if the command is not for the
-// directory.
+// Apply refuses a command whose API key has been revoked, and returns false for one that is not for the directory.
 func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) bool {
 	out.Joined = nil // out is reused, and the directory issues no queue tickets
 	if m.Dir.IsRevoked(e.APIKey) {

@@ -27,9 +27,9 @@ type Panic struct {
 	// number of commands in the entry.
 	Position uint32 `json:"position"`
 	Commands uint32 `json:"commands"`
-	Command  string `json:"command"` // its Go type, e.g. "boxoffice.CheckIn"
-	Cause    string `json:"cause"`   // the runtime's error or the type of the panic's value, and the function that panicked
-	Stack    string `json:"-"`       // functions and lines, without the values of arguments
+	Command  string `json:"command"`
+	Cause    string `json:"cause"` // the runtime's error or the type of the panic's value, and the function that panicked
+	Stack    string `json:"-"`     // without the values of arguments
 }
 
 // Location says where the state machine panicked, e.g. "at entry 17, command 2 of 3 (boxoffice.CheckIn)".
@@ -157,7 +157,7 @@ func commandAt(entry []byte, position uint32) string {
 	return ""
 }
 
-// discard frees the state of a halted replica. The caller holds the lock, on raft's goroutine.
+// discard requires that the caller holds the lock, on raft's goroutine.
 func (f *FSM) discard() {
 	f.machine = f.recovery.NewMachine()
 	f.reader = command.Reader{}

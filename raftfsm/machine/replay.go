@@ -12,12 +12,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Replay brings m, the machine of a group, from the state after the entry at index from to the state after the entry at index to.
-// It leaves out the commands that the entries in between skip. read loads one entry, and is called twice for each. reached is the
-// last entry that was applied.
+// Replay brings m from the state after the entry from to the state after the entry to, without the commands that the entries in
+// between skip. read is called twice for each entry. reached is the last one applied.
 //
 // After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has already
-// applied a command that is skipped.
+// applied a skipped command.
 func Replay(ctx context.Context, group int, m Machine, from, to uint64, read func(index uint64, l *raft.Log) error) (reached uint64, err error) {
 	// An error is ignored here, because the second scan stops at the same error, and returns it.
 	var skips Skips
@@ -40,7 +39,6 @@ func Replay(ctx context.Context, group int, m Machine, from, to uint64, read fun
 	return reached, err
 }
 
-// scanCommands visits the command entries in (from, to], and returns the last index before an error.
 func scanCommands(ctx context.Context, from, to uint64, read func(uint64, *raft.Log) error, do func(*raft.Log) error) (reached uint64, err error) {
 	for reached = from; reached < to; reached++ {
 		var l raft.Log
@@ -60,12 +58,11 @@ func scanCommands(ctx context.Context, from, to uint64, read func(uint64, *raft.
 	return reached, nil
 }
 
-// Skips lists the commands that a replay leaves out. It maps the index of an entry to the positions, from 1, of its skipped
-// commands.
+// Skips maps the index of an entry to the positions, from 1, of the commands that a replay leaves out.
 type Skips map[uint64][]uint32
 
-// Note adds the command that l skips, if l is such an entry. A skip comes after the command, so a replay notes all its
-// entries before it applies the first. Note returns the index of the command's entry, or 0 if it has added nothing.
+// Note adds the command that l skips, and returns the index of its entry, or 0 if it has added nothing. A skip follows its
+// command, so a replay notes all entries before it applies the first.
 func (s *Skips) Note(l *raft.Log) (index uint64) {
 	skip := skipIn(l)
 	if skip == nil || slices.Contains((*s)[skip.Index], skip.Position) {
@@ -100,6 +97,6 @@ func notSkipped(index uint64) error {
 
 // NewReplayFSM returns an FSM for ApplyEntry, which needs neither raft nor a proposer.
 func NewReplayFSM(group int, m Machine, skips Skips) *FSM {
-	halt := func(error) {} // ApplyEntry returns the error too
+	halt := func(error) {}
 	return NewFSM(FSMConfig{Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: NewResultTable(0), OnHalt: halt, Skips: skips})
 }

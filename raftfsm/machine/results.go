@@ -14,7 +14,7 @@ import (
 type ResultTable struct {
 	Origin uint64 // identifies this process's proposer; chosen at random at start
 	mu     sync.Mutex
-	open   map[uint64][][]command.Result // by the entry's sequence number
+	open   map[uint64][][]command.Result
 }
 
 // NewResultTable returns the table for a proposer whose entries have this origin.
@@ -22,7 +22,7 @@ func NewResultTable(origin uint64) *ResultTable {
 	return &ResultTable{Origin: origin, open: make(map[uint64][][]command.Result)}
 }
 
-// Put registers the slices for the results of the entry with this sequence number. The table keeps the list.
+// Put registers the slices for an entry's results. The table keeps the list.
 func (t *ResultTable) Put(sequence uint64, results [][]command.Result) {
 	t.mu.Lock()
 	t.open[sequence] = results

@@ -49,7 +49,7 @@ func (f *FSM) applySkip(l *raft.Log, skip *command.Skip) error {
 	// The replica stays halted if the replay panicked at another command, which may be skipped in turn, or if the node is closing.
 	if next, ok := errors.AsType[*Panic](err); ok {
 		f.recovery.Panicked(next)
-		f.halted.CompareAndSwap(halted, new(error(next))) // unless a permanent halt has come meanwhile
+		f.halted.CompareAndSwap(halted, new(error(next)))
 		return next
 	}
 	if errors.Is(err, outcome.ErrClosed) {

@@ -77,7 +77,7 @@ type RoomTotals struct {
 	Rooms   int
 	Joined  uint64 // queue tickets given since the rooms opened
 	Lobby   uint64 // people who wait for the draw
-	Waiting uint64 // people in line
+	Waiting uint64
 	Unused  uint64 // admissions not used yet
 	Shop    uint64 // sessions: admitted buyers who have begun to shop
 	Minute  uint64 // admissions of the last 60 s

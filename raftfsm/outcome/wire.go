@@ -128,7 +128,7 @@ var wireOutcomes = [...]Outcome{"", Applied, NotApplied, Unknown}
 
 // Append writes an error: outcome (1 byte, 0 for none), number (2), length of the text (2), text.
 func Append(buf []byte, err error) []byte {
-	// The outcome gets a byte of its own, so an outermost *Error is left out of the text.
+	// The outcome has its own byte, so an outermost *Error is left out of the text.
 	outcome := byte(noOutcome)
 	var oe *Error
 	if errors.As(err, &oe) {

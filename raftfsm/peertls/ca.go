@@ -30,7 +30,7 @@ type CA struct {
 // backdate allows for other machines' clocks being behind.
 const backdate = time.Hour
 
-// maxName bounds a subject's common name, in bytes (RFC 5280).
+// maxName is in bytes (RFC 5280).
 const maxName = 64
 
 // NewCA creates a CA whose certificate is valid for life from now. It can sign nodes' certificates, but no other CA.

@@ -69,7 +69,7 @@ func readFile(path string) ([]byte, error) {
 
 type fileStats struct {
 	at    time.Time
-	infos [3]os.FileInfo // nil if the file could not be examined
+	infos [3]os.FileInfo
 }
 
 // stat follows symbolic links, so that a replaced link is seen as a new file.
@@ -77,8 +77,8 @@ func (f Files) stat(now time.Time) fileStats {
 	stats := fileStats{at: now}
 	for i, path := range f.paths() {
 		if info, err := os.Stat(path); err == nil {
-			// Windows reads a file's identity only at the first comparison, from whatever has the path by then. Comparing the
-			// file with itself records the identity now.
+			// Windows reads a file's identity only at the first comparison, from whatever has the path by then. This call records
+			// it now.
 			os.SameFile(info, info)
 			stats.infos[i] = info
 		}
@@ -86,8 +86,8 @@ func (f Files) stat(now time.Time) fileStats {
 	return stats
 }
 
-// minFileAge is how old the last change of a file has to be before its metadata is trusted: a second write
-// within one tick of the file system's clock leaves time and size as they were.
+// minFileAge is how old a change must be before the metadata is trusted: a second write within one tick of the file system's
+// clock may leave it as it was.
 const minFileAge = 2 * time.Second
 
 func (l fileStats) sameAs(later fileStats) bool {

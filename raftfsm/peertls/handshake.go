@@ -11,18 +11,15 @@ import (
 )
 
 // Server does the TLS handshake on an accepted connection. The peer's certificate must be signed by the CA and valid for clients.
-// Server does not check which node the certificate names: the caller does that with Vouches. If the handshake fails or ctx ends
-// first, Server closes c.
+// The caller checks its name with Vouches. If the handshake fails or ctx ends first, Server closes c.
 func (s *Security) Server(ctx context.Context, c net.Conn) (*tls.Conn, error) {
 	return shake(ctx, c, tls.Server(c, s.current().server))
 }
 
-// Client does the TLS handshake on a dialed connection. The peer's certificate must be signed by the CA,
-// valid for servers, and name nodeID. With "" any node is accepted, to ask which one is at an address. If the
-// handshake fails or ctx ends first, Client closes c.
+// Client does the TLS handshake on a dialed connection. The peer's certificate must be signed by the CA, valid for servers, and
+// name nodeID, unless that is "". If the handshake fails or ctx ends first, Client closes c.
 //
-// In TLS 1.3 the server checks the client's certificate only after the client has finished its handshake. So if the server refuses
-// the certificate, Client succeeds, and the first Read returns the error.
+// In TLS 1.3, if the server refuses the client's certificate, Client succeeds, and the first Read returns the error.
 func (s *Security) Client(ctx context.Context, c net.Conn, nodeID string) (*tls.Conn, error) {
 	return shake(ctx, c, tls.Client(c, s.current().clientConfig(nodeID)))
 }

@@ -14,7 +14,7 @@ import (
 
 // Request says what a node's certificate will contain.
 type Request struct {
-	NodeID string        // it becomes the common name, a DNS name and usher:node:<id>
+	NodeID string        // becomes the common name, a DNS name and usher:node:<id>
 	Hosts  []string      // further DNS names and IP addresses, for other software that check them
 	Life   time.Duration // from now, but no longer than the CA's certificate
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Security does TLS on the connections between nodes. It reloads the node's certificate, key and CA when their files change, which
-// it checks during handshakes. Its methods are safe for concurrent use. It has no goroutine of its own and needs no Close.
+// Security does TLS on the connections between nodes. During handshakes it reloads the node's files if they have changed. It is
+// safe for concurrent use, and needs no Close.
 type Security struct {
 	files Files
 	log   *slog.Logger
@@ -19,8 +19,8 @@ type Security struct {
 	mu      sync.Mutex
 	checked time.Time
 	seen    fileStats // from when inUse was read
-	refused string    // the fault that was logged last: a digest or an error's text
-	node    string    // the node that the certificate has to name; "" if not known yet
+	refused string
+	node    string // the node that the certificate has to name; "" if not known yet
 }
 
 const checkInterval = time.Second
@@ -64,7 +64,6 @@ func (s *Security) BindTo(nodeID string) error {
 func (s *Security) NotAfter() time.Time { return s.current().notAfter }
 
 func (s *Security) current() *material {
-	// If another goroutine is checking the files, this one need not.
 	if s.mu.TryLock() {
 		defer s.mu.Unlock()
 		if now := time.Now(); now.Sub(s.checked) >= s.every {
@@ -121,9 +120,9 @@ func inFile(path string, err error) error {
 	return fmt.Errorf("%s: %w", path, err)
 }
 
-// Life holds two expiry times: of the node's certificate, and of its CA. The node's certificate is valid until the earlier one.
+// Life holds two expiry times. The node's certificate is valid until the earlier one.
 type Life struct {
-	NotAfter   time.Time // of the node's certificate
+	NotAfter   time.Time
 	CANotAfter time.Time // of the CA's certificate, or of an intermediate one that expires earlier
 }
 

@@ -28,8 +28,8 @@ func (p *Pair) Write(certFile, keyFile string, force bool) error {
 	return writeFile(certFile, p.Cert, certMode, force)
 }
 
-// WriteCert writes a copy of the CA's certificate to path, so that a directory has all that a node needs. It does nothing if the
-// file already holds this certificate. If the file holds anything else, the error is an ErrExists, unless force is set.
+// WriteCert copies the CA's certificate to path, unless the file already holds it. If the file holds anything else, the error is
+// an ErrExists, unless force is set.
 func (ca *CA) WriteCert(path string, force bool) error {
 	if there, err := readFile(path); err == nil && bytes.Equal(there, ca.text) {
 		return nil
@@ -55,7 +55,7 @@ func Absent(force bool, paths ...string) error {
 }
 
 func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*") // 0600
+	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
 	if err != nil {
 		return err
 	}

@@ -7,9 +7,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Close stops the proposer: new requests fail, and so do the requests that are not in a log entry yet. Close then waits briefly
-// for the entries in flight, because raft may never complete them once it is shut down. It must be called only once. The caller
-// then shuts raft down, and calls Wait.
+// Close fails new requests, and those that are in no entry yet. It waits briefly for the entries in flight, because raft may
+// never complete them once it is shut down. The caller calls it once, shuts raft down, and calls Wait.
 func (p *Proposer) Close() {
 	p.stopTaking(outcome.ErrClosed)
 	close(p.stop)
@@ -19,11 +18,9 @@ func (p *Proposer) Close() {
 // drainWait expires only without a quorum, or on a stalled disk.
 const drainWait = time.Second
 
-// Wait waits until the proposer's goroutines have ended. It is called once raft is shutting down.
-//
-// An entry may be committed but not yet applied when raft shuts down, and raft never completes that entry's future. Wait then gives
-// up, and fails the entry's callers with outcome.Unknown. The goroutine awaitEntries stays blocked on the future until the
-// proposer's owner closes Config.Abandon.
+// Wait waits for the proposer's goroutines, once raft is shutting down. raft never completes the future of an entry that is
+// committed but not applied by then. Wait then gives up, and fails the entry's callers with outcome.Unknown. One goroutine stays
+// blocked until Config.Abandon is closed.
 func (p *Proposer) Wait() {
 	<-p.runEnded
 	if !p.endsWithin(futuresWait) {
@@ -57,9 +54,8 @@ func (p *Proposer) endsWithin(d time.Duration) bool {
 	}
 }
 
-// Fail stops the proposer of a node that has failed, perhaps because raft hangs on its disk. All
-// callers get err at once, without waiting for raft to end. Fail may be called from any goroutine
-// and does not block.
+// Fail stops the proposer of a failed node, whose raft may hang on its disk. All callers get err at once. Fail does not block,
+// and may be called from any goroutine.
 func (p *Proposer) Fail(err error) {
 	p.stopTaking(err)
 	select {

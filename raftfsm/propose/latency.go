@@ -8,9 +8,8 @@ import (
 	"time"
 )
 
-// ClaimLatency returns the 99th percentile of the time from a claim's arrival at this leader to its result, over a
-// sample of the claims completed in the last 5 s, or 0 if there was none. Claims refused early do not count, because
-// they never wait.
+// ClaimLatency returns the 99th percentile of the time from a claim's arrival to its result, over a sample of the last 5 s, or 0
+// if there was none. Claims refused early do not count.
 func (p *Proposer) ClaimLatency() time.Duration { return p.latency.p99(p.bootNow()) }
 
 const (

@@ -62,8 +62,8 @@ func NewBatch(requests []*Request) *Batch {
 	return b
 }
 
-// Enter adds the requests to the counter outstanding until Await returns. If the counter then exceeds limit, Enter refuses the
-// excess from the end of the batch. It returns the requests that are within the limit.
+// Enter adds the requests to outstanding until Await returns. It refuses those beyond limit, from the end of the batch, and
+// returns the others.
 func (b *Batch) Enter(outstanding *atomic.Int64, limit int) []*Request {
 	b.outstanding = outstanding
 	count := len(b.Requests)

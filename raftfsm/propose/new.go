@@ -44,9 +44,9 @@ type Proposer struct {
 	flight
 
 	// Only run uses the remaining fields.
-	batch       []*Request // taken from the queue for the next entry
-	turn        []*Request // taken from the backlog for the next entry
-	largeAreDue bool       // the next entry may take claims from the backlog, which has some
+	batch       []*Request
+	turn        []*Request
+	largeAreDue bool // the next entry may take claims from the backlog, which has some
 	refused     []*Request
 	claimed     map[uint32]*claims // by event, the seats that undecided entries claim
 	spare       []*entry
@@ -95,12 +95,11 @@ type Config struct {
 	FSM  *machine.FSM
 	// Abandon must be closed after Wait. That ends the wait for a future which raft has dropped at its shutdown.
 	Abandon chan struct{}
-	// Results tells the state machine where to write the results of commands. It must be the table that FSM was made with.
+	// Results must be the table that FSM was made with.
 	Results *machine.ResultTable
-	Clock   *clock.Logical // the group's time, which stamps the entries
-	Boot    *clock.Boot    // measures the leader lease
-	// Causes gives each entry its vector clock: the newest entry of each group that this node knows of, from which a backup tells
-	// what the entry may depend on. It may be nil.
+	Clock   *clock.Logical
+	Boot    *clock.Boot
+	// Causes, which may be nil, gives each entry its vector clock, from which a backup tells what the entry may depend on.
 	Causes *command.VectorClock
 	// VoteHold is how long after a message from the leader a follower votes for no other node.
 	VoteHold time.Duration

@@ -2,11 +2,11 @@ package propose
 
 import "time"
 
-// Watchdog detects a leader that commits nothing: its raft hangs while its heartbeats continue (hashicorp/raft #503), or it refuses
-// all writes after an interrupted leadership transfer (#696).
+// Watchdog detects a leader that commits nothing: its raft hangs while its heartbeats continue (hashicorp/raft #503), or it
+// refuses all writes after an interrupted leadership transfer (#696).
 //
-// The watchdog reads no clock. Each call of Advise that finds requests waiting adds one Step to the time without a commit. So
-// neither an idle leader nor a sleeping machine looks like a hang.
+// The watchdog reads no clock, but adds one Step for each call of Advise that finds requests waiting. So neither an idle leader
+// nor a sleeping machine looks like a hang.
 type Watchdog struct {
 	Limit time.Duration // how long a leader may commit nothing
 	Step  time.Duration // the time between two calls of Advise

@@ -18,7 +18,7 @@ type AheadLog struct {
 }
 
 type aheadWrite struct {
-	first uint64 // index of its first entry
+	first uint64
 	logs  []*raft.Log
 	ended chan struct{}
 	err   error // set before ended is closed
@@ -26,11 +26,11 @@ type aheadWrite struct {
 
 var _ raft.MonotonicLogStore = (*AheadLog)(nil)
 
-// NewAheadLog wraps inner. canWait is called on Raft's main goroutine. It reports whether this replica leads and needs another voter
-// to commit anything.
+// NewAheadLog wraps inner. canWait, called on Raft's main goroutine, reports whether this replica leads and needs another voter
+// to commit.
 //
-// Raft may never see the error of a write in the background. So after a failed StoreLogs, inner must refuse all later writes, and
-// must itself report the failure to the node.
+// Raft may never see the error of a background write. So after a failed StoreLogs, inner must refuse all later writes, and itself
+// report the failure to the node.
 func NewAheadLog(inner raft.LogStore, canWait func() bool) *AheadLog {
 	return &AheadLog{LogStore: inner, canWait: canWait}
 }

@@ -112,7 +112,7 @@ func (f *boltFile) readMeta() error {
 	for id := range uint64(boltMetaPages) {
 		var m boltMeta
 		raw := make([]byte, binary.Size(m))
-		// The page size is still 0 when page 0 is read, and is known for page 1.
+		// The page size is still 0 when page 0 is read.
 		if _, err := f.ReadAt(raw, int64(id)*int64(f.meta.PageSize)); err != nil {
 			return err
 		}
@@ -231,7 +231,7 @@ func (t *boltTree) walk(id uint64) error {
 // walkPage relies on how bbolt writes a page: into zeroed memory, first the elements, and then their keys and values without gaps.
 func (t *boltTree) walkPage(page []byte) error {
 	h, body := splitPage(page)
-	next := uint64(h.Count) * boltElement // where the next key must begin
+	next := uint64(h.Count) * boltElement
 	hasKnownKind := h.Kind == boltLeaf || h.Kind == boltBranch
 	elementsFit := next <= uint64(len(body))
 	hasStrayData := h.Count == 0 && !isZero(body)

@@ -19,8 +19,7 @@ import (
 // together with those of the log.
 type Purger interface {
 	// Boundary returns the entry up to which the log must be deleted before Purge can remove the entries up to index. It returns
-	// false if those entries are in the file that is still being appended to. The next append then ends that file, and the caller
-	// must ask again.
+	// false while they are in the file that is being appended to. The caller must then ask again after the next append.
 	Boundary(index uint64) (uint64, bool)
 	// Purge removes the bytes of the deleted entries up to index. It returns an error if some may be left.
 	Purge(index uint64) error
@@ -78,7 +77,6 @@ func (w *sealingWriter) Append(entries []types.LogEntry) error {
 	return err
 }
 
-// Boundary returns index itself, because a copy can begin at any entry.
 func (*boltLog) Boundary(index uint64) (uint64, bool) { return index, true }
 
 // Purge copies the remaining entries to a new file, and appends wait meanwhile. Call it soon after a snapshot, when there are few.
@@ -125,7 +123,7 @@ func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
 		err = disk.Rename(path, l.path)
 	}
 	if err != nil {
-		err = errors.Join(err, disk.Remove(path)) // and go on with the old file
+		err = errors.Join(err, disk.Remove(path))
 	} else if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
 		return l.failed.set(err) // a crash could bring the old file back, without later entries
 	}

@@ -25,9 +25,8 @@ const (
 
 var errSealMissing = errors.New("entry has no seal")
 
-// SealedLog checks every entry that is written to the store or read from it. Neither raft-boltdb nor raft-wal detects a flipped
-// bit. A corrupt entry raises the fence, which cuts the replica off from its group. Raft calls SealedLog from its main goroutine,
-// and GetLog also from the replication goroutines, at the same time.
+// SealedLog checks every entry that is written or read, because neither raft-boltdb nor raft-wal detects a flipped bit. A corrupt
+// entry fences the replica. Raft calls SealedLog from its main goroutine, and GetLog also from the replication goroutines.
 type SealedLog struct {
 	inner raft.LogStore
 	check func(data []byte) error
@@ -35,7 +34,7 @@ type SealedLog struct {
 
 	started atomic.Bool
 	once    sync.Once
-	broken  atomic.Pointer[error] // why writes are refused, or nil
+	broken  atomic.Pointer[error]
 }
 
 var (
@@ -43,16 +42,15 @@ var (
 	_ raft.MonotonicLogStore = (*SealedLog)(nil)
 )
 
-// NewSealedLog wraps inner. check is called for the data of every LogCommand, from any goroutine. fence cuts the replica off when a
-// corrupt entry is read. It is called at most once, on Raft's own goroutine. Once it has returned, nothing of this group may be
-// sent, acknowledged or trusted any more. fence must not read this log.
+// NewSealedLog wraps inner. check, which may be nil, verifies the data of every LogCommand, from any goroutine. fence is called
+// at most once, on Raft's own goroutine, when a corrupt entry is read. Once it has returned, nothing of this group may be sent,
+// acknowledged or trusted. It must not read this log.
 func NewSealedLog(inner raft.LogStore, check func(data []byte) error, fence func(error)) *SealedLog {
 	return &SealedLog{inner: inner, check: check, fence: fence}
 }
 
-// Started must be called when raft.NewRaft has returned. Until then GetLog returns an error for a corrupt entry, which
-// keeps the group from opening. After that, such an error would make Raft panic on a goroutine of its own and end the
-// embedder's process, so GetLog calls fence instead.
+// Started must be called when raft.NewRaft has returned. Until then an error of GetLog keeps the group from opening. Afterwards
+// it would make Raft panic on its own goroutine, and end the process.
 func (v *SealedLog) Started() { v.started.Store(true) }
 
 // FirstIndex returns the store's first index.
@@ -65,9 +63,8 @@ func (v *SealedLog) LastIndex() (uint64, error) { return v.inner.LastIndex() }
 // snapshot.
 func (v *SealedLog) IsMonotonic() bool { return isMonotonic(v.inner) }
 
-// GetLog reads the entry at index and checks it. A missing one is raft.ErrLogNotFound. Before Started, any
-// other fault is an error that names the index. Afterwards GetLog calls fence instead, and returns the entry
-// as it is (or empty, if it cannot be read) without an error.
+// GetLog reads and checks an entry. A missing one is raft.ErrLogNotFound. Before Started, any other fault is an error. Afterwards
+// GetLog calls fence, and returns the entry as it is (empty if unreadable) without an error.
 func (v *SealedLog) GetLog(index uint64, log *raft.Log) error {
 	err := v.Read(index, log)
 	if err == nil || errors.Is(err, raft.ErrLogNotFound) {
@@ -80,7 +77,7 @@ func (v *SealedLog) GetLog(index uint64, log *raft.Log) error {
 	return nil
 }
 
-// Read reads the entry at index and checks it, but never calls fence: every fault is an error that names the index.
+// Read is like GetLog before Started: every fault is an error that names the index.
 func (v *SealedLog) Read(index uint64, log *raft.Log) error {
 	if err := catchDecoder(func() error { return v.inner.GetLog(index, log) }); err != nil {
 		if errors.Is(err, raft.ErrLogNotFound) {
@@ -114,9 +111,8 @@ func catchDecoder(read func() error) (err error) {
 // StoreLog stores one entry.
 func (v *SealedLog) StoreLog(log *raft.Log) error { return v.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs checks the entries and stores them. If one is corrupt it stores none, so that a follower does not
-// acknowledge that entry and a leader does not send it. An entry without a seal is this leader's own: it gets a seal,
-// which is replicated with it.
+// StoreLogs stores none of the entries if one is corrupt, so that it is neither acknowledged nor sent. An entry without a seal is
+// this leader's own: it gets one, which is replicated with it.
 func (v *SealedLog) StoreLogs(logs []*raft.Log) error {
 	if err := v.brokenErr(); err != nil {
 		return err
@@ -185,8 +181,7 @@ func (v *SealedLog) verify(l *raft.Log) error {
 	return nil
 }
 
-// Refuse makes every later StoreLogs and DeleteRange fail with err. Only its first call has an effect. It is called when the
-// replica is cut off for a fault outside this log.
+// Refuse makes every later write fail with the err of its first call. It is for a fault outside this log.
 func (v *SealedLog) Refuse(err error) { v.broken.CompareAndSwap(nil, &err) }
 
 // raise returns, for every caller, only after fence has returned.

@@ -30,8 +30,7 @@ type snapshotSink struct {
 	ended    bool // the state machine and raft both call Close or Cancel
 }
 
-// Create begins a snapshot that ends with the entry at index. c is the configuration of the group, and configIndex the entry that
-// set it.
+// Create begins a snapshot that ends with the entry at index. configIndex is the entry that set the configuration c.
 func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, configIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	id := fmt.Sprintf(snapshotIDFormat, term, index, time.Now().UnixMilli())
 	sink := &snapshotSink{store: s, sum: crc64.New(snapshotCRC), snapshot: Snapshot{

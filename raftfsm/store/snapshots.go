@@ -26,11 +26,11 @@ type SnapshotStore struct {
 	verified atomic.Pointer[string] // the directory that OpenSnapshots has verified, until the first Open
 }
 
-// OpenSnapshots opens or creates the snapshots in a group's directory. onResult is called with the outcome of each snapshot that
-// is written later, because raft only logs a failure.
+// OpenSnapshots opens or creates a group's snapshots. onResult gets the outcome of each one written later, because raft only logs
+// a failure.
 //
-// The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would otherwise start from an older snapshot, although the
-// entries between the two may be gone.
+// The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would start from an older one, although the entries in
+// between may be gone.
 func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (*SnapshotStore, error) {
 	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), onResult: onResult}
 	if err := errors.Join(disk.MakeDir(s.dir), s.removeUnfinished()); err != nil {

@@ -45,8 +45,8 @@ func (f stableFile) Set(key, val []byte) error {
 	return f.StableStore.Set(key, val)
 }
 
-// sealedStable appends a CRC-32C of key and value to each value of the stable store. bbolt does not detect a flipped
-// bit in a page, and a wrong term or vote would let a voter vote twice. Raft calls it from its main goroutine.
+// sealedStable appends a CRC-32C of key and value to each value. bbolt does not detect a flipped bit, and a wrong term or vote
+// would let a voter vote twice.
 type sealedStable struct{ inner raft.StableStore }
 
 func (s sealedStable) Set(key, val []byte) error {

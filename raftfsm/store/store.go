@@ -41,9 +41,8 @@ const (
 // Stores holds a group's log (wal/ or log.db) and its stable store (stable.db), in which Raft keeps its term and vote. What a call
 // has written is durable when it returns; NoSync is never set.
 type Stores struct {
-	Log    raft.LogStore // also a Purger, unless it is in memory
-	Stable raft.StableStore
-	// LogPath is the log's file or directory, for messages.
+	Log     raft.LogStore // also a Purger, unless it is in memory
+	Stable  raft.StableStore
 	LogPath string
 
 	closers []func() error
@@ -60,14 +59,14 @@ func WithLogger(l hclog.Logger) Option {
 	return func(c *storeConfig) { c.logger = l }
 }
 
-// Open opens the stores in dir, and creates them unless readOnly is set. segmentBytes is the size of a
-// raft-wal segment; 0 means 8 MiB. A larger entry or batch still fits, and makes its segment larger.
+// Open opens the stores in dir, and creates them unless readOnly is set. segmentBytes is the size of a raft-wal segment; 0 means
+// 8 MiB. A larger entry or batch still fits, and makes its segment larger.
 //
-// Open trusts only what is on the disk. If a file is corrupt, the error is disk.ErrDamaged and names the file.
+// If a file is corrupt, the error is disk.ErrDamaged and names the file.
 //
-// Open fails if the directory was made with the other kind. It also fails if there is a stable store without a log, or
-// a log with entries without a stable store: a voter that comes back with an empty log or without its vote loses
-// acknowledged entries. If the files are in use elsewhere, Open fails after a second.
+// Open fails if the directory was made with the other kind. It also fails if there is a stable store without a log, or a log with
+// entries without a stable store: a voter that comes back with an empty log or without its vote loses acknowledged entries. If
+// the files are in use elsewhere, Open fails after a second.
 func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option) (*Stores, error) {
 	cfg := storeConfig{logger: hclog.NewNullLogger()}
 	for _, o := range opts {

@@ -22,8 +22,8 @@ const UnappliedFile = "unapplied.json"
 
 type unappliedRecord struct {
 	From uint64 `json:"from"` // this replica has never applied this entry or a later one
-	// Witness is another node that was seen to have applied the entries up to WitnessApplied, which forbids skipping their
-	// commands. It is recorded because that node may be gone when a skip is asked for.
+	// Witness is a node that was seen to have applied the entries up to WitnessApplied, which forbids skipping their commands
+	// even when that node is gone.
 	Witness        string `json:"witness,omitempty"`
 	WitnessApplied uint64 `json:"witness_applied,omitempty"`
 }

@@ -56,7 +56,7 @@ type walMeta struct {
 	files        types.VFS
 	db           *bbolt.DB
 	failed       firstError                          // the first failure of CommitState or of creating a segment
-	segments     atomic.Pointer[[]types.SegmentInfo] // as last loaded or committed, oldest first
+	segments     atomic.Pointer[[]types.SegmentInfo] // oldest first
 }
 
 var _ types.MetaStore = (*walMeta)(nil)

@@ -87,7 +87,7 @@ func (t *trackingFS) endTracking(failed bool) {
 	defer t.mu.Unlock()
 	if failed {
 		for _, f := range t.opened {
-			_ = f.Close() // some are closed already
+			_ = f.Close()
 		}
 	}
 	t.opened = nil
@@ -120,7 +120,7 @@ func (readOnlyFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 
 type readOnlyFile struct {
 	io.ReaderAt
-	io.Closer // nil for a file in memory
+	io.Closer
 }
 
 func (*readOnlyFile) WriteAt([]byte, int64) (int, error) { return 0, errReadOnly }

@@ -44,7 +44,7 @@ type WatchedLog struct {
 
 type write struct {
 	what  string
-	began int64 // nanoseconds since WatchedLog.epoch
+	began int64 // nanoseconds since epoch
 }
 
 var _ raft.MonotonicLogStore = (*WatchedLog)(nil)
@@ -55,14 +55,13 @@ type WatchOption func(*WatchedLog)
 // OnFail calls f with the first error of StoreLogs or DeleteRange, on the caller's goroutine, before the caller gets the error.
 func OnFail(f func(error)) WatchOption { return func(w *WatchedLog) { w.onFail = f } }
 
-// OnStored calls f after each successful StoreLogs, on Raft's goroutine, with the time that it took and the
-// number of entries and bytes of data that it stored. f must not block.
+// OnStored calls f after each successful StoreLogs, on Raft's goroutine. f must not block.
 func OnStored(f func(d time.Duration, entries, bytes int)) WatchOption {
 	return func(w *WatchedLog) { w.observe = f }
 }
 
-// NewWatchedLog wraps inner and starts the goroutine that watches it; Close ends it. If a write takes longer than 10 s,
-// that goroutine calls onHang while the write is still in flight, and only once.
+// NewWatchedLog watches inner until Close. If a write takes longer than 10 s, another goroutine calls onHang, once, while the
+// write is still in flight.
 func NewWatchedLog(inner raft.LogStore, onHang func(error), opts ...WatchOption) *WatchedLog {
 	w := &WatchedLog{
 		LogStore: inner, onHang: onHang,
@@ -136,8 +135,8 @@ func (w *WatchedLog) oldestOther() (what string, began int64) {
 	return w.others[0].what, w.others[0].began
 }
 
-// WatchStable wraps the store of Raft's term and vote, so that its writes have the same limit. These writes need watching too: a
-// leader that steps down keeps sending heartbeats until it has stored the new term, so a hung write would delay the next election.
+// WatchStable gives the writes of term and vote the same limit. A leader that steps down keeps sending heartbeats until it has
+// stored the new term, so a hung write would delay the next election.
 func (w *WatchedLog) WatchStable(inner raft.StableStore) raft.StableStore {
 	return watchedStable{inner, w}
 }

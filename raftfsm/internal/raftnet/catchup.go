@@ -9,8 +9,7 @@ import (
 )
 
 const (
-	// MaxKeptBytes is how many bytes may be appended to a log while a deletion is postponed. Beyond that, nothing is kept for any
-	// follower.
+	// MaxKeptBytes limits what may be appended while a deletion is postponed. Beyond that, nothing is kept.
 	MaxKeptBytes = 2 << 30
 	// keptSilence is how long the log is kept for a follower that acknowledges nothing, unless it is installing a snapshot.
 	keptSilence = time.Minute
@@ -30,7 +29,7 @@ type CatchUps struct {
 }
 
 type catchUp struct {
-	has        uint64 // the last entry that the follower has, or will have once it has installed its snapshot
+	has        uint64 // its last entry, counting a snapshot that it is installing
 	installing bool
 	heardAt    time.Time
 }
@@ -119,7 +118,7 @@ func (l *keptLog) StoreLogs(entries []*raft.Log) error {
 	return l.LogStore.StoreLogs(entries)
 }
 
-// entryOverhead is about how many bytes an entry takes on disk besides its data.
+// entryOverhead is an estimate of an entry's bytes on disk besides its data.
 const entryOverhead = 64
 
 // DeleteRange deletes what no follower needs of a range. A later snapshot deletes the rest.

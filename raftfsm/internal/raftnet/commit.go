@@ -25,7 +25,7 @@ func (t *Transport) AnnounceCommit(id raft.ServerID) {
 	}
 
 	req := pipeline.last.empty
-	committed := min(r.CommitIndex(), req.PrevLogEntry) // only entries that the follower was sent
+	committed := min(r.CommitIndex(), req.PrevLogEntry)
 	// The term is read after the index. If it is still that of the pipeline, no other leader has replaced the entries that were sent.
 	if committed <= req.LeaderCommitIndex || r.CurrentTerm() != req.Term {
 		return

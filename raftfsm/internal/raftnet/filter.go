@@ -41,7 +41,7 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 			return malformed("entry %d of %d is nil", i, len(req.Entries))
 		}
 		index++
-		if l.Index != index || index == 0 { // 0 means that the index has wrapped around
+		if l.Index != index || index == 0 { // the index has wrapped around
 			return malformed("index %d where %d follows", l.Index, index)
 		}
 		if l.Term > req.Term {

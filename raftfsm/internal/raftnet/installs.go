@@ -11,8 +11,7 @@ import (
 )
 
 const (
-	maxFruitless = 3
-	// installWindow is how long after its end an install without progress still counts.
+	maxFruitless  = 3
 	installWindow = 2 * time.Minute
 )
 
@@ -36,7 +35,7 @@ type InstallWatch struct {
 
 	mu        sync.Mutex
 	last      *installSeen
-	fruitless []time.Time // when each of the latest fruitless installs had arrived, oldest first
+	fruitless []time.Time
 	reported  bool
 }
 
@@ -49,8 +48,8 @@ func AppliedIndex(r *raft.Raft) uint64 {
 }
 
 type installSeen struct {
-	index       uint64    // the last entry in the snapshot
-	completedAt time.Time // when all its bytes had arrived; zero: not yet
+	index       uint64
+	completedAt time.Time // zero until all its bytes have arrived
 }
 
 func NewInstallWatch(applied func() uint64, report func(error)) *InstallWatch {
@@ -100,7 +99,7 @@ type installReader struct {
 	watch *InstallWatch
 	index uint64
 	left  int64
-	seen  *installSeen // nil until the first Read
+	seen  *installSeen
 }
 
 func (r *installReader) Read(b []byte) (int, error) {

@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// riseDivisor limits how fast an estimate rises: by this fraction of itself for each heartbeat. A heartbeat can also wait for a CPU
-// or for the peer's disk, so only the fastest ones tell about the network. An estimate doubles in about seven seconds.
+// riseDivisor limits how fast an estimate rises: it doubles in about seven seconds. A heartbeat can also wait for a CPU or a
+// disk, so only the fastest ones tell about the network.
 const riseDivisor = 64
 
 // roundTrips estimates the round-trip time to each peer from heartbeats. The zero value is ready, and safe for concurrent use.
@@ -43,7 +43,7 @@ func (r *roundTrips) toMajority(voters []string) time.Duration {
 	defer r.mu.Unlock()
 	var times []time.Duration
 	for _, id := range voters {
-		if took, ok := r.peers[raft.ServerID(id)]; ok { // the leader itself has none
+		if took, ok := r.peers[raft.ServerID(id)]; ok {
 			times = append(times, took)
 		}
 	}
@@ -55,8 +55,7 @@ func (r *roundTrips) toMajority(voters []string) time.Duration {
 	return times[needed-1]
 }
 
-// NetworkDelay returns how long each commit waits for the network while this node leads. It is 0 if the node is the only voter, or
-// has not heard from enough others yet.
+// NetworkDelay returns how long this leader's commits wait for the network, or 0 if it is the only voter or has heard from too few.
 func (t *Transport) NetworkDelay(voters []string) time.Duration {
 	return t.roundTrips.toMajority(voters)
 }

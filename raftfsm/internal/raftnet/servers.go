@@ -32,7 +32,7 @@ func LeadsOthers(r *raft.Raft) bool {
 	return n > 1
 }
 
-// IsOnlyVoter reports whether node is the only voter, according to its own log.
+// IsOnlyVoter goes by the node's own log.
 func IsOnlyVoter(r *raft.Raft, node string) bool {
 	voters := Voters(r)
 	return len(voters) == 1 && voters[0] == node
@@ -52,7 +52,7 @@ type Position struct {
 	Index uint64 `json:"index"`
 }
 
-// Compare orders the ends of two logs as voters do: they reject a candidate whose log ends before their own.
+// Compare orders the ends of two logs as voters do.
 func (p Position) Compare(other Position) int {
 	return cmp.Or(cmp.Compare(p.Term, other.Term), cmp.Compare(p.Index, other.Index))
 }

@@ -59,7 +59,6 @@ func (s *streams) Close() error {
 	return s.StreamLayer.Close()
 }
 
-// cut closes all connections, now and later. Each later Dial fails with the first err.
 func (s *streams) cut(err error) {
 	s.mu.Lock()
 	if s.cutErr == nil {

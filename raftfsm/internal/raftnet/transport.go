@@ -87,19 +87,19 @@ type Transport struct {
 
 	cfg     TransportConfig
 	streams *streams
-	out     chan raft.RPC // the requests that have passed the filter
+	out     chan raft.RPC
 	votes   voteGate
 	outages outages
 
 	pipelines      sync.Map // raft.ServerID to *safePipeline
 	roundTrips     roundTrips
-	lostHeartbeats atomic.Uint64 // to all peers
+	lostHeartbeats atomic.Uint64
 
-	cut   atomic.Pointer[error] // the error of Fence, or nil
+	cut   atomic.Pointer[error]
 	cutCh chan struct{}
 	stop  chan struct{}
 	done  chan struct{}
-	drain sync.WaitGroup // the goroutines that discard the bytes of snapshots
+	drain sync.WaitGroup
 	once  sync.Once
 }
 
@@ -289,8 +289,8 @@ func (t *Transport) admit(cmd any) error {
 			return err
 		}
 		t.votes.heard(req.ID, req.Term)
-		// Raft acknowledges entries that it already has without storing them again. If this replica has just been the leader, its
-		// disk may still be writing those entries, so wait for that write.
+		// Raft acknowledges entries that it already has without storing them again, but a replica that has just led may still be
+		// writing them.
 		return t.awaitStored(req.Entries)
 	case *raft.InstallSnapshotRequest:
 		if err := checkInstall(req); err != nil {

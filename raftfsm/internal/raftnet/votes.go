@@ -12,7 +12,7 @@ import (
 // as granted (raft.go, preElectSelf).
 var errVoteHeld = errors.New("this node has just started or heard from a leader, and does not vote yet")
 
-// Contact is the last message that a replica has received from a leader. The zero value means none since the start.
+// Contact is the last message from a leader. The zero value means none since the start.
 type Contact struct {
 	Leader string
 	Term   uint64
@@ -40,7 +40,7 @@ const (
 // before a vote request and hold it off, or come after it, when Raft has a newer term and rejects them.
 type voteGate struct {
 	hold  time.Duration
-	opens time.Time // a restart forgets the last contact, so no votes are granted before this time
+	opens time.Time // no votes before this time, because a restart forgets the last contact
 
 	mu       sync.Mutex
 	contact  Contact
@@ -52,7 +52,7 @@ func (g *voteGate) heard(leader []byte, term uint64) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if term < g.contact.Term {
-		return // Raft rejects it
+		return
 	}
 	if g.contact.Leader != string(leader) { // the comparison does not allocate
 		g.contact.Leader = string(leader)
@@ -91,7 +91,6 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	return nil
 }
 
-// standing records a TimeoutNow request, before Raft handles it.
 func (g *voteGate) standing(transfer *Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -124,9 +123,8 @@ func (t *Transport) Contact() (Contact, Stance) {
 	return t.votes.contact, t.votes.stance
 }
 
-// GiveUp lets this replica vote before Raft's own timeout, until it hears from a leader again. It returns false if
-// there has been a contact after last, or if the replica cannot vote yet. A wrong call costs an election, but never
-// safety: VoteHold applies regardless.
+// GiveUp lets this replica vote before Raft's own timeout, until it hears from a leader again. It returns false after a contact
+// later than last, or if the replica cannot vote yet. A wrong call costs an election, but never safety: VoteHold still applies.
 func (t *Transport) GiveUp(last Contact) bool {
 	g := &t.votes
 	g.mu.Lock()
@@ -154,8 +152,8 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	return t.unfenced(func() error { return t.NetworkTransport.RequestVote(id, target, req, resp) })
 }
 
-// Stand makes this replica start an election at once, skipping the pre-vote. Voters do not treat it as a transfer. Raft must be
-// running. Stand has no effect on a replica that is already a candidate.
+// Stand starts an election at once, without a pre-vote. Voters do not treat it as a transfer. Raft must be running, and ignores
+// it on a candidate.
 func (t *Transport) Stand() {
 	t.votes.standing(nil)
 	req := raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}
