@@ -17,7 +17,6 @@ import (
 // The caller and the proposer run on different goroutines, and the caller may stop waiting at any moment. They agree through the
 // request's state:
 //
-//
 //	queued --Take--> taken --Finish--> done
 //	   |               |
 //	   +----abandon----+-------------> abandoned
