@@ -1,10 +1,8 @@
 // Package apikey lets a group's log reject the commands of revoked API keys.
 //
-// A cluster has several Raft logs, called groups. A node authenticates callers from its own replica of the directory, the group that
-// stores the keys. That replica is out of date if the node was paused or cut off, and may then accept a revoked key.
-//
-// So a command names its caller's key, and a revocation is acknowledged only after every group has logged it. Whichever node a later
-// call reaches, its command follows the revocation in the group's log, and is rejected there.
+// A node authenticates callers from its own replica of the directory, which may still accept a revoked key if the node was paused
+// or cut off. So a command names its caller's key, and a revocation is acknowledged only after every group has logged it.
+// Whichever node a later call reaches, its command follows the revocation in the log.
 package apikey
 
 import (
@@ -36,7 +34,7 @@ func Of(keyID string) ID {
 		return 0
 	}
 	h := fnv.New64a()
-	_, _ = h.Write([]byte(keyID)) // a hash never returns an error
+	_, _ = h.Write([]byte(keyID))
 	return ID(max(h.Sum64(), 1))
 }
 
@@ -61,8 +59,8 @@ type Expiring struct {
 // MaxExpiring is the maximum number of credentials in a RevokeExpiring.
 const MaxExpiring = 1000
 
-// RevokeExpiring revokes credentials that end by themselves, such as sessions. Every sign-out adds a revocation, so the command also
-// makes the group forget the revocations that have expired.
+// RevokeExpiring revokes expiring credentials. Every sign-out adds a revocation, so the command also makes the group forget those
+// that have expired.
 type RevokeExpiring struct {
 	Keys []Expiring
 	At   int64 // unix ms of the proposer's wall clock, by which credentials expire

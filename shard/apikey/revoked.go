@@ -45,8 +45,8 @@ func (r *Revoked) Add(key ID) {
 	}
 }
 
-// AddExpiring applies c, and forgets the revocations that have expired. There are two clocks, the group's time now and the
-// proposer's c.At, and either may be ahead. So a revocation is forgotten only if it has expired on both.
+// AddExpiring applies c, and forgets the revocations that have expired by both the group's time now and the proposer's c.At,
+// since either clock may be ahead.
 func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
 	ids := slices.Clone(r.ids)
 	until := make(map[ID]int64, len(r.until)+len(c.Keys))
@@ -58,7 +58,6 @@ func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
 		}
 	}
 
-	// Restore the order, and drop what has expired.
 	slices.Sort(ids)
 	r.until = until
 	r.ids = slices.DeleteFunc(slices.Compact(ids), func(key ID) bool {
@@ -89,7 +88,7 @@ func (r *Revoked) Digest() (h uint64) {
 const Magic = "USHERKEY"
 
 const (
-	frameKeys frame.Kind = 1 // the snapshot is a single frame, or checksummed record
+	frameKeys frame.Kind = 1
 	maxFrame             = 64 << 20
 	withEnds             = 1 << 31 // a flag in the count of keys: each key is followed by its expiry, or by 0
 )
@@ -128,7 +127,6 @@ func Restore(from io.Reader) (r Revoked, _ error) {
 		r.until = map[ID]int64{}
 	}
 
-	// Read the keys, which must ascend. Each is followed by its expiry if the count has the flag withEnds.
 	last := ID(0)
 	for left := count &^ withEnds; f.Err == nil && left > 0; left-- {
 		key := ID(f.U64())

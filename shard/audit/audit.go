@@ -46,7 +46,7 @@ func (e *Entry) Fields(f *fields.Fields) {
 	f.Require(e.ID.Origin != 0 && e.Action != "" && len(e.Action) <= MaxAction, "an audit entry has no origin, or its action is empty or too long")
 }
 
-// entryOverhead is the memory of an entry besides its action, in bytes.
+// entryOverhead is an entry's memory besides its action, in bytes.
 const entryOverhead = 64
 
 // Size returns the entry's memory in bytes, which is more than its encoding takes.

@@ -14,7 +14,7 @@ import (
 type Outbox struct {
 	trimmed uint64   // how many entries were removed
 	entries []*Entry // in the order of the log; only appended to, or replaced
-	bytes   int      // the sum of the entries' sizes
+	bytes   int
 }
 
 // Add appends an entry, and keeps the pointer.
@@ -56,7 +56,7 @@ func (o *Outbox) Digest() uint64 {
 	return h
 }
 
-// eachEncoded calls visit with the encoding of each entry, in memory that it reuses.
+// eachEncoded reuses the memory that it passes to visit.
 func (o *Outbox) eachEncoded(visit func([]byte)) {
 	var codec fields.Fields
 	var buf []byte

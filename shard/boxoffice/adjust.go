@@ -71,7 +71,6 @@ func (c *Adjust) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply has the errors of Refuse.
 func (c *Adjust) apply(o *Office, now int64, out *shard.Result) {
 	if len(c.Nights) == 0 {
 		out.Err = inventory.ErrBadRequest
@@ -175,7 +174,6 @@ func (c *Adjust) refuseNight(o *Office, now int64, index int, out *shard.Result)
 	return e.RefusePromised(now, nil, int(lost), &out.Outcome)
 }
 
-// fits reports whether the lines are in order, name areas of the event, and have deltas that an area code can hold.
 func (night *AdjustNight) fits(e *inventory.Event) bool {
 	last := -1
 	for _, line := range night.Lines {
@@ -188,7 +186,6 @@ func (night *AdjustNight) fits(e *inventory.Event) bool {
 	return true
 }
 
-// repeatsEvent reports whether an earlier night is for the same event as the one with this index.
 func (c *Adjust) repeatsEvent(index int) bool {
 	for _, earlier := range c.Nights[:index] {
 		if earlier.Event == c.Nights[index].Event {
@@ -207,7 +204,7 @@ func (c *Adjust) resize(o *Office, now int64, night *AdjustNight) {
 	o.adjust(now, night.Event, record)
 }
 
-// adjust resizes an event's areas by the record's deltas, which the caller has checked, adds the record to the history, and tells the feed.
+// adjust applies the record's deltas, which the caller has checked.
 func (o *Office) adjust(now int64, event uint32, record Adjustment) {
 	e := o.seats.Own(event)
 	for _, d := range record.Deltas {

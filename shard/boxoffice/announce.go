@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// AnnounceBooking moves a booking to the end of the feed, the list of changed bookings that webhooks follow. It is for a booking
-// over several events, after another Raft group has changed the tickets in one of them.
+// AnnounceBooking moves a booking over several events to the end of the feed, after another group has changed the tickets in one
+// of them.
 type AnnounceBooking struct {
 	Event, Booking uint32
 	Key            inventory.Key
@@ -25,8 +25,7 @@ func (c *AnnounceBooking) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply moves the booking to the end of the feed. It skips a cancelled booking, which has no tickets, so that the cancellation stays
-// in the feed. Once makes a retry with the same idempotency key return the first result.
+// apply skips a cancelled booking, so that the cancellation stays in the feed.
 func (c *AnnounceBooking) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {

@@ -12,15 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An event's "file" is all of the box office's records about it. When an ended event is evicted from memory to the archive on disk,
-// its file follows. Reads load the file from there, and the first command that changes it brings it back into memory. So no result
-// or digest depends on what is archived.
+// Reads load an archived file from disk, and the first command that changes it brings it back into memory. So no result or digest
+// depends on what is archived.
 //
-// Eviction has three steps, so that the disk is written without the group's lock: EvictableFiles, Eviction.Store and Evict. o.seats
-// is the seat inventory, which evicts the event itself first.
+// Eviction has three steps, so that the disk is written without the group's lock: EvictableFiles, Eviction.Store and Evict.
 
-// archivedFile is what stays in memory of an archived file. It never changes. The header of a file holds the event's earlier
-// settings and its cancellation.
+// archivedFile is what stays in memory of an archived file. It never changes.
 type archivedFile struct {
 	fileSummary
 	stored frame.Stored // the whole file
@@ -30,26 +27,26 @@ type archivedFile struct {
 
 // fileSummary holds enough of a file to answer the queries that visit all events.
 type fileSummary struct {
-	digest       uint64 // the hash by which replicas compare the file
+	digest       uint64
 	version      uint32 // of the settings
-	vouchers     uint32 // the number of entries in the voucher list
+	vouchers     uint32
 	cancelled    bool
-	hasExtras    bool // some of the event's booking records only hold a payment for changing another booking
-	hasParties   bool // its waiting list has records
-	linked       bool // the event has bookings over several events, which a cache must load together; not stored in snapshots
+	hasExtras    bool // some booking records only hold a payment for changing another booking
+	hasParties   bool
+	linked       bool // the event has bundles, which a cache must load together; not stored in snapshots
 	*rareSummary      // noRareSummary for most files
 }
 
 // rareSummary holds the fields of a fileSummary that are empty for most files.
 type rareSummary struct {
-	pastCharts shard.Sums    // hashes of the seat maps that only earlier settings of the event use
+	pastCharts shard.Sums    // charts that only earlier settings of the event use
 	issued     []uint32      // the number of tickets of each capped type
-	inSeries   *archivedUses // the uses of vouchers that count over a whole series of events; nil if there are none
+	inSeries   *archivedUses // nil if no voucher that counts over a series was used
 }
 
 var noRareSummary = new(rareSummary)
 
-// shared returns r, or the shared noRareSummary if r is empty, which saves memory.
+// shared returns noRareSummary in place of an empty r, to save memory.
 func (r *rareSummary) shared() *rareSummary {
 	if r.pastCharts == nil && r.issued == nil && r.inSeries == nil {
 		return noRareSummary
@@ -57,7 +54,6 @@ func (r *rareSummary) shared() *rareSummary {
 	return r
 }
 
-// summarize returns the summary of a file that is in memory.
 func (o *Office) summarize(f *file) fileSummary {
 	summary := fileSummary{
 		digest: f.digest(), version: f.header.settings.version(), vouchers: uint32(len(f.vouchers.byCode)),
@@ -73,14 +69,13 @@ func (o *Office) summarize(f *file) fileSummary {
 	return summary
 }
 
-// load returns an archived file for reading.
 func (o *Office) load(event uint32, a *archivedFile) *file {
 	return frame.Parsed(a.stored, o.seats.Facts(event).ID, a.parse)
 }
 
-// headerOf returns the header of an event's file. For an archived file, it reads only the header.
+// headerOf reads only the header of an archived file.
 func (o *Office) headerOf(event uint32) *header {
-	archived := o.slot(event).archived // an event's slot holds either its file or its archivedFile
+	archived := o.slot(event).archived
 	if archived == nil {
 		return &o.read(event).header
 	}
@@ -93,8 +88,8 @@ func (o *Office) headerOf(event uint32) *header {
 	return h
 }
 
-// Loaders returns functions that load an event's archived data into the archive's cache: one for its seats if they are archived, and
-// one for its file if that is. The event must exist. Read-only.
+// Loaders returns functions that load an event's seats and its file into the archive's cache, if they are archived. The event
+// must exist. Read-only.
 func (o *Office) Loaders(event uint32) (list []frame.Loader) {
 	if seats := o.seats.Loader(event); seats != nil {
 		list = append(list, seats)
@@ -110,18 +105,15 @@ func (o *Office) Archived(event uint32) bool {
 	return o.seats.Archived(event) || o.slot(event).archived != nil
 }
 
-// IsLinked implements frame.Linked.
 func (f *file) IsLinked() bool { return f.linked }
 
-// parse decodes the archived file, and verifies its digest.
 func (a *archivedFile) parse(data []byte) (*file, error) {
 	r := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
 	if r.Read() != frameFile {
 		r.Fail("it does not begin with a file")
 	}
 
-	// Pages are copy-on-write, by generation. Generation 0 is older than any office's, so a command copies a page before changing
-	// it.
+	// Generation 0 is older than any office's, so a command copies a page before changing it.
 	f, _ := readFile(r, 0, func(uint32) *inventory.Event { return nil })
 	if r.Err == nil && f.digest() != a.digest {
 		r.Fail("the digest is %016x, recomputed %016x", a.digest, f.digest())
@@ -130,7 +122,6 @@ func (a *archivedFile) parse(data []byte) (*file, error) {
 	return f, r.Err
 }
 
-// evictable reports whether a file's event was evicted, and nothing is scheduled for the file.
 func (o *Office) evictable(f *file) bool {
 	if !o.seats.Archived(f.event) || f.isBusy() {
 		return false
@@ -142,14 +133,13 @@ func (o *Office) evictable(f *file) bool {
 	})
 }
 
-// isBusy reports whether work is scheduled for the file, or a resale in it awaits a payment.
 func (f *file) isBusy() bool { return f.due() != never || len(f.resale.awaiting) > 0 }
 
 // Eviction is a file that may be archived, as it was when EvictableFiles returned it.
 type Eviction struct {
-	was   *frozenFile  // a read-only view of the file
-	into  archivedFile // Store puts the handles of the stored data here
-	event frame.Loader // set if Evict will read the file's event; Store then loads the event into the archive's cache
+	was   *frozenFile
+	into  archivedFile // set by Store
+	event frame.Loader // set if Evict will read the file's event
 }
 
 // EvictableFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store
@@ -169,14 +159,13 @@ func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 		}
 	}
 	if len(list) > 0 {
-		o.gen++ // a new copy-on-write generation, so that commands leave the frozen pages unchanged
+		o.gen++ // so that commands leave the frozen pages unchanged
 	}
 	return list
 }
 
 // Store writes the file to an archive.
 func (l *Eviction) Store(to frame.Archive) error {
-	// Store the header separately if it holds more than the summary does. Then store the search index and the whole file.
 	var headerErr error
 	if h := &l.was.header; len(h.settings.Past) > 0 || h.cancellation.At != 0 {
 		l.into.header, headerErr = to.Store(fields.Append(nil, h))
@@ -197,16 +186,16 @@ func (l *Eviction) Store(to frame.Archive) error {
 	return nil
 }
 
-// Evict removes stored files from memory, and returns how many it removed. It skips a file that Store has failed to write, a file
-// that has changed since EvictableFiles returned it, and a file whose event is back in memory.
+// Evict removes stored files from memory, and returns how many it removed. It skips a file that Store has failed to write, that
+// has changed since EvictableFiles, or whose event is back in memory.
 func (o *Office) Evict(list []Eviction) (done int) {
 	for _, eviction := range list {
 		f := o.slot(eviction.was.event).file
 		if f == nil || eviction.into.stored == nil {
-			continue // the file is no longer in memory, or Store has failed
+			continue
 		}
 		if f.digest() != eviction.was.digest || !o.seats.Archived(f.event) {
-			continue // the file has changed, or its event is back in memory
+			continue
 		}
 		into := eviction.into // a copy, which does not keep the frozen file in memory
 		into.fileSummary = o.summarize(f)
@@ -218,7 +207,6 @@ func (o *Office) Evict(list []Eviction) (done int) {
 	return done
 }
 
-// evictNow evicts a file in one step, if it can follow its event. It stays in memory if the archive fails.
 func (o *Office) evictNow(f *file) {
 	if !o.evictable(f) {
 		return

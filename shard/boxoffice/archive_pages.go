@@ -14,7 +14,6 @@ import (
 
 // aging is implemented by the records of the ledgers that grow with an event's bookings.
 type aging interface {
-	// isOld reports whether the record may be evicted.
 	isOld(e *inventory.Event) bool
 }
 
@@ -60,7 +59,7 @@ func (o *Office) oldPages(yield func(frame.PageEviction) bool) {
 	}
 }
 
-// withEvictedPages returns an event if it is in memory and pages of its bookings were evicted, and otherwise nil.
+// withEvictedPages returns nil unless the event is in memory and pages of its bookings were evicted.
 func (o *Office) withEvictedPages(event uint32) *inventory.Event {
 	if int(event) >= o.seats.Events() || o.seats.Archived(event) || o.seats.Event(event).EvictedUpTo() == 0 {
 		return nil

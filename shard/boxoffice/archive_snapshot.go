@@ -12,14 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// An event's "file" is all of the box office's records about it, and the file of an ended event is evicted to an archive of
-// compressed blocks. The code here writes such files to snapshots, and reads them back. If shard.State.CopiesHistory is true, a
-// snapshot holds an archived file as a summary and its blocks, so writing and restoring only copy bytes. Office.Check verifies the
-// blocks' contents.
-//
-// A summary holds the few facts about an archived file that stay in memory. A file has up to three blocks: the whole file, a copy of
-// its header, and an index of the searchable words in its orders. A snapshot consists of frames, which are checksummed chunks that
-// each have a kind.
+// If shard.State.CopiesHistory is true, a snapshot holds an archived file as its summary and up to three compressed blocks: the
+// whole file, a copy of its header, and an index of the words in its orders. So writing and restoring only copy bytes.
+// Office.Check verifies the blocks' contents.
 
 // freezeFile returns the function that writes an event's file, which must exist, as it is now.
 func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
@@ -27,18 +22,16 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	id := o.seats.Facts(event).ID
 	withBlocks := o.seats.CopiesHistory()
 	switch f := s.file; {
-	// The file is archived, and its blocks are copied as they are.
 	case f == nil && withBlocks:
 		return func(w *frame.Writer) { s.archived.writeBlocks(w, event, id) }
-	// The file is archived, but the group's cluster version has no blocks in snapshots, so the file is decompressed.
+	// The cluster version has no blocks in snapshots, so the file is decompressed.
 	case f == nil:
 		return func(w *frame.Writer) { frame.CopyFrames(w, s.archived.stored, id) }
-	// The file is in memory, and is written uncompressed.
 	case !withBlocks || !o.isHistory(f):
 		return f.freeze().write
 	}
 
-	// The file is in memory, but so old that other replicas would evict it. Compress it while the snapshot is written.
+	// The file is so old that other replicas would evict it, so it is compressed while the snapshot is written.
 	ended := Eviction{was: s.file.freeze(), into: archivedFile{fileSummary: o.summarize(s.file)}}
 	scratch := o.seats.ArchiveTo().InMemory()
 	return func(w *frame.Writer) {
@@ -48,21 +41,17 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	}
 }
 
-// isHistory reports whether a file that is in memory is old enough to be written to the snapshot as blocks. That happens on replicas
-// that keep old events in memory.
-//
-// If the event itself is archived but its file is not, isHistory returns false. Blocks need a summary, and computing it might load
-// the event from disk.
+// isHistory reports whether a file in memory is old enough to be written to the snapshot as blocks. It returns false if the event
+// itself is archived, because computing the summary might load the event from disk.
 func (o *Office) isHistory(f *file) bool {
 	if o.seats.Archived(f.event) || !o.seats.IsHistory(f.event) {
 		return false
 	}
 
-	// No work may be left for the file, here or in another group that must cancel some of its bookings.
 	return !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
 }
 
-// writeBlocks writes a frame with the file's summary, and then the three blocks. id names the event in errors.
+// writeBlocks writes the summary's frame and the three blocks. id names the event in errors.
 func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 	w.Begin(frameEvicted)
 	w.U32(event)
@@ -75,9 +64,7 @@ func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 }
 
 // readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
-// The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
 func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
-	// Read and validate the summary.
 	a := &archivedFile{rareSummary: new(rareSummary)}
 	event := r.U32()
 	indexVersion := r.U64()
@@ -88,12 +75,12 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	if !validSummary || !eventExists || !o.seats.CopiesHistory() {
 		r.Fail("the evicted file of event %d is invalid, or must not be a block: %v", event, err)
 	}
-	o.wantNext(r, event) // files must come in the order of their events
+	o.wantNext(r, event)
 	if r.Err != nil {
 		return 0
 	}
 
-	// Copy the blocks. They go to the archive only if the summary and the index of words can be used as they are.
+	// The blocks go to the archive only if the summary and the index of words can be used as they are. Otherwise the file is parsed.
 	archive := o.seats.ArchiveTo()
 	staysArchived := o.seats.Archived(event) && indexVersion == wordsVersion && !o.hasStaleUses(event, a)
 	if !staysArchived {
@@ -113,7 +100,6 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 		return r.Read()
 	}
 
-	// Otherwise parse the file, and add it like any other restored file.
 	data, err := a.stored.Load()
 	var f *file
 	if err == nil {
@@ -127,14 +113,11 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	return r.Read()
 }
 
-// hasStaleUses reports whether the summary's list of voucher uses may be out of date. Some vouchers count their uses over a whole
-// series of events, so the summary lists this event's uses, together with the event's digest (its hash) at that time. Another digest
-// means that the event has changed since.
+// hasStaleUses reports whether the event has changed since the summary listed its uses of series vouchers.
 func (o *Office) hasStaleUses(event uint32, a *archivedFile) bool {
 	return a.inSeries != nil && a.inSeries.digest != o.seats.DigestOf(event)
 }
 
-// Fields encodes or decodes the summary, depending on the direction of f.
 func (a *fileSummary) Fields(f *fields.Fields) {
 	f.U64(&a.digest)
 	f.U32(&a.version)
@@ -145,7 +128,6 @@ func (a *fileSummary) Fields(f *fields.Fields) {
 	fields.List(f, (*[][32]byte)(&a.pastCharts), 2*MaxPastSettings, func(f *fields.Fields, sum *[32]byte) { f.Raw(sum[:]) })
 	f.U32s(&a.issued, maxRecord)
 
-	// The uses of series vouchers are encoded from, or decoded into, a temporary in the snapshot form.
 	stored := a.inSeries.stored()
 	f.U64(&stored.digest)
 	fields.List(f, &stored.vouchers, maxRecord, listStoredUses)
@@ -154,14 +136,12 @@ func (a *fileSummary) Fields(f *fields.Fields) {
 	}
 }
 
-// storedUses is the snapshot form of an archivedUses, which lists an archived event's uses of the vouchers that count over a whole
-// series of events. It has sorted lists in place of maps, so that equal states give equal bytes.
+// storedUses is the snapshot form of an archivedUses. It has sorted lists in place of maps, so that equal states give equal bytes.
 type storedUses struct {
 	digest   uint64
 	vouchers []storedVoucher
 }
 
-// storedVoucher holds the uses of one voucher, and upper bounds of its uses and tickets.
 type storedVoucher struct {
 	seriesVoucher
 	mostUses, mostTickets uint64
@@ -180,7 +160,6 @@ func listStoredUses(f *fields.Fields, v *storedVoucher) {
 	})
 }
 
-// stored converts the uses to their snapshot form. It returns the zero value if a is nil.
 func (a *archivedUses) stored() (s storedUses) {
 	if a == nil {
 		return s
@@ -195,7 +174,6 @@ func (a *archivedUses) stored() (s storedUses) {
 	return s
 }
 
-// archived converts the uses back from their snapshot form.
 func (s *storedUses) archived() *archivedUses {
 	a := &archivedUses{make(map[seriesVoucher]seriesBound), make(map[seriesVoucher][]voucherUse), s.digest}
 	for _, v := range s.vouchers {
@@ -205,7 +183,7 @@ func (s *storedUses) archived() *archivedUses {
 	return a
 }
 
-// checkArchived compares an archived file, which was parsed, with what is stored beside it.
+// checkArchived compares a parsed file with what is stored beside it.
 func (o *Office) checkArchived(f *file, a *archivedFile) error {
 	id := o.seats.Facts(f.event).ID
 	want := o.summarize(f)
@@ -230,7 +208,6 @@ func (o *Office) checkArchived(f *file, a *archivedFile) error {
 // another version rebuilds the index. Change the number whenever Order.words or package spelling yields other words.
 var wordsVersion = frame.MixBytes(1, []byte(spelling.Tables))
 
-// words returns the index of the words of the file's orders.
 func (z *frozenFile) words() frame.Index {
 	var hashes []uint32
 	for _, l := range z.ledgers {

@@ -13,14 +13,11 @@ import (
 )
 
 // An event is cancelled in one entry of the log, which also ends its sale, so that claims need no check of their own. The Step
-// command then releases the holds and cancels the bookings, a few at a time, so that other events of the group can sell meanwhile.
-// Package engine starts the refunds, as for every booking that is cancelled.
+// command then releases the holds and cancels the bookings, a few at a time, so that other events can sell meanwhile. Package
+// engine starts the refunds.
 //
-// A booking over several events, or "nights", is a bundle. It is cancelled as a whole, unless all its nights belong to one series;
-// then only this night is "called off". A bundle that another Raft group decides must be cancelled by that group.
-//
-// The office keeps the progress in the header of the event's "file", its records about that event. o.read and o.write return the
-// file, and o.seats is the seat inventory. Holds and bookings are numbered in ascending order.
+// A bundle is cancelled as a whole, by the group that decides it, unless all its nights belong to one series. Then only this
+// night is "called off".
 
 // ErrEventCancelled means that an event was cancelled.
 var ErrEventCancelled = errors.New("usher: the event was cancelled")
@@ -40,8 +37,7 @@ const (
 	MaxReason = 500
 	// cancelledAtOnce is how many holds and bookings one command ends.
 	cancelledAtOnce = 512
-	// maxElsewhere limits an event's bookings that belong to a bundle (a reservation over several events) of another group.
-	maxElsewhere = 1 << 20
+	maxElsewhere    = 1 << 20
 	// MaxSeries is the maximum length of CancelEvent.Series, which fits a command.
 	MaxSeries = 30_000
 )
@@ -70,9 +66,9 @@ func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32s(&c.Series, MaxSeries)
 }
 
-// apply cancels the event. A retry is not an error: the first reason stays, and Refund may be added.
+// apply accepts a retry: the first reason stays, and Refund may be added.
 func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
-	e := o.find(c.Event, out) // nil, with the error in out, if there is no such event
+	e := o.find(c.Event, out)
 	if e == nil {
 		return
 	}
@@ -84,7 +80,6 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 
-	// Record the cancellation, with the last hold and booking that it must end.
 	if isFirst {
 		progress = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
 	}
@@ -96,16 +91,14 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	f.setCancellation(progress)
 	if isFirst {
 		o.seats.EndSale(now, c.Event)
-		o.publishEnded(now, c.Event, inventory.NewsEventCancelled) // notifies webhooks
+		o.publishEnded(now, c.Event, inventory.NewsEventCancelled)
 		o.changed = append(o.changed, c.Event)
 	}
 
-	// Do the first batch of the work at once.
 	o.endCancelled(now, f, cancelledAtOnce)
 	out.Version = o.seats.Event(c.Event).Version()
 }
 
-// cancellation records that an event was cancelled, and the progress of ending its holds and bookings.
 type cancellation struct {
 	At     int64 // unix ms; 0 if the event is not cancelled
 	Reason string
@@ -114,10 +107,9 @@ type cancellation struct {
 	DoneHold, LastHold       uint32
 	DoneBooking, LastBooking uint32
 	Elsewhere                []uint32 // bookings that another group must cancel, or has cancelled
-	Series                   []uint32 // the events of the event's series, ascending
+	Series                   []uint32
 }
 
-// list encodes or decodes the cancellation.
 func (r *cancellation) list(f *fields.Fields) {
 	f.I64(&r.At)
 	f.Text(&r.Reason, MaxReason)
@@ -130,7 +122,6 @@ func (r *cancellation) list(f *fields.Fields) {
 	f.U32s(&r.Series, MaxSeries)
 }
 
-// open reports whether there are holds or bookings to end.
 func (r *cancellation) open() bool {
 	return r.DoneHold < r.LastHold || r.DoneBooking < r.LastBooking
 }
@@ -153,7 +144,6 @@ func (o *Office) CancelsWhole(event uint32, b *shard.BundleInfo) bool {
 	return o.Cancellation(event).Refund && !KeepsOtherNights(o.read(event).header.cancellation.Series, b)
 }
 
-// check verifies that a cancelled event is not on sale, and that the progress lies within the event's holds and bookings.
 func (r *cancellation) check(e *inventory.Event) error {
 	if r.At != 0 && !e.SaleOver(r.At) {
 		return fmt.Errorf("it was cancelled at %d, and is on sale", r.At)
@@ -188,11 +178,9 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
-// callOffSales handles sales that were completed after their event had been cancelled, such as a renewal that was paid later. If the
-// booking can keep its other nights, the cancelled night is called off: its tickets are cancelled and refunded. This happens even if
-// the event was cancelled without Refund.
-//
-// The caller must first have recorded all nights of these sales.
+// callOffSales calls off the cancelled night of sales that were completed after their event had been cancelled, such as a renewal
+// that was paid later. It does so even if the event was cancelled without Refund. The caller must first have recorded all nights
+// of these sales.
 func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	for _, s := range sales {
 		if KeepsOtherNights(o.read(s.Event).header.cancellation.Series, new(o.seats.BundleOf(s.Event, s.Booking))) {
@@ -201,13 +189,12 @@ func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	}
 }
 
-// endCancelled scans up to limit holds and bookings of a cancelled event, and ends them. It returns how many it
-// scanned.
+// endCancelled ends up to limit holds and bookings, and returns how many it scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	progress := f.header.cancellation
 
-	// Release the holds. A long hold, such as a subscriber's renewal of a season ticket, stays so that it keeps the seats of its
-	// other nights. If that hold is paid later, callOffSales refunds this night.
+	// A long hold, such as a renewal, stays so that it keeps the seats of its other nights. If it is paid later, callOffSales
+	// refunds this night.
 	stays := func(h inventory.Hold) bool {
 		if len(progress.Series) > 0 && h.Paying() && len(h.Seats()) == 0 {
 			return true // a hold without seats may carry the payment for a change of another night
@@ -218,12 +205,11 @@ func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	}
 	for ; done < limit && progress.DoneHold < progress.LastHold; done++ {
 		progress.DoneHold = o.seats.ReleaseNextUnless(now, f.event, progress.DoneHold, stays)
-		if progress.DoneHold == 0 { // no hold is left
+		if progress.DoneHold == 0 {
 			progress.DoneHold = progress.LastHold
 		}
 	}
 
-	// Cancel the bookings, and list the bookings that another group must cancel.
 	for ; done < limit && progress.DoneBooking < progress.LastBooking; done++ {
 		progress.DoneBooking++
 		if b := o.seats.BundleOf(f.event, progress.DoneBooking); KeepsOtherNights(progress.Series, &b) {

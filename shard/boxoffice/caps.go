@@ -8,13 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file enforces the dates and caps of ticket types (inventory.TypeLimits). A ticket counts against its type's cap while it
-// is held, booked, for resale, or being paid for in an exchange. The counts are derived from the records, so a new cap includes
-// earlier sales. They are kept up to date, because a sold-out type rejects claims at the full rate of an on-sale.
-//
-// The type issued holds the counts. It belongs to the event's "file", which has all box office records about the event, and may be
-// evicted to the archive on disk. The file's table "terms" has the ticket types and the voucher of each hold, and its table "paid"
-// has the tickets of each booking that has changed since its sale.
+// A ticket counts against its type's cap while it is held, booked, for resale, or being paid for in an exchange. The counts are
+// derived from the records, so a new cap includes earlier sales. They are kept up to date, because a sold-out type rejects claims
+// at the full rate of an on-sale.
 
 // Errors of claims with a limited ticket type. Outcome.Number is the type's index in the event's inventory.TypeLimits.
 var (
@@ -24,14 +20,13 @@ var (
 	ErrTypeSoldOut = errors.New("usher: too few tickets of the type are left")
 )
 
-// The values for the argument dated of refuseTypes.
 const (
 	checkDates  = true
 	ignoreDates = false
 )
 
-// refuseTypes returns why a hold or a booking cannot replace the tickets that it owns by the wanted tickets, or nil. Only the
-// tickets that it gains are checked. The types' dates of sale are checked only if dated is set. Read-only.
+// refuseTypes returns why the owned tickets cannot be replaced by the wanted ones, or nil. Only the tickets gained are checked.
+// Read-only.
 func (o *Office) refuseTypes(now int64, event uint32, wanted, owned []TicketType, dated bool, out *inventory.Outcome) error {
 	if len(wanted) == 0 {
 		return nil
@@ -44,7 +39,7 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, owned []TicketType
 		case dated && !limit.OnSale(now):
 			out.Number = uint32(i)
 			return ErrTypeNotOnSale
-		case limit.Tickets > 0: // the type has a cap
+		case limit.Tickets > 0:
 			if left := limit.Tickets - min(o.TicketsIssued(event)[i], limit.Tickets); gained > int(left) {
 				out.Number = uint32(i)
 				out.Count = left
@@ -55,17 +50,14 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, owned []TicketType
 	return nil
 }
 
-// TypesAreGone reports whether too few tickets are left of the types that an ended hold had. A payment that succeeds after the end
-// of that hold then cannot be booked. The dates of sale do not count, because the hold was made within them. It implements
-// shard.Office.
+// TypesAreGone reports whether too few tickets are left of an ended hold's types to book a late payment. The dates of sale do not
+// count, because the hold was made within them. It implements shard.Office.
 func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, ignoreDates, new(inventory.Outcome)) != nil
 }
 
-// availableTypes cuts the wanted tickets down to what the dates and caps of their types allow now.
-//
-// A ticket rule may sell one type only together with another, such as a child's ticket with an adult's. If too few tickets of the
-// required type are available, availableTypes returns none at all, because the state machine cannot check whether the rest would
+// availableTypes cuts the wanted tickets down to what their types' dates and caps allow now. If a ticket rule needs a type that
+// is short, such as an adult's with a child's, it returns none, because the state machine cannot check whether the rest would
 // satisfy the rule.
 func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (types []TicketType) {
 	for _, t := range wanted {
@@ -74,7 +66,7 @@ func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (t
 			if o.seats.Event(event).TypeLimits()[out.Number].Needed {
 				return nil
 			}
-			t.Count = out.Count - countOf(types, t.Name) // what is left of the type, less what was taken above
+			t.Count = out.Count - countOf(types, t.Name)
 		}
 		if t.Count > 0 {
 			types = append(types, t)
@@ -97,12 +89,10 @@ func (o *Office) TicketsIssued(event uint32) []uint32 {
 	}
 }
 
-// setLimits gives an event new limits. It recounts the tickets only if the list of limited types has changed.
 func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
 	before := e.TypeLimits()
 
-	// The rules for a waiting room's offers keep the former names of categories, so that a buyer's request follows a renamed
-	// category.
+	// The offer rules keep the former names of categories, so that a buyer's request follows a renamed category.
 	l.Offers = l.Offers.After(e.HoldLimits().Offers, nil)
 	e.SetHoldLimits(l)
 	if !slices.EqualFunc(before, e.TypeLimits(), func(a, b inventory.TypeLimit) bool { return a.Name == b.Name }) {
@@ -145,7 +135,7 @@ func (c *issued) totals() []uint32 {
 	return slices.Clone(c.total)
 }
 
-// add adds tickets (sign 1), or takes them away (sign -1). It reports whether any is of a limited type.
+// add reports whether any of the tickets is of a limited type. sign is 1 or -1.
 func (c *issued) add(types []TicketType, sign int32) (limited bool) {
 	for _, t := range types {
 		if i := c.limits.Index(t.Name); i >= 0 {
@@ -156,7 +146,7 @@ func (c *issued) add(types []TicketType, sign int32) (limited bool) {
 	return limited
 }
 
-// recount replaces what a booking has added by what it has now. It is idempotent, so no ticket is returned twice.
+// recount is idempotent, so no ticket is returned twice.
 func (c *issued) recount(e *inventory.Event, booking uint32) {
 	c.add(c.byBooking[booking], -1)
 	if types := c.ofBooking(e, booking); c.add(types, 1) {
@@ -166,11 +156,8 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 	}
 }
 
-// ofBooking returns the tickets of a booking that count against the caps. A booking's tickets are stored individually only from
-// their first change on; until then their Revision is 0.
-//
-// The old commands in positional.go cancel seats without saying which ticket types they had, which only the engine knows. Tickets
-// cancelled that way therefore go on counting until the booking's next change.
+// ofBooking returns the tickets of a booking that count against the caps. The old commands in positional.go cancel seats without
+// naming their ticket types, so those tickets go on counting until the booking's next change.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	b := e.Booking(booking)
 	paid := c.file.paid.of(booking)
@@ -179,15 +166,14 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	case b.State != inventory.BookingBooked:
 		return nil
 	case !isStored && b.Bundle != 0 && len(e.BookingSeats(booking)) == 0:
-		return nil // a booking over several events (a bundle) has lost all its seats in this event
-	case !isStored && !paid.Listed: // Listed means that the older list, paid.Places, is in use
-		return c.file.terms.typesOf(b.Hold) // an unchanged booking has the tickets that its hold was made with
+		return nil // a bundle has lost all its seats in this event
+	case !isStored && !paid.Listed: // with Listed, the older paid.Places is in use
+		return c.file.terms.typesOf(b.Hold) // the booking is unchanged
 	}
 
-	// Otherwise count the stored tickets. A move is an exchange that waits for its payment. If the booking has a move that still
-	// applies to its tickets, each type counts with the larger of its numbers before and after the exchange.
+	// While an exchange waits for its payment, each type counts with the larger of its numbers before and after.
 	types := paid.Tickets.List.types()
-	moves := &c.office.moves // the exchanges that need a payment
+	moves := &c.office.moves
 	move := moves.get(moves.open[bookingRef{e.No(), booking}])
 	if move != nil && move.Revision == paid.Tickets.Revision && paid.Tickets.List.Accepts(move.Changes) { // a snapshot may be corrupt
 		for _, t := range paid.Tickets.List.Exchange(move.Changes, 1).types() {
@@ -195,7 +181,6 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 		}
 	}
 
-	// Add the places that are stored in the older form, and the tickets that are up for resale.
 	for _, p := range paid.Places {
 		types = withTickets(types, p.Type, 1)
 	}
@@ -207,7 +192,7 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	return types
 }
 
-// check verifies the counts. c may be nil.
+// check accepts a nil c.
 func (c *issued) check() error {
 	if c == nil {
 		return nil
@@ -218,8 +203,8 @@ func (c *issued) check() error {
 	return nil
 }
 
-// addTerms stores the terms of a new hold, and counts its tickets if the hold is still held. A payment that succeeds after its hold
-// has ended gets a new hold that is booked at once, and the tickets of that hold are counted with the booking.
+// addTerms stores the terms of a new hold. The new hold of a late payment is booked at once, so its tickets are counted with the
+// booking.
 func (o *Office) addTerms(f *file, r termsRecord) {
 	f.terms.add(o.gen, r)
 	if f.issued != nil && len(r.Types) > 0 {
@@ -246,15 +231,14 @@ func (o *Office) BookingChanged(event, booking uint32) {
 	}
 }
 
-// counting is called after a change to an event, and returns the event's file if the caller must update its ticket counts. It
-// returns nil if the event has no limited types. It also returns nil for an archived file: counting reloads that file, which counts
-// all tickets anew.
+// counting returns the event's file if the caller must update its ticket counts after a change, or nil. It reloads an archived
+// file, which counts all tickets anew and so includes the change.
 func (o *Office) counting(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.issued != nil:
 		return s.file
 	case s.archived != nil && s.archived.issued != nil:
-		o.write(event) // reloads the file, which counts from scratch and so includes the change
+		o.write(event)
 	}
 	return nil
 }
@@ -267,7 +251,6 @@ func (f *file) recount(booking uint32) {
 	}
 }
 
-// types counts the valid tickets by type.
 func (l TicketList) types() (types []TicketType) {
 	for i := range l {
 		if !l[i].Ended {
@@ -286,7 +269,6 @@ func withTickets(types []TicketType, name string, n uint32) []TicketType {
 	return append(types, TicketType{Name: name, Count: n})
 }
 
-// countOf returns how many tickets in the list are of the named type.
 func countOf(types []TicketType, name string) (n uint32) {
 	for i := range types {
 		if types[i].Name == name {

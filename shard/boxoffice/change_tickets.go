@@ -13,13 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file cancels, exchanges, resells and reissues individual tickets of a booking. The engine reads the booking, computes the
-// change and its price, and proposes a ChangeTickets. The code here checks that nothing has changed meanwhile, and then carries the
-// change out. A booking's tickets are stored only from their first change on; their revision is 0 until then, and grows with each
-// change.
-//
-// Methods named refuse… return why a change is not allowed, or nil.
-
 // ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
 var ErrBookingChanged = errors.New("usher: the booking has changed")
 
@@ -43,16 +36,16 @@ type ChangeTickets struct {
 	Action         Action
 	Settings       uint32 // the version of the event's settings that the change was worked out with
 	Hold           uint32 // the hold that the booking had then
-	// From holds the revision of the booking's tickets that the engine has read. At revision 0 the office has not stored any tickets
-	// yet, and cannot build them because it cannot compute prices. So From then holds the tickets too.
+	// From holds the revision of the booking's tickets that the engine has read. At revision 0 it holds the tickets too: the
+	// office has not stored any yet, and cannot compute their prices.
 	From    Tickets
 	Changes []TicketChange // all actions but ActionTakeBack
 	Resales []uint32       // ActionTakeBack: the numbers of the listings, ascending
 	Refund  int64          // minor units
 	Keep    int64          // ActionCancel: how much of the tickets' price is not refunded
 	Payment Payment        // ActionExchange
-	// Override skips three checks: the holder's limits, the places that a waiting room has promised to others, and the ticket types'
-	// dates of sale. The flag is in the command because these checks are made when the command is applied, and not by the engine.
+	// Override skips the holder's limits, a waiting room's promises to others, and the ticket types' dates of sale. It is in the
+	// command because the state machine makes these checks, not the engine.
 	Override bool
 	Key      inventory.Key
 	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of the new places the
@@ -91,11 +84,9 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.Text(&c.Tax, maxTaxNote)
 }
 
-// apply changes the tickets or, if there is something to pay, begins the payment. An exchange that waits for its payment is a
-// "move". out.Number is the booking, and out.Count is the number of the move, or 0. The errors are those of RefuseChange, and
-// ErrOffering.
+// apply sets out.Number to the booking, and out.Count to the number of the move if there is something to pay. The errors are
+// those of RefuseChange, and ErrOffering.
 func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
-	// Once skips the function if the idempotency key already has a result.
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		// An exchange or a withdrawal from resale takes seats, like a claim, so the waiting list comes first.
 		if c.Action == ActionExchange || c.Action == ActionTakeBack {
@@ -108,7 +99,6 @@ func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// A change that costs more waits for its payment. Any other change is made now.
 		before := c.before(o)
 		if c.Payment.Amount > 0 {
 			c.beginPayment(o, now, before, out)
@@ -121,8 +111,6 @@ func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// before returns the booking's tickets before the change: the command's own copy if none are stored yet, and otherwise the stored
-// tickets.
 func (c *ChangeTickets) before(o *Office) Tickets {
 	if c.From.Revision == 0 {
 		return c.From
@@ -133,7 +121,6 @@ func (c *ChangeTickets) before(o *Office) Tickets {
 // After returns the tickets as the command leaves them. before.Accepts(c.Changes) must be true, and c.Resales must still be on
 // sale. Read-only.
 func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketList {
-	// step is how far the serial number in a ticket's code advances when the ticket gets a new code.
 	switch step := issueStepFor(o.seats.Event(c.Event).Salt()); c.Action {
 	case ActionExchange:
 		return before.Exchange(c.Changes, step)
@@ -153,7 +140,6 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 		o.recordTax(now, c.Event, c.Booking, JournalRecord{Tax: c.Tax})
 	}
 
-	// Move the seats and the money.
 	switch c.Action {
 	case ActionCancel:
 		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: freed, Refund: c.Refund, Keep: c.Keep})
@@ -166,22 +152,20 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	case ActionTakeBack:
 		o.write(c.Event).resale.withdraw(o.gen, now, c.Resales)
 		o.seats.TakeBack(now, c.Event, c.Booking, gained)
-	default: // ActionExchange and ActionReissue
+	default:
 		if c.Refund > 0 {
 			o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForMove)
 		}
 		c.take(o, now, after, gained)
 	}
 
-	// Store the new tickets.
 	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
 	if c.Action == ActionReissue {
 		o.countReissue(c.Event, c.Booking)
 	}
 }
 
-// take gives the booking the places of its new tickets. The argument take lists the places that the booking did not have before.
-// These are deducted from the channel's standing places, and count as resold if other buyers had listed them.
+// take gives the booking the places of its new tickets. The argument take lists those that it did not have before.
 func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint32) {
 	o.reseat(now, c.Event, c.Booking, after)
 	e := o.seats.Own(c.Event)
@@ -207,12 +191,12 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 // ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
 // exchange is being paid; shard.ErrRefundTooHigh; ErrOwnListing; ErrBookingExhausted.
 func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
-	// A booking record that only holds an extra payment for another booking is not a booking of its own.
+	// A record that only holds an extra payment is not a booking of its own.
 	if !hasBooking(o.seats.Event(c.Event), c.Booking) || o.PaidFor(c.Event, c.Booking) != 0 {
 		return inventory.ErrUnknownBooking
 	}
 	switch b := o.seats.BundleOf(c.Event, c.Booking); {
-	case b.Number == 0 || c.Action == ActionReissue: // a booking over several events (a bundle) allows only a reissue here
+	case b.Number == 0 || c.Action == ActionReissue: // a bundle allows only a reissue here
 		if err := c.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return err
 		}
@@ -220,13 +204,12 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 			return err
 		}
 		return o.refuseToBegin(now, c.Event, c.Booking, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
-	case b.IsSplit(): // the events of this bundle now change independently, which takes the command ChangeNights
+	case b.IsSplit(): // a split bundle takes ChangeNights
 		return ErrBookingChanged
 	}
 	return inventory.ErrBadRequest
 }
 
-// refuseToBegin makes the last checks of any change of a booking, on the places that it frees and takes, and on its payment.
 func (o *Office) refuseToBegin(now int64, event, booking uint32, changes []placeChange, mustPay bool, out *shard.Result) error {
 	if err := o.refuseOwnListings(changes, out); err != nil {
 		return err
@@ -235,11 +218,10 @@ func (o *Office) refuseToBegin(now int64, event, booking uint32, changes []place
 		return ErrTooManyPayments
 	}
 
-	// A waiting room may limit the holder across its events, and may have promised the free places to other buyers.
 	return o.refuseByRooms(now, o.seats.Event(event).BookingHolder(booking), changes, mustPay, out)
 }
 
-// refuseTickets checks the tickets before and after the change. refuseBooking has accepted the booking.
+// refuseTickets expects a booking that refuseBooking has accepted.
 func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
 	before := c.before(o).List
@@ -250,7 +232,6 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 		return err
 	}
 
-	// The resulting tickets must be valid, and the refund must be covered.
 	after := c.After(o, now, before)
 	if seats := after.Seats(); len(seats) > 0 {
 		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
@@ -262,7 +243,7 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 			return err
 		}
 	}
-	_, take := TicketDifference(before, after) // the places that the booking gains
+	_, take := TicketDifference(before, after)
 	switch {
 	case after.CodesUsedUp():
 		return o.exhausted(ErrCodesUsedUp)
@@ -273,8 +254,7 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	// The limit does not apply to an imported booking, whose money another system has taken.
 	case c.Refund > o.seats.RefundableFor(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
-	// A channel can have its own prices, so the number of new places that come from the channel must be what the engine has priced.
-	// People counts the seats and standing places in a list.
+	// A channel can have its own prices, so as many new places must come from it as the engine has priced.
 	case inventory.People(e.FromChannel(c.Channel, take)) != c.FromChannel:
 		return ErrBookingChanged
 	case c.Action != ActionTakeBack:
@@ -283,8 +263,6 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	return c.refuseTakeBack(o, e, take, out)
 }
 
-// refuseTakeBack checks a withdrawal from resale. The seats that it takes must not be held or awaiting a buyer's payment, and the
-// holder's limit applies.
 func (c *ChangeTickets) refuseTakeBack(o *Office, e *inventory.Event, take []uint32, out *shard.Result) error {
 	out.Conflicts = e.HeldOf(take, out.Conflicts)
 	if len(out.Conflicts) > 0 { // blocked seats can be taken back too
@@ -304,7 +282,7 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
 	e := o.seats.Event(c.Event)
 	issuesCodes := c.Action == ActionExchange || c.Action == ActionReissue
 
-	// Only a cancellation can keep money, and only from TicketsVersion on, which added the journal that records it.
+	// Keeping money needs the journal, which TicketsVersion added.
 	validKeep := c.Keep > 0 && c.Action == ActionCancel && o.seats.Version() >= shard.TicketsVersion
 	switch b := e.Booking(c.Booking); {
 	case c.Action == ActionTakeBack && len(c.Resales) == 0:
@@ -329,12 +307,10 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
 	return nil
 }
 
-// refuseOutdated returns an error if something that the change was worked out from has changed.
 func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before TicketList) error {
 	switch {
 	case o.SettingsVersion(c.Event) != c.Settings:
 		return ErrSettingsChanged
-	// The booking must still have the tickets, the hold, the seats and the open listings that the engine has read.
 	case o.Tickets(c.Event, c.Booking).Revision != c.From.Revision || e.Booking(c.Booking).Hold != c.Hold:
 		return ErrBookingChanged
 	case !slices.Equal(before.Seats(), e.BookingSeats(c.Booking)):
@@ -356,7 +332,6 @@ func (c *ChangeTickets) refuseMalformed(before TicketList) error {
 	return nil
 }
 
-// moneyFitsAction reports whether the action can have the command's payment or refund.
 func (c *ChangeTickets) moneyFitsAction() bool {
 	switch {
 	case c.Payment.Amount < 0 || c.Refund < 0:
@@ -369,7 +344,6 @@ func (c *ChangeTickets) moneyFitsAction() bool {
 	return true
 }
 
-// listsFitAction reports whether a withdrawal from resale names only listings, and any other action only tickets.
 func (c *ChangeTickets) listsFitAction() bool {
 	if c.Action == ActionTakeBack {
 		return len(c.Changes) == 0
@@ -377,12 +351,11 @@ func (c *ChangeTickets) listsFitAction() bool {
 	return len(c.Changes) > 0 && len(c.Resales) == 0
 }
 
-// refuseUsed returns an error if a ticket that must be unused is checked in.
 func (c *ChangeTickets) refuseUsed(o *Office, before TicketList, out *shard.Result) error {
 	for _, change := range c.Changes {
 		ticket := TicketRef{Event: c.Event, Booking: c.Booking, Code: before[change.Index].Key}
 		switch checkin := o.read(c.Event).checkins.byTicket[ticket]; {
-		case checkin == 0: // the ticket is not checked in
+		case checkin == 0:
 		case change.Unused:
 			return ErrBookingChanged // the engine can pick another, unused ticket
 		case c.Action == ActionGiveBack:

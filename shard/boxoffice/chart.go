@@ -11,29 +11,24 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file gives an event another chart (seat map). A plan is the chart's geometry, with the numbers of its seats; a new plan must
-// continue the numbering of the old plan, so that holds and bookings stay valid. Bookings whose seats get other names are moved to
-// the end of the feed, so that its readers see the new names.
-//
-// The feed is the list of changed bookings that webhooks follow.
-
 // ErrChartChanged means that an event has another plan than the one that a command continues.
 var ErrChartChanged = errors.New("usher: the event's chart was changed concurrently")
 
-// ChangeChart moves an event to another chart while it is on sale. The event's group already has the chart and the plan.
+// ChangeChart moves an event to another chart while it is on sale. The event's group already has the chart and the plan. The new
+// plan must continue the seat numbers of the old one, so that holds and bookings stay valid.
 type ChangeChart struct {
 	Event     uint32
 	IfVersion uint32   // the version that the event's settings must have, or 0 for any
 	From      [32]byte // hash of the plan that the new one continues; zero if the event has no plan
 	Chart     [32]byte // hash of the new chart
 	Plan      [32]byte // hash of the new plan
-	Epoch     [16]byte // the event's new epoch, within which the versions of its seats count
+	Epoch     [16]byte // the event's new epoch
 	Meta      []byte   // the event's new settings
 	Priced    bool     // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
-	// Renamed lists the codes of the seats and standing areas that get other IDs, labels or categories, ascending. A seat's code is
-	// its number, and an area's code is its inventory.AreaCode with the quantity 1, which is above all seat numbers. RenamedMany
-	// means that there are more than MaxRenamed; Renamed is then empty, and every seat counts as renamed.
+	// Renamed lists the codes of the seats and areas that get other IDs, labels or categories, ascending. A seat's code is its
+	// number, and an area's is its inventory.AreaCode with the quantity 1. RenamedMany means that there are more than MaxRenamed.
+	// Renamed is then empty, and every seat counts as renamed.
 	Renamed     []uint32
 	RenamedMany bool
 	// RenamedBits is a bitmap of the renamed seats, for when Renamed is too short for them. Renamed then lists only the areas. A
@@ -44,7 +39,7 @@ type ChangeChart struct {
 	// Merged lists the renamed categories that could not keep their numbers. The parties on the event's waiting list follow their
 	// category to its new number.
 	Merged []MergedCategory
-	// Offers replaces the event's rules for offers, which are the holds that a waiting room makes for its buyers.
+	// Offers replaces the event's rules for the holds that a waiting room makes.
 	Offers *inventory.OfferRules
 	// Override lets the change remove places that a waiting room has promised to buyers.
 	Override bool
@@ -61,8 +56,8 @@ const MaxMerged = 256
 // MaxRenamed is the maximum length of ChangeChart.Renamed.
 const MaxRenamed = 4096
 
-// maxRenamedBits is the maximum length of ChangeChart.RenamedBits in bytes, which fits in MaxCommand beside the longest settings and
-// all areas. With up to 163,840 seats, each seat has its own bit. In the largest plan, eight seats share a bit.
+// maxRenamedBits is in bytes, and fits in MaxCommand beside the longest settings and all areas. With up to 163,840 seats, each
+// seat has its own bit. In the largest plan, eight seats share a bit.
 const (
 	maxRenamedBits  = 20 << 10
 	maxRenamedShift = 3
@@ -75,7 +70,7 @@ func (c *ChangeChart) SetRenamed(codes []uint32) {
 		return
 	}
 
-	// Put the seats, which sort before the areas, into a bitmap that is just coarse enough to fit.
+	// The seats sort before the areas, and go into a bitmap that is just coarse enough to fit.
 	seatCount, _ := slices.BinarySearch(codes, inventory.AreaCode(0, 1)) // not 0, since a plan has fewer areas than MaxRenamed
 	highestSeat := codes[seatCount-1]
 	for highestSeat>>c.RenamedShift/8 >= maxRenamedBits {
@@ -89,7 +84,6 @@ func (c *ChangeChart) SetRenamed(codes []uint32) {
 	}
 }
 
-// renames reports whether the command renames the seat or the standing area with this code.
 func (c *ChangeChart) renames(code uint32) bool {
 	if area, _, inArea := inventory.SplitCode(code); inArea {
 		code = inventory.AreaCode(area, 1)
@@ -136,11 +130,10 @@ func (c *ChangeChart) MinVersion() uint32 {
 	return 0
 }
 
-// apply changes the chart. out.Count is the new version of the settings, as for ChangeEvent. The error is ErrChartChanged if
-// the event has another plan than From, and inventory.ErrSeatsUnavailable with the conflicts if a seat cannot be taken out.
+// apply sets out.Count to the new version of the settings. The error is inventory.ErrSeatsUnavailable, with the conflicts, if a
+// seat cannot be taken out.
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		// Check the request, and move the seats to the new chart.
 		f := o.read(c.Event)
 		history := f.header.settings
 		out.Count = history.version()
@@ -151,8 +144,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrChartChanged
 		case c.IfVersion != 0 && c.IfVersion != history.version():
 			out.Err = ErrSettingsChanged
-		case c.refusesUnits(o, now, out): // it has set out.Err
-		// If prices change, keep saves the present settings for the existing holds, and fails if there is no room.
+		case c.refusesUnits(o, now, out):
 		case c.Priced && !history.keep(e):
 			out.Err = ErrTooManySettings
 		default:
@@ -163,14 +155,13 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// Store the new settings, and publish the renamed bookings.
 		e = o.seats.Own(c.Event)
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, history)
 		c.noteRenamed(o, now, e)
 		o.dropRemovedUnits(now, e)
 
-		// Offers.After carries the former names of categories over to the new rules, so that a waiting buyer's request stays valid.
+		// The former names of categories carry over, so that a waiting buyer's request stays valid.
 		limits := e.HoldLimits()
 		into := c.mergedInto(e.Plan())
 		limits.Offers = c.Offers.After(limits.Offers, into)
@@ -182,7 +173,6 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// refusesUnits reports whether the new plan's units do not suit the event, and then sets out.Err.
 func (c *ChangeChart) refusesUnits(o *Office, now int64, out *shard.Result) bool {
 	if plan, err := o.seats.Plan(c.Plan); err == nil { // State.ChangeChart reports a bad plan
 		out.Err = o.refuseUnits(now, c.Event, plan, out)
@@ -190,7 +180,7 @@ func (c *ChangeChart) refusesUnits(o *Office, now int64, out *shard.Result) bool
 	return out.Err != nil
 }
 
-// noteRenamed moves the bookings of renamed seats to the end of the feed.
+// noteRenamed moves the bookings of renamed seats to the end of the feed, so that its readers see the new names.
 func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 	hasRenamed := len(c.Renamed) > 0 || c.RenamedMany || len(c.RenamedBits) > 0 || c.RenamedShift > 0
 	if !hasRenamed {
@@ -201,8 +191,7 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 			continue
 		}
 
-		// The feed shows a booking over several events (a bundle) as its first record. A Home of 0 means that this Raft group
-		// decides the bundle.
+		// The feed shows a bundle as its first record. Home is 0 if this group decides the bundle.
 		event := c.Event
 		shown := booking
 		if bundle, ok := o.seats.Bundle(e.Booking(booking).Bundle); ok && bundle.Home == 0 {
@@ -214,7 +203,6 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 	}
 }
 
-// mergedInto returns Merged as a map from old to new category numbers. It ignores a category that the plan lacks.
 func (c *ChangeChart) mergedInto(plan *seating.Plan) map[uint32]uint32 {
 	into := make(map[uint32]uint32, len(c.Merged))
 	for _, m := range c.Merged {
@@ -225,7 +213,6 @@ func (c *ChangeChart) mergedInto(plan *seating.Plan) map[uint32]uint32 {
 	return into
 }
 
-// planHasCategory reports whether a plan has a category, by asking whether a request for one seat of that category fits the plan.
 func planHasCategory(plan *seating.Plan, category uint32) bool {
 	if category == 0 || category > 0xffff { // a request stores its category in 16 bits, where 0 means any
 		return false

@@ -13,12 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file records the scans of tickets at the doors: entries, exits and their undoing. Doors may be offline and report their scans
-// late, so a scan is judged by its time within the "timeline" of all scans of its ticket (door_scans.go).
-//
-// A ticket has a code, which is printed on it and is replaced when the ticket is changed or reissued. Scans are therefore stored
-// under the ticket's permanent key, Ticket.Key, which has nothing to do with a request's idempotency key.
-
 // MaxDoor is the maximum size in bytes of a door's name.
 const MaxDoor = 256
 
@@ -53,11 +47,9 @@ func (c *CheckIn) Fields(f *fields.Fields) {
 	f.Raw(c.Once[:])
 }
 
-// apply records the entry, or rejects it. It sets out.Number to the check-in's number.
-//
-// An entry conflicts with another entry of its ticket if no exit lies between them. An online door is told to refuse such an entry.
-// An offline door has already let the person in, so its scan is stored as a "duplicate", which does not count as an entry. out.Count
-// is then the number of the other entry.
+// apply sets out.Number to the check-in's number. An entry conflicts with another entry of its ticket if no exit lies between
+// them. An offline door has already let the person in, so its conflicting scan is stored as a "duplicate", which does not count
+// as an entry. out.Count is then the number of the other entry.
 func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	scan, refusal, ok := c.resolve(o, now, ScanEntry, out)
 	if !ok {
@@ -77,21 +69,20 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 		}
 	}
 
-	// Look for an entry that rules this scan out. A new scan has no number yet, and sorts after stored scans with the same time.
+	// A new scan has no number yet, and sorts after stored scans with the same time.
 	other, conflicts := stored.scans[scan.Ticket].Conflict(scan.Scan(cmp.Or(storedAs, math.MaxUint32)))
 	wasAdmittedOffline := c.At > 0 && refusal.err == nil
 	storesDuplicates := o.seats.Version() >= shard.ConsoleVersion // earlier cluster versions reject such a scan
 	switch {
-	case conflicts && storedAs != 0: // a retry of a stored duplicate
+	case conflicts && storedAs != 0:
 		out.Count = other.Number
 		return
-	// An offline door has already let the holder in, so the conflict is recorded instead of rejected.
 	case conflicts && wasAdmittedOffline && storesDuplicates:
 		scan.Kind = ScanDuplicate
 		out.Count = other.Number
 		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
 		return
-	// A used ticket is reported as used even if it has ended since. Only a replaced code gets its own error, in the next case.
+	// A used ticket is reported as used even if it has ended since. Only a replaced code gets its own error.
 	case conflicts && !refusal.replaced:
 		out.Number = other.Number
 		out.Err = ErrAlreadyCheckedIn
@@ -110,7 +101,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 // refusal says why a code does not admit, regardless of the ticket's scans.
 type refusal struct {
 	err      error
-	replaced bool // the scanned code has been replaced by another
+	replaced bool
 }
 
 // resolve returns the record for a scan, and any reason why its code does not admit. That reason does not yet fail the command,
@@ -121,9 +112,8 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 	}
 	out.Event = c.Ticket.Event
 
-	// The record names the ticket by its permanent key. A door that was offline (At > 0) may have accepted a code that has been
-	// replaced. That scan is treated as a scan of the ticket's current code. The exception is a code that a reissue had revoked
-	// before the scan; CountsScan is false for it.
+	// A door that was offline may have accepted a replaced code. That counts as a scan of the current code, unless a reissue had
+	// revoked the code before the scan.
 	found, _ := o.findTicket(c.Ticket)
 	scan = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
 	scanned := c.Ticket
@@ -135,7 +125,6 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 		scan.At = c.At
 	}
 
-	// An idempotency key must not be reused for another ticket or another direction.
 	stored := &o.read(c.Ticket.Event).checkins
 	if n := stored.byOnce[c.Once]; n != 0 {
 		if first := stored.get(n); first.Ticket != scan.Ticket || (first.Kind == ScanExit) != (kind == ScanExit) {
@@ -180,8 +169,7 @@ func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 		return found, false
 	}
 
-	// A booking's tickets are stored only from their first change on. Until then the Revision is 0, and each code is that of a
-	// booked place.
+	// Until a booking's first change, each code is that of a booked place.
 	if listed := o.Tickets(t.Event, t.Booking); listed.Revision == 0 {
 		known = hasPlace(e.BookingSeats(t.Booking), t.Code)
 	} else if i := listed.List.Find(t.Code); i >= 0 {
@@ -194,7 +182,7 @@ func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 	return found, known
 }
 
-// Checkin records a scan of a ticket.
+// Checkin records a scan under its ticket's permanent Ticket.Key, since the code is replaced when the ticket is changed or reissued.
 type Checkin struct {
 	Ticket TicketRef
 	At     int64 // when the ticket was scanned, unix ms
@@ -219,7 +207,6 @@ func (c *Checkin) Scan(n uint32) Scan {
 	return Scan{Number: n, Kind: c.Kind, At: c.At, Door: c.Door}
 }
 
-// keptUntil returns when the record may be forgotten, in unix ms. Only a scan that was undone is ever forgotten.
 func (c *Checkin) keptUntil() int64 {
 	if c.Undone == 0 {
 		return never
@@ -227,11 +214,10 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins stores an event's scans in a ledger: a table of numbered records in copy-on-write pages, whose current generation the
-// methods take as gen. Its maps are nil until the first scan, to keep small events small.
+// checkins stores an event's scans. Its maps are nil until the first scan, to keep small events small.
 type checkins struct {
 	ledger[Checkin]
-	byOnce map[[16]byte]uint32        // record numbers by idempotency key
+	byOnce map[[16]byte]uint32
 	scans  map[TicketRef]ScanTimeline // each ticket's scans that are not undone
 
 	// The remaining fields are derived from scans.
@@ -240,8 +226,6 @@ type checkins struct {
 	inside   int                  // how many tickets have entered, and have not left since
 }
 
-// init creates the ledger with two callbacks: the first indexes a record that is stored, and the second unindexes a record that is
-// forgotten.
 func (c *checkins) init() {
 	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
 		if c.byOnce == nil {
@@ -257,9 +241,7 @@ func (c *checkins) init() {
 	}, func(_ uint32, r *Checkin) { delete(c.byOnce, r.Once) })
 }
 
-// reindex applies change to the timeline of a ticket, and updates the derived indexes.
 func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTimeline, s Scan) {
-	// Take out what the old timeline has contributed.
 	scans := c.scans[t]
 	if first, came := scans.Arrival(); came {
 		delete(c.byTicket, t)
@@ -272,7 +254,6 @@ func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTime
 		c.inside--
 	}
 
-	// Add what the new timeline contributes.
 	scans = change(scans, s)
 	if len(scans) == 0 {
 		delete(c.scans, t)
@@ -295,8 +276,7 @@ func (c *checkins) take(n uint32) Checkin {
 	return r
 }
 
-// record stores a new scan, and returns its number. An exit can turn a later duplicate into a valid re-entry. If the ticket has too
-// many scans, an old scan is undone.
+// record stores a new scan, and returns its number. An exit can turn a later duplicate into a valid re-entry.
 func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
 	n := c.add(gen, r)
 	if r.Kind == ScanExit {
@@ -310,7 +290,6 @@ func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
 	return n
 }
 
-// admit makes a duplicate count as an entry.
 func (c *checkins) admit(gen uint64, n uint32) {
 	r := c.take(n)
 	r.Kind = ScanEntry
@@ -431,7 +410,6 @@ func (o *Office) Inside(event uint32) int { return o.read(event).checkins.inside
 // Doors returns how many tickets were first checked in at each door of an event. Callers must not change the map. Read-only.
 func (o *Office) Doors(event uint32) map[string]uint32 { return o.read(event).checkins.doors }
 
-// check verifies that the indexes and the counts agree with the stored scans.
 func (c *checkins) check(e *inventory.Event) error {
 	counted := 0
 	inside := 0

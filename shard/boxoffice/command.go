@@ -13,7 +13,7 @@ const MaxCommand = 96 << 10
 // Command is a command of the box office. Package opcode says how to write one; its Op has Office set.
 type Command interface {
 	opcode.Command
-	// apply carries the command out at the log time now, in unix ms, and writes the result to out, in which only Now is set.
+	// apply runs at the log time now, in unix ms. Only Now is set in out.
 	apply(o *Office, now int64, out *shard.Result)
 }
 
@@ -23,7 +23,6 @@ func (o *Office) Apply(now int64, c Command, out *shard.Result) {
 	c.apply(o, now, out)
 }
 
-// key encodes or decodes an idempotency key: the hash of the key itself, and the fingerprint of the request.
 func key(f *fields.Fields, k *inventory.Key) {
 	f.Raw(k.Hash[:])
 	f.Raw(k.Print[:])

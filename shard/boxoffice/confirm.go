@@ -144,7 +144,6 @@ type confirmRecord struct {
 	Refusal uint8  // an index in passingRefusals
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *confirmRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Hold)
 	f.U32(&r.Booking)
@@ -153,7 +152,6 @@ func (r *confirmRecord) Fields(f *fields.Fields) {
 
 func (r *confirmRecord) keptUntil() int64 { return never }
 
-// confirms stores an event's confirmRecords.
 type confirms struct {
 	ledger[confirmRecord]
 	byHold table.DenseMap // record numbers
@@ -163,7 +161,6 @@ func (t *confirms) init() {
 	t.ledger = newLedger(frameConfirms, func(n uint32, r *confirmRecord) { t.byHold.Set(uint64(r.Hold), n) }, nil)
 }
 
-// of returns the record of a hold, or nil.
 func (t *confirms) of(hold uint32) *confirmRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
 func (t *confirms) check(e *inventory.Event) error {

@@ -7,17 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file lets staff correct a booking's money. Corrections are entries in the event's journal, the list of what became of
-// payments after their sale. A payment is identified by a booking record: the booking itself, or a hidden record for an extra
-// payment that was made for an exchange. A "tender" is the means of payment.
-
-// CorrectLedger corrects the record of a booking's money: it changes how a payment was made (cash or card), or refunds money that
-// the organizer kept at a cancellation. The booking may be cancelled.
+// CorrectLedger corrects the record of a booking's money, by entries in the event's journal: it changes a payment's tender (cash
+// or card), or refunds money that the organizer kept at a cancellation. The booking may be cancelled. It makes all of the
+// corrections or none.
 type CorrectLedger struct {
 	Event, Booking uint32
 	// Entries lists the corrections, ascending by payment; their At is ignored. Each is either a shard.JournalTender, or a refund
-	// with the reason shard.RefundOfKept. In a refund, From is the kept amount that the caller has read, so that a concurrent change
-	// is noticed.
+	// with the reason shard.RefundOfKept. In a refund, From is the kept amount that the caller has read, so that a concurrent
+	// change fails with ErrBookingChanged.
 	Entries []shard.JournalEntry
 	Key     inventory.Key
 }
@@ -34,8 +31,6 @@ func (c *CorrectLedger) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply makes all of the corrections, or none. It fails with ErrBookingChanged if the money that the organizer has kept is no longer
-// the amount that the caller has read (the entry's From).
 func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if out.Err = c.refuse(o); out.Err != nil {
@@ -56,7 +51,6 @@ func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// refuse returns why the corrections cannot be made, or nil. Each must be about the booking's sale, or one of its extra payments.
 func (c *CorrectLedger) refuse(o *Office) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
@@ -66,7 +60,7 @@ func (c *CorrectLedger) refuse(o *Office) error {
 		switch {
 		case !entry.Valid(), isOutOfOrder, !o.isPaymentOf(c.Event, c.Booking, entry.Payment):
 			return inventory.ErrBadRequest
-		case entry.Kind == shard.JournalTender: // needs no further check
+		case entry.Kind == shard.JournalTender:
 		case entry.Reason != shard.RefundOfKept || entry.Amount > entry.From:
 			return inventory.ErrBadRequest
 		case entry.From != o.seats.Kept(c.Event, entry.Payment):
@@ -76,7 +70,6 @@ func (c *CorrectLedger) refuse(o *Office) error {
 	return nil
 }
 
-// isPaymentOf reports whether a payment is the booking's sale, or one of its extra payments.
 func (o *Office) isPaymentOf(event, booking, payment uint32) bool {
 	return payment == booking || o.PaidFor(event, payment) == booking
 }

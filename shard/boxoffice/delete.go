@@ -9,12 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file deletes events, and the charts that are then unused. A chart is a seat map, and a plan is its geometry; a Raft group
-// stores both by their hashes, or "sums". The office has a slot for each event, which holds the event's "file" of records, in memory
-// or archived. The directory is the Raft group that tracks which group has each event.
-
-// DeleteEvent deletes an event without bookings, with its holds, its box office records (its file), and the charts that no other
-// event needs. The directory removes the event afterwards.
+// DeleteEvent deletes an event without bookings, with its holds, its file and the charts that no other event needs. The directory
+// removes the event afterwards.
 type DeleteEvent struct {
 	ID        string
 	Placement [16]byte // distinguishes the event from a later one with the same id
@@ -39,7 +35,6 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 
-	// Check that nothing depends on the event.
 	event, found := o.seats.Find(c.ID)
 	out.Event = event
 	if !found {
@@ -51,9 +46,7 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 
-	// An active renewal, which is a long hold for a season's subscriber, also prevents the deletion. Most renewals cover several
-	// events, and RefuseDeletion finds them as bundles. A renewal that covers only one event is in no bundle, so this loop looks for
-	// it.
+	// RefuseDeletion finds active renewals as bundles, but a renewal of only one event is in no bundle.
 	for _, h := range o.seats.Event(event).Holds() {
 		if h.Renewal() && h.State() == inventory.HoldHeld {
 			out.Err = shard.ErrHasBundles
@@ -61,11 +54,9 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 		}
 	}
 
-	// Delete the event with its notifications and its file, and then the charts that only it needed.
 	charts := o.appendCharts(nil, event)
 	o.seats.DeleteEvent(now, event, c.Placement, c.Key[:])
 
-	// ForgetOffers removes the notifications of the event's waiting list and waiting room from the feed.
 	if o.slot(event) != (slot{}) {
 		o.seats.ForgetOffers(event)
 		o.dropFile(event)
@@ -76,8 +67,7 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.changed = append(o.changed, event)
 }
 
-// dropFile removes an event's file. It trims empty slots from the end,
-// so that o.slots is the same as on a replica that was restored from a snapshot.
+// dropFile trims empty slots from the end, so that o.slots is the same as on a replica restored from a snapshot.
 func (o *Office) dropFile(event uint32) {
 	o.setSlot(event, slot{})
 	for n := len(o.slots); n > 0 && o.slots[n-1] == (slot{}); n-- {
@@ -111,7 +101,7 @@ func (c *DropCharts) apply(o *Office, _ int64, _ *shard.Result) {
 // UnusedCharts returns the hashes of the group's charts and plans that no event uses now. Read-only.
 func (o *Office) UnusedCharts() shard.Sums { return o.unused(o.seats.Charts.Sums()) }
 
-// unused returns the hashes in sums that no event needs. It reuses the memory of sums.
+// unused returns the sums that no event needs, in the memory of sums.
 func (o *Office) unused(sums shard.Sums) shard.Sums {
 	used := make(map[[32]byte]bool)
 	var buf shard.Sums
@@ -124,7 +114,7 @@ func (o *Office) unused(sums shard.Sums) shard.Sums {
 	return slices.DeleteFunc(sums, func(sum [32]byte) bool { return used[sum] })
 }
 
-// appendCharts appends the sums of the charts and plans that an event needs, without reading the archive.
+// appendCharts appends the charts and plans that an event needs, without reading the archive.
 func (o *Office) appendCharts(sums shard.Sums, event uint32) shard.Sums {
 	present := o.seats.ChartsOf(event)
 	sums = append(sums, present[:]...)
@@ -134,7 +124,6 @@ func (o *Office) appendCharts(sums shard.Sums, event uint32) shard.Sums {
 	return o.read(event).header.settings.appendCharts(sums)
 }
 
-// appendCharts appends the sums of the charts and plans of the past settings.
 func (r *settings) appendCharts(sums shard.Sums) shard.Sums {
 	for i, p := range r.Past {
 		if i == 0 || p.Plan != r.Past[i-1].Plan || p.Chart != r.Past[i-1].Chart {

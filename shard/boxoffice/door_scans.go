@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// This file orders the scans of one ticket, at entrances and exits, by the time at which they were made. Doors that were
-// offline report theirs late and in any order, so a scan is judged by its neighbors in time, and not by what was reported last.
-
 // ScanKind says what a scan means. The numbers are in snapshots and never change.
 type ScanKind uint8
 
@@ -28,10 +25,10 @@ type Scan struct {
 	Door   string
 }
 
-// ScanTimeline lists the scans of a ticket, oldest first.
+// ScanTimeline lists the scans of a ticket, oldest first. Offline doors report late and in any order, so a scan is judged by its
+// neighbors in time.
 type ScanTimeline []Scan
 
-// indexFor returns the index that a scan has, or would get.
 func (t ScanTimeline) indexFor(s Scan) (int, bool) {
 	return slices.BinarySearchFunc(t, s, func(a, b Scan) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Number, b.Number)) })
 }
@@ -54,7 +51,7 @@ func (t ScanTimeline) Without(s Scan) ScanTimeline {
 	return t
 }
 
-// Arrival returns the first entry; ok is false if there is none.
+// Arrival returns the first entry, if any.
 func (t ScanTimeline) Arrival() (first Scan, ok bool) {
 	if i := slices.IndexFunc(t, func(s Scan) bool { return s.Kind == ScanEntry }); i >= 0 {
 		return t[i], true
@@ -62,7 +59,7 @@ func (t ScanTimeline) Arrival() (first Scan, ok bool) {
 	return Scan{}, false
 }
 
-// Last returns the newest scan that counts; ok is false if there is none.
+// Last returns the newest scan that counts, if any.
 func (t ScanTimeline) Last() (last Scan, ok bool) {
 	for _, s := range slices.Backward(t) {
 		if s.Kind != ScanDuplicate {
@@ -84,7 +81,6 @@ func (t ScanTimeline) Before(s Scan) ScanTimeline {
 	return t[:i]
 }
 
-// after returns the scans that were made after s.
 func (t ScanTimeline) after(s Scan) ScanTimeline {
 	i, found := t.indexFor(s)
 	if found {
@@ -93,7 +89,7 @@ func (t ScanTimeline) after(s Scan) ScanTimeline {
 	return t[i:]
 }
 
-// Conflict returns the entry that rules out the entry s, because no exit lies between them; ok is false if there is none.
+// Conflict returns the entry, if any, that rules out the entry s because no exit lies between them.
 func (t ScanTimeline) Conflict(s Scan) (other Scan, ok bool) {
 	if last, ok := t.Before(s).Last(); ok && last.Kind == ScanEntry {
 		return last, true
@@ -106,7 +102,7 @@ func (t ScanTimeline) Conflict(s Scan) (other Scan, ok bool) {
 	return Scan{}, false
 }
 
-// Cleared returns the duplicate that an exit, which is in the timeline, has turned into a re-entry; ok is false if there is none.
+// Cleared returns the duplicate, if any, that an exit in the timeline has turned into a re-entry.
 func (t ScanTimeline) Cleared(exit Scan) (reentry Scan, ok bool) {
 	later := t.after(exit)
 	if len(later) == 0 || later[0].Kind != ScanDuplicate {
@@ -119,7 +115,7 @@ func (t ScanTimeline) Cleared(exit Scan) (reentry Scan, ok bool) {
 // MaxScans is how many scans of a ticket are kept.
 const MaxScans = 200
 
-// Surplus returns the scan to drop if there are too many: the oldest, except for the arrival. ok is false if all can stay.
+// Surplus returns the scan to drop if there are too many: the oldest, except for the arrival.
 func (t ScanTimeline) Surplus() (oldest Scan, ok bool) {
 	if len(t) <= MaxScans {
 		return Scan{}, false

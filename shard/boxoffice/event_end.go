@@ -10,8 +10,8 @@ import (
 // MaxEnded is how many events one EndEvents can name.
 const MaxEnded = 1_000
 
-// EndEvents notifies readers of the feed, such as webhooks, that events have ended. A command is needed for this, because an event's
-// end is in its settings, which the state machine does not interpret.
+// EndEvents notifies the feed that events have ended. It takes a command, because an event's end is in its settings, which the
+// state machine does not interpret.
 type EndEvents struct{ Events []uint32 }
 
 var opEndEvents = opcode.Define[EndEvents](opcode.Op{Number: 4, Since: 8, Office: true})
@@ -23,7 +23,7 @@ func (c *EndEvents) Fields(f *fields.Fields) {
 	fields.List(f, &c.Events, MaxEnded, (*fields.Fields).U32)
 }
 
-// apply sets out.Count to the number of notifications that it published.
+// apply sets out.Count to the number of notifications.
 func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	for _, event := range c.Events {
 		if o.NeedsEndedNotification(now, event) {
@@ -33,8 +33,7 @@ func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// publishEnded notifies the feed that an event has ended or was cancelled. It removes the offers to the event's waiting
-// list, and its admissions, from the feed: they are obsolete, and would stay in memory.
+// publishEnded also removes the event's offers and admissions from the feed: they are obsolete, and would stay in memory.
 func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind) {
 	o.seats.Notify(now, event, kind, 0)
 	if len(o.read(event).waitlist.byHold) > 0 || o.seats.HasAdmissionNews(event) {
@@ -46,7 +45,7 @@ func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind
 // ended or was cancelled. Read-only.
 func (o *Office) NeedsEndedNotification(now int64, event uint32) bool {
 	if o.IsCancelled(event) || o.seats.Deleted(event) || o.seats.NewestNews(event).Kind == inventory.NewsEventEnded {
-		return false // asked first, because the event itself may have to be read from the disk
+		return false // checked first, because the event may have to be read from disk
 	}
 	e := o.seats.Event(event)
 	return e != nil && e.SaleOver(now)

@@ -9,53 +9,45 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file defines the "file": everything that the box office stores about one event. A file can be frozen and written to a
-// snapshot or to the archive on disk, and read back. Its digest is the hash by which replicas compare their states. Its records are
-// in copy-on-write pages; gen is the generation that owns the pages being written.
-
-// file holds all that the office stores about one event, in memory: a header, and a ledger (a numbered table) for each kind of
-// record.
+// file holds all that the office stores about one event, in memory.
 type file struct {
 	event     uint32
 	header    header // changed only by setHeader
-	headerSum uint64 // the header's contribution to the digest
+	headerSum uint64
 
-	terms       terms       // the ticket types and vouchers of holds and bookings
-	orders      orders      // what shops store with bookings
-	paid        paid        // the changed tickets and extra payments of bookings
-	waitlist    waitlist    // the parties who wait for seats
-	resale      resale      // the seats that buyers have given back
-	checkins    checkins    // the scans at the doors
-	vouchers    vouchers    // the event's voucher list
-	journal     entries     // what became of payments after the sale
-	sellers     sellers     // through whom bookings were sold
-	mail        mailLogs    // what buyers were told by mail
-	confirms    confirms    // the holds that Confirm has refused, or booked after their expiry
-	adjustments adjustments // the deliveries and write-offs of areas
-	assignments assignments // the units of bookings
-	ledgers     []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
+	terms       terms // the ticket types and vouchers of holds and bookings
+	orders      orders
+	paid        paid // the changed tickets and extra payments of bookings
+	waitlist    waitlist
+	resale      resale
+	checkins    checkins
+	vouchers    vouchers
+	journal     entries  // what became of payments after the sale
+	sellers     sellers  // through whom bookings were sold
+	mail        mailLogs // what buyers were told by mail
+	confirms    confirms
+	adjustments adjustments
+	assignments assignments
+	ledgers     []anyLedger // the fields above, in snapshot order
 
 	// These fields are derived, and are in no snapshot.
 	office *Office        // nil unless the file is in memory
-	used   *voucherCounts // the uses of vouchers; nil unless the file is in memory, and a voucher was used
-	issued *issued        // the counts of capped ticket types; nil unless the file is in memory, and its event limits types
-	linked bool           // the event has bookings over several events; set only when the file is read from the archive
+	used   *voucherCounts // nil unless the file is in memory, and a voucher was used
+	issued *issued        // nil unless the file is in memory, and its event limits types
+	linked bool           // the event has bundles; set only when the file is read from the archive
 }
 
-// header is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share
-// them.
+// header's slices are replaced, never changed in place, because snapshots share them.
 type header struct {
 	settings     settings
 	cancellation cancellation
 }
 
-// Fields encodes or decodes the header, depending on the direction of f.
 func (c *header) Fields(f *fields.Fields) {
 	c.settings.list(f)
 	c.cancellation.list(f)
 }
 
-// newFile returns an empty file. The ledgers of terms, orders and paid tickets get callbacks, which keep what is derived up to date.
 func newFile(event uint32) *file {
 	f := &file{event: event}
 	f.terms.init(f.recountUse)
@@ -80,13 +72,12 @@ func newFile(event uint32) *file {
 	return f
 }
 
-// setHeader replaces the header, and its hash for the digest.
 func (f *file) setHeader(head header) {
 	f.headerSum = frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &head))
 	f.header = head
 }
 
-// due returns a time, in unix ms, before which the Step command has no background work in the file. It is 0 if work is waiting.
+// due returns a time, in unix ms, before which Step has no work in the file. It is 0 if work is waiting.
 func (f *file) due() int64 {
 	if f.header.cancellation.open() || f.waitlist.interrupted() {
 		return 0
@@ -100,13 +91,11 @@ func (f *file) due() int64 {
 
 func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers) }
 
-// freeze returns the file as it is now, for a snapshot or the archive. The office must then begin a new generation, so that later
-// changes copy the shared pages.
+// freeze returns the file as it is now. The office must then begin a new generation, so that later changes copy the shared pages.
 func (f *file) freeze() *frozenFile {
 	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers)}
 }
 
-// frozenFile is a file at one moment, without its indexes.
 type frozenFile struct {
 	event   uint32
 	header  header
@@ -114,7 +103,6 @@ type frozenFile struct {
 	ledgers []anyLedger
 }
 
-// write writes one frame with the header, followed by the frames of the ledgers.
 func (z *frozenFile) write(w *frame.Writer) {
 	w.Begin(frameFile)
 	w.U32(z.event)
@@ -138,7 +126,6 @@ func readFile(r *frame.Reader, gen uint64, withEvictedPages func(event uint32) *
 	return f, readAll(r, r.Read(), f.ledgers, gen, withEvictedPages(f.event))
 }
 
-// checkFile verifies the invariants of a file.
 func (o *Office) checkFile(f *file) error {
 	e := o.seats.Live(f.event)
 	if e == nil {
@@ -156,5 +143,4 @@ func (o *Office) checkFile(f *file) error {
 	return nil
 }
 
-// hasBooking reports whether n is the number of one of an event's booking records.
 func hasBooking(e *inventory.Event, n uint32) bool { return n > 0 && n <= e.Bookings() }

@@ -13,12 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file changes a hold. A hold's seats and terms (its ticket types and voucher) never change in place: a payment may have been
-// computed from them, and a fencing token vouches for them. So a change replaces the hold by a new hold in one step. Whatever still
-// names the old hold, such as a payment in flight, is rejected.
-//
-// Methods named refuse… return why a change is not allowed, or nil.
-
 // ErrNotChangeable means that a hold is of a kind that does not allow the change. The errors that wrap it say why.
 var ErrNotChangeable = errors.New("usher: the hold cannot be changed in this way")
 
@@ -31,7 +25,10 @@ var (
 	ErrChangeOfChannel  = fmt.Errorf("%w: it would have seats of two channels", ErrNotChangeable)
 )
 
-// ChangeHold replaces a hold by a hold with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
+// ChangeHold replaces a hold by one with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
+//
+// A hold never changes in place, because a payment may have been computed from it, and a fencing token vouches for it. Whatever
+// still names the old hold, such as a payment in flight, is rejected.
 type ChangeHold struct {
 	Hold    uint32
 	Token   uint64   // the hold's fencing token; 0 skips the check, unless the hold is a lease, which requires it
@@ -95,7 +92,6 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// A tour is a set of events that share one limit per holder, which the larger hold must not exceed.
 		if out.Err = o.refuseGrowthInTours(event, c.Hold, []ChangeHold{*c}, out); out.Err == nil {
 			const noBundle = 0
 			c.replace(o, now, noBundle, &out.Outcome)
@@ -103,25 +99,21 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// newTerms returns the terms of the new hold, unless the change is a Shrink.
 func (c *ChangeHold) newTerms() *EventTerms {
 	t := c.Terms
-	t.Instead = 0 // the new hold has today's prices, and not those of an earlier hold
+	t.Instead = 0 // the new hold has today's prices
 	t.SetTickets(inventory.People(c.Seats))
 	return &t
 }
 
-// replace makes a change that refuse has accepted. A bundle ties together the holds of one reservation over several events; bundle
-// is the number of the new hold's bundle, or 0.
+// replace makes a change that refuse has accepted. bundle is the new hold's bundle, or 0.
 func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
 	event := c.Terms.Event
 
-	// The old hold may be an "offer", which the waiting list has made for one of its entries, a "party". Look that party up, and
-	// replace the hold in the inventory. out.Number is then the new hold.
+	// If the old hold is an offer of the waiting list, its party's record must follow it.
 	party := o.read(event).waitlist.byHold[c.Hold]
 	o.seats.Own(event).ReplaceIn(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
 
-	// Store the new hold's terms, and link the old hold to the new hold.
 	f := o.write(event)
 	if c.Shrink {
 		o.addTerms(f, c.keptTerms(o, now, out.Number))
@@ -129,12 +121,11 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 		return
 	}
 	o.noteReplacement(now, event, c.Hold, out.Number)
-	if party == 0 { // not an offer to a party of the waiting list
+	if party == 0 {
 		o.storeTerms(now, out.Number, c.newTerms())
 		return
 	}
 
-	// The hold was an offer from the waiting list, so the party's record must follow it.
 	record := *f.waitlist.get(party)
 	delete(f.waitlist.byHold, record.Hold)
 	record.Hold = out.Number
@@ -144,17 +135,15 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 	o.noteOffer(now, f, party, record)
 }
 
-// keptTerms returns the terms of the hold that is left by a Shrink.
 func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
 	kept := termsRecord{rest: &moreTerms{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}}
 	if old, ok := o.termsOf(c.Terms.Event, c.Hold); ok {
 		kept = old
 	}
 
-	// Adapt the terms to the remaining places.
 	kept.Hold = hold
 	kept.Types = c.Terms.Types
-	kept.RecheckAt = now + recheckDelay // when to check whether the record is still needed
+	kept.RecheckAt = now + recheckDelay
 	details := kept.change()
 	details.Instead = cmp.Or(details.Instead, c.Hold) // the hold whose prices apply
 	details.Tickets = min(details.Tickets, inventory.People(c.Seats))
@@ -162,7 +151,6 @@ func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
 	return kept
 }
 
-// refuseShrink returns why a change with Shrink cannot be made, or nil.
 func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 	switch event := c.Terms.Event; {
 	case o.IsCancelled(event):
@@ -174,16 +162,14 @@ func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 	}
 }
 
-// refuse returns why the change cannot be made, or nil. RefuseHoldChangeAs has accepted the hold.
+// refuse expects a hold that RefuseHoldChangeAs has accepted.
 func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error) {
 	newTerms := c.newTerms()
 	if err := o.seats.Event(newTerms.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
 
-	// Check that this kind of hold allows this kind of change. An offer of the waiting list can change only its terms. Seats can be
-	// added to a long hold only with the permission Long, unless the hold is a subscriber's renewal for the next season. Before any
-	// seats are added, BeforeClaim lets the waiting list choose among the free seats.
+	// An offer can change only its terms. Before any seats are added, the waiting list chooses among the free seats.
 	old, _ := o.seats.Event(newTerms.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(old.Seats, c.Seats)
 	isOffer := o.read(newTerms.Event).waitlist.byHold[c.Hold] != 0
@@ -193,7 +179,7 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 		return ErrChangeOfOffer
 	case c.Shrink:
 		return c.refuseShrink(o, out)
-	case len(added) == 0: // the remaining cases concern only added seats
+	case len(added) == 0:
 	case inventory.IsLong(old.Expires-now) && !c.Long && !old.Renewal:
 		return ErrChangeOfLongHold
 	default:
@@ -202,7 +188,6 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 		}
 	}
 
-	// Check the new terms and seats as for a claim.
 	if err := o.refuseTerms(now, newTerms, c.Hold, &out.Outcome); err != nil {
 		return err
 	}
@@ -215,9 +200,8 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 	return err
 }
 
-// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. A package is a set of events that are sold together.
-// asPackage says whether the change would be a ChangePackageHold, which the hold of a package needs and no other hold allows.
-// Read-only.
+// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. asPackage says whether the change is a
+// ChangePackageHold, which a package's hold needs and no other hold allows. Read-only.
 func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64, asPackage bool) error {
 	if err := o.seats.CheckUsable(now, event, hold, token); err != nil {
 		return err
@@ -227,11 +211,11 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	switch {
 	case token == 0 && h.Lease():
 		return inventory.ErrTokenRequired
-	case h.Bundle() != 0 && !asPackage: // a bundle can be changed only as a package
+	case h.Bundle() != 0 && !asPackage:
 		return ErrChangeOfBundle
-	case asPackage != (o.PriceTerms(event, hold).Package != nil): // the kind of command does not match the kind of hold
+	case asPackage != (o.PriceTerms(event, hold).Package != nil):
 		return ErrChangeOfBundle
-	case o.moves.byCheckout[paid.Number] != 0: // the hold's payment is for an exchange of a booking's tickets
+	case o.moves.byCheckout[paid.Number] != 0:
 		return ErrChangeOfExchange
 	case h.Paying():
 		return shard.ErrPaymentOpen

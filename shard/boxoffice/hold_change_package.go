@@ -9,8 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// ChangePackageHold changes the hold of a package: several events, or nights, that are sold together. Such a hold is a bundle with
-// one part, a hold, in each night. The command replaces all parts at once, and a rejected change leaves each of them as it is.
+// ChangePackageHold replaces all parts of a package's hold at once. A rejected change leaves each of them as it is.
 type ChangePackageHold struct {
 	Event, Hold uint32 // the first night and its hold; that event stores the result for the idempotency key
 	Token       uint64
@@ -36,7 +35,7 @@ func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	})
 }
 
-// Work estimates the cost of applying the command. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *ChangePackageHold) Work() int { return 1 + 2*len(c.Nights) }
 
 // apply describes the new hold of the first night in out. With an error, out.Event is the night that it concerns.
@@ -46,8 +45,7 @@ func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// ReplaceParts calls the function for each night that stays, with the number of the new bundle. Only the first night's
-		// result goes to the caller.
+		// Only the first night's result goes to the caller.
 		o.seats.ReplaceParts(now, c.Event, c.Hold, len(c.Nights), func(i int, bundle uint32) shard.Part {
 			result := &out.Outcome
 			if i > 0 {
@@ -60,27 +58,25 @@ func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// refuse returns why the change cannot be made, or nil.
 func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) error {
 	const asPackage = true
 	if err := o.RefuseHoldChangeAs(now, c.Event, c.Hold, c.Token, asPackage); err != nil {
 		return err
 	}
 
-	// All parts must be in this Raft group, for which Group is 0.
+	// All parts must be in this group, for which Group is 0.
 	parts := o.seats.HoldParts(c.Event, c.Hold)
 	if len(c.Nights) == 0 || slices.ContainsFunc(parts, func(p shard.Part) bool { return p.Group != 0 }) {
 		return inventory.ErrBadRequest
 	}
 
-	// A renewal is a long hold of a subscriber's seats from last season. Only staff, for whom Long is set, may enlarge it freely.
+	// Only staff, for whom Long is set, may enlarge a renewal freely.
 	if h, _ := o.seats.Event(c.Event).Hold(c.Hold); h.Renewal() && !c.Nights[0].Long {
 		if err := o.RefuseRenewalGrowth(c.Event, c.Hold, c.Nights[0].Seats); err != nil {
 			return err
 		}
 	}
 
-	// Match each change with a part, in order, and check it.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		at := slices.IndexFunc(parts, func(p shard.Part) bool { return p.Event == night.Terms.Event && p.Hold == night.Hold })
@@ -95,13 +91,12 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 		}
 	}
 
-	// A tour is a set of events that share one limit on a holder's places.
 	if err := o.refuseGrowthInTours(c.Event, c.Hold, c.Nights, out); err != nil {
 		return err
 	}
 
-	// A voucher's limit may apply to the whole series, and then only the first night checks it. But checking a later night also
-	// makes offers to that night's waiting list, and an offer may use the voucher up. So check the first night once more.
+	// Only the first night checks a voucher's limit for the whole series. But checking a later night makes offers to its waiting
+	// list, which may use the voucher up, so the first night is checked again.
 	first := &c.Nights[0]
 	out.Event = first.Terms.Event
 	if first.Terms.Limits.Series != 0 {

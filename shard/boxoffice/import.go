@@ -17,7 +17,7 @@ const MaxImport = shard.MaxItems
 // ImportedStaysVersion is the cluster version in which an import can have several events, and can reserve seats.
 const ImportedStaysVersion = 19
 
-// reservedFor is how many milliseconds the seats of an ImportReserve stay held if no later step comes.
+// reservedFor is how many milliseconds an ImportReserve holds its seats.
 const reservedFor = 60_000
 
 // ImportBookings stores bookings that another system has made. Usher did not take their payments, so it cannot refund
@@ -134,7 +134,6 @@ func (b *ImportedBooking) listStay(f *fields.Fields) {
 	}
 }
 
-// firstOf returns the first event of item i.
 func (c *ImportBookings) firstOf(i int) uint32 {
 	if i < len(c.Firsts) {
 		return c.Firsts[i]
@@ -142,9 +141,9 @@ func (c *ImportBookings) firstOf(i int) uint32 {
 	return c.Event
 }
 
-// apply imports the items, and reports on each in one element of out.Granted. That type was made for claims, so its fields have
-// other meanings here. Hold is the booking's number in Event, or 0 if the item was refused by Event. Token is one of ImportNew and
-// the constants after it. The seats that were already taken are in out.Conflicts.
+// apply reports on each item in one element of out.Granted, whose fields have other meanings here: Hold is the booking's number
+// in Event, or 0 if Event refused the item, and Token is ImportNew or a constant after it. Seats that were taken are in
+// out.Conflicts.
 func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	if out.Err = c.check(o); out.Err != nil {
 		return
@@ -164,7 +163,6 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	out.Version = o.seats.Event(c.Event).Version()
 }
 
-// check validates all items and their events, before any is imported.
 func (c *ImportBookings) check(o *Office) error {
 	events := []uint32{c.Event}
 	for i := range c.Items {
@@ -188,7 +186,7 @@ func (c *ImportBookings) check(o *Office) error {
 	return nil
 }
 
-// importOne takes the step of one item, and returns its element of out.Granted. A refusal of the item is no error.
+// importOne returns an item's element of out.Granted. A refusal of the item is no error.
 func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shard.Result) (inventory.Granted, error) {
 	// A reserved booking has passed the checks, and the rest of its order may be imported already.
 	if b.Reserved != 0 && o.seats.ReleaseImport(now, first, b.Reserved) {
@@ -205,7 +203,6 @@ func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shar
 		return inventory.Granted{Event: first, Token: ImportOutdated}, nil
 	}
 
-	// Every booking needs a hold.
 	ttl := int64(inventory.MinTTL)
 	if b.Step == ImportReserve {
 		ttl = reservedFor
@@ -236,7 +233,6 @@ func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shar
 	return inventory.Granted{Event: first, Hold: booking}, nil
 }
 
-// noteImportedSpan gives new holds the terms of a span that is sold.
 func (o *Office) noteImportedSpan(now int64, holds []inventory.Granted) {
 	var terms Terms
 	for i, hold := range holds {
@@ -256,7 +252,6 @@ func (o *Office) setImportedPlaces(event, booking uint32, places []Place) {
 	}
 }
 
-// isWellFormed reports whether the item has an order with a reference, and whether its order, its sale and its places are valid.
 func (b *ImportedBooking) isWellFormed(first uint32) bool {
 	if len(b.LaterPlaces) != len(b.Later) {
 		return false

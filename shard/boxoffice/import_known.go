@@ -56,8 +56,8 @@ func (o *Office) ImportedBefore(event uint32) map[string]OrderAt {
 	return found
 }
 
-// imported returns the booking that was imported with this reference, or 0 if there is none. It takes the candidates from the search
-// index, which holds hashes of normalized texts, and compares their references exactly.
+// imported returns the booking imported with this reference, or 0. The search index holds hashes of normalized texts, so its
+// candidates are compared exactly.
 func (s *orders) imported(reference string) uint32 {
 	needs := []anyOf{{newWord(ofReference, joined(reference))}}
 	inMemory := s.words.rarest(needs)

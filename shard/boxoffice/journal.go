@@ -12,14 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores two things about an event's money. The journal lists what became of payments after their sale: refunds, kept
-// money, payouts and changes of tax. A payment is identified by its booking record, which is either the sale itself or an extra
-// payment for a later change. The table of sellers, at the end of the file, says through whom each payment was taken.
-//
-// Both are ledgers: tables of numbered records in copy-on-write pages, whose current generation is o.gen. A booking over several
-// events, or "nights", has one record in each, and all its journal entries are stored with the first night. A "tender" is a means of
-// payment, such as cash.
-
 // PayOut records that refunds of a booking were paid out by the shop, or by the system that it was imported from. Only the
 // caller knows which payment methods these are, so it works out the entries.
 type PayOut struct {
@@ -65,7 +57,6 @@ func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// refuse returns why the payouts cannot be recorded, or nil.
 func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
@@ -76,8 +67,8 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 			return inventory.ErrBadRequest
 		}
 
-		// Think of a payment's refunds as laid end to end. A payout covers the range from From to From+Amount. That range must lie
-		// within the payment's amount, and no two ranges may overlap.
+		// A payout covers the range from From to From+Amount of a payment's refunds, laid end to end. The range must lie within
+		// the payment's amount, and no two ranges may overlap.
 		if payout.Amount > o.seats.PaidAmount(e.Booking(payout.Payment))-payout.From {
 			return inventory.ErrBadRequest
 		}
@@ -97,7 +88,6 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 	return nil
 }
 
-// maxTaxNote is the maximum size in bytes of JournalRecord.Tax.
 const maxTaxNote = 64 << 10
 
 // JournalRecord is a stored journal entry, with details about tax.
@@ -123,10 +113,11 @@ func (r *JournalRecord) Fields(f *fields.Fields) {
 
 func (r *JournalRecord) keptUntil() int64 { return never }
 
-// entries stores an event's journal: what became of its payments after the sale (see shard/journal.go).
+// entries stores an event's journal (see shard/journal.go). A payment is identified by its booking record: the sale, or an extra
+// payment. All entries of a bundle are stored with its first night.
 type entries struct {
 	ledger[JournalRecord]
-	byPayment map[uint32][]uint32 // record numbers, ascending
+	byPayment map[uint32][]uint32 // ascending
 }
 
 func (t *entries) init() {
@@ -158,8 +149,6 @@ func (o *Office) Journal(event, payment uint32) iter.Seq[*shard.JournalEntry] {
 	return o.read(event).journal.of(payment)
 }
 
-// recordTax adds an entry of kind shard.JournalTax with r's Tax or Resold, unless r is empty. NightOf finds the booking's first
-// record, which has the journal.
 func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
 	if r != (JournalRecord{}) {
 		at := o.seats.NightOf(event, payment)
@@ -168,8 +157,7 @@ func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
 	}
 }
 
-// recordForNight adds an entry that moves money to or from one night of a booking whose nights have their own balances. It does
-// nothing unless the amount is positive.
+// recordForNight moves money to or from one night of a split booking.
 func (o *Office) recordForNight(now int64, at shard.Night, payment uint32, kind shard.JournalKind, amount int64, tax string) {
 	if amount > 0 {
 		e := shard.JournalEntry{Payment: payment, Kind: kind, Night: at.Index, Amount: amount, At: now}
@@ -192,14 +180,13 @@ func (o *Office) JournalOfAll(event uint32, payments []uint32) (all []*JournalRe
 	return all
 }
 
-// check verifies that no payment has more kept or paid out than its amount.
 func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 	for n, r := range t.all() {
 		if !r.Valid() || !hasBooking(e, r.Payment) {
 			return fmt.Errorf("journal entry %d is %+v", n, r.JournalEntry)
 		}
 		if t.byPayment[r.Payment][0] != n {
-			continue // check each payment only once, at its first entry
+			continue // check each payment only once
 		}
 		b := e.Booking(r.Payment)
 		kept, paidOut := shard.JournalSum(t.of(r.Payment), shard.JournalKept), shard.JournalSum(t.of(r.Payment), shard.JournalPayout)
@@ -217,7 +204,6 @@ type sellerRun struct {
 	Seller string // empty if unknown
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *sellerRun) Fields(f *fields.Fields) {
 	f.U32(&r.From)
 	f.Text(&r.Seller, shard.MaxJournalName)
@@ -225,17 +211,15 @@ func (r *sellerRun) Fields(f *fields.Fields) {
 
 func (r *sellerRun) keptUntil() int64 { return never }
 
-// sellers stores an event's runs of sellers, ascending by From.
 type sellers struct{ ledger[sellerRun] }
 
 func (t *sellers) init() { t.ledger = newLedger(frameSellers, func(uint32, *sellerRun) {}, nil) }
 
-// of returns the seller of a booking, or "" if unknown. It tries the newest run first.
+// of returns "" if the booking's seller is unknown.
 func (t *sellers) of(booking uint32) string {
 	n := t.last()
 
-	// Find the last run that begins at or before the booking. Runs are numbered from 1, so its number equals the index of the first
-	// later run.
+	// Runs are numbered from 1, so the wanted run's number is the index of the first later run.
 	if n > 0 && t.get(n).From > booking {
 		n = uint32(sort.Search(int(n), func(i int) bool { return t.get(uint32(i)+1).From > booking }))
 	}
@@ -256,7 +240,7 @@ func (t *sellers) check(e *inventory.Event) error {
 	return nil
 }
 
-// noteSeller stores who has made a sale. Sales come in the order of their bookings.
+// noteSeller relies on sales coming in the order of their bookings.
 func (o *Office) noteSeller(sale shard.Sale) {
 	if seller := o.seats.SellerOf(sale); seller != o.Seller(sale.Event, sale.Booking) {
 		o.write(sale.Event).sellers.add(o.gen, sellerRun{From: sale.Booking, Seller: seller})

@@ -12,17 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file implements the tables in which the box office keeps all its records. A table stores records by number, in copy-on-write
-// pages that snapshots share; gen is the current generation of these pages. It also maintains a digest, the hash by which replicas
-// compare their states. The helpers at the end maintain the sorted lists of record numbers that indexes consist of.
-//
-// Snapshots consist of frames, which are checksummed chunks; each table has its own kind of frame. In the type parameters, R is a
-// record and P is *R, which has the methods.
-
-// never is the time of something that is not due at all.
 const never = math.MaxInt64
 
-// maxRecord is the maximum size in bytes of the fields of a record.
 const maxRecord = 8 << 20
 
 // record is the constraint for what a ledger stores. A record's slices are replaced, never changed in place, because
@@ -33,35 +24,30 @@ type record[R any] interface {
 	keptUntil() int64 // when it may be forgotten, unix ms; never while it must be kept
 }
 
-// ledger is a table of all records of one kind, by number from 1. It has nothing to do with a booking's ledger of payments.
+// ledger is a table of all records of one kind, by number from 1, in copy-on-write pages whose current generation is gen. It has
+// nothing to do with a booking's ledger of payments.
 //
-// It is an interface for the sake of build times. Go compiles the methods of a generic type again in every package that can
-// reach the type through fields or signatures, and most packages of the engine reach Office. With a field of type
-// pagedLedger, each of them would compile it for every kind of record, and the linker would read all the copies.
+// It is an interface for the sake of build times. Go compiles the methods of a generic type again in every package that can reach
+// the type through fields or signatures, and most packages of the engine reach Office.
 type ledger[R any] interface {
 	anyLedger
 	// get returns record n for reading, or nil if there is none or it was forgotten.
 	get(n uint32) *R
-	// share returns record n's share of the digest, which changes with the record. The record must exist.
+	// share returns record n's share of the digest. The record must exist.
 	share(n uint32) uint64
-	// add stores a new record and returns its number.
 	add(gen uint64, r R) uint32
-	// put replaces record n.
 	put(gen uint64, n uint32, r R)
-	// all returns the records that are still stored, in the order of their numbers.
 	all() iter.Seq2[uint32, *R]
-	// watchEvictions sets the function to call for each record of a page that has been evicted.
+	// watchEvictions sets the function to call for each record of an evicted page.
 	watchEvictions(evicted func(*R))
 }
 
-// anyLedger is a ledger of any kind.
 type anyLedger interface {
 	last() uint32 // the number of the newest record, or 0 if there never was one
-	// digest mixes the hashes of all records into h.
 	digest(h uint64) uint64
-	// freeze returns a read-only view of the ledger as it is now, without its indexes.
+	// freeze returns a read-only view, without the indexes.
 	freeze() anyLedger
-	// write writes the ledger to a snapshot, unless it never had a record.
+	// write writes nothing if the ledger never had a record.
 	write(f *frame.Writer)
 	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame. Unless e is nil, it
 	// evicts the pages that oldPages would yield.
@@ -72,34 +58,30 @@ type anyLedger interface {
 	due() int64 // nothing can be forgotten earlier, unix ms
 	// forget drops records that need no longer be kept. limit bounds the work, and done is how much of it was used.
 	forget(now int64, limit int) (done int)
-	// oldPages yields the evictions of the pages that can follow the evicted bookings of the ledger's event.
+	// oldPages yields the pages that can follow the event's evicted bookings.
 	oldPages(e *inventory.Event) iter.Seq[frame.PageEviction]
-	// appendStored appends the blocks of the evicted pages.
 	appendStored(list []frame.Stored) []frame.Stored
 }
 
-// pagedLedger implements ledger with a table.Table.
 type pagedLedger[R any, P record[R]] struct {
 	kind    frame.Kind
 	table   table.Table[cell[R, P], *cell[R, P]]
 	index   func(n uint32, r *R) // called for each record that is stored or read from a snapshot, perhaps repeatedly
 	unindex func(n uint32, r *R) // called for each record that is forgotten; may be nil
-	evicted func(r *R)           // see watchEvictions; may be nil
+	evicted func(r *R)           // may be nil
 	hasher  *hasher[R, P]        // reused once the ledger has more than fewRecords
 }
 
-// newLedger returns an empty ledger. Its owner maintains indexes through the two callbacks, which pagedLedger describes.
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) ledger[R] {
 	return &pagedLedger[R, P]{kind: kind, table: table.Table[cell[R, P], *cell[R, P]]{Due: never}, index: index, unindex: unindex}
 }
 
-// cell is a record together with its contribution to the digest.
 type cell[R any, P record[R]] struct {
 	r   R
-	sum uint64 // 0 in an empty cell
+	sum uint64 // the record's share of the digest; 0 in an empty cell
 }
 
-// hasher makes cells. It keeps the scratch memory for computing a record's contribution to the digest. The zero value is ready.
+// hasher keeps the scratch memory for making cells. The zero value is ready.
 type hasher[R any, P record[R]] struct {
 	record R
 	fields fields.Fields
@@ -109,7 +91,6 @@ type hasher[R any, P record[R]] struct {
 // maxHasherBytes is the largest buffer that a hasher keeps, since every event has several hashers.
 const maxHasherBytes = 1 << 10
 
-// cell encodes record n, and hashes the bytes together with n.
 func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
 	s.record = r // encoding takes a pointer, and a pointer to r would move r to the heap
 	s.buf = s.fields.Append(s.buf[:0], P(&s.record))
@@ -122,19 +103,15 @@ func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
 
 func recordSum(n uint32, encoded []byte) uint64 { return frame.MixBytes(uint64(n)^frame.K3, encoded) }
 
-// Sum returns the record's share of the digest.
 func (c *cell[R, P]) Sum(uint32) uint64 { return c.sum }
 
-// KeptUntil returns when the record may be forgotten, in unix ms.
 func (c *cell[R, P]) KeptUntil() int64 { return P(&c.r).keptUntil() }
 
-// Write writes the record to a snapshot.
 func (c *cell[R, P]) Write(f *frame.Writer) { f.Str(fields.Append(nil, P(&c.r))) }
 
 // fewRecords is how many records a ledger can have without keeping its hasher. Most ledgers of most events are nearly empty.
 const fewRecords = 16
 
-// cell makes the cell for record n.
 func (l *pagedLedger[R, P]) cell(n uint32, r R) cell[R, P] {
 	h := l.hasher
 	if h == nil {
@@ -207,7 +184,7 @@ func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64, e *inventory.Event
 		f.Fail("an empty ledger")
 	}
 	f.Done()
-	pageNo := uint32(0) // the page that is being read
+	pageNo := uint32(0)
 	next := table.Read(&l.table, f, l.kind, gen, func(n uint32, c *cell[R, P]) {
 		if beginsPage := (n-1)%table.RecordsInPage == 0; beginsPage {
 			l.evictRead(f, e, pageNo)
@@ -249,7 +226,6 @@ func (l *pagedLedger[R, P]) forget(now int64, limit int) int {
 	})
 }
 
-// digestOf adds ledgers to the digest h.
 func digestOf(h uint64, ledgers []anyLedger) uint64 {
 	for _, each := range ledgers {
 		h = each.digest(h)
@@ -257,7 +233,6 @@ func digestOf(h uint64, ledgers []anyLedger) uint64 {
 	return h
 }
 
-// freezeAll returns read-only views of the ledgers that have ever had a record.
 func freezeAll(ledgers []anyLedger) []anyLedger {
 	frozen := make([]anyLedger, 0, len(ledgers))
 	for _, each := range ledgers {
@@ -268,8 +243,8 @@ func freezeAll(ledgers []anyLedger) []anyLedger {
 	return frozen
 }
 
-// readAll reads the ledgers that come next in a snapshot; empty ledgers are not stored. kind is the kind of the frame that has
-// already been read. The result is the kind of the frame after the ledgers. e is as for anyLedger.read.
+// readAll reads the ledgers that come next in a snapshot, which omits empty ones. It takes the kind of the frame already read,
+// and returns the kind of the frame after the ledgers.
 func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64, e *inventory.Event) frame.Kind {
 	for _, each := range ledgers {
 		if r.Err == nil && each.frameKind() == kind {
@@ -288,7 +263,7 @@ func checkAll(ledgers []anyLedger) error {
 	return nil
 }
 
-// with adds n to an ascending list, unless the list contains it. It may change the list in place.
+// with adds n to an ascending set, perhaps in place.
 func with(list []uint32, n uint32) []uint32 {
 	if i, ok := slices.BinarySearch(list, n); !ok {
 		return slices.Insert(list, i, n)
@@ -309,10 +284,8 @@ func without(list []uint32, n uint32) []uint32 {
 	}
 }
 
-// addTo adds a number to one of the ascending lists of an index, unless it is in it.
 func addTo[K comparable](index map[K][]uint32, k K, n uint32) { index[k] = with(index[k], n) }
 
-// removeFrom removes a number from one of the lists of an index. It deletes a list that becomes empty.
 func removeFrom[K comparable](index map[K][]uint32, k K, n uint32) {
 	if list := without(index[k], n); len(list) > 0 {
 		index[k] = list

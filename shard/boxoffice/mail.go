@@ -12,12 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file tracks the mail that buyers get about their bookings. The office stores no messages, only hashes of what each buyer was
-// last told. A message is due while that differs from the booking. The engine compares the two whenever the booking appears in the
-// feed of changed bookings.
-//
-// A booking may cover several events, or "nights", and a pass is its one code for the same seat on all of them. A booking's order
-// holds the buyer's address. A guest is a buyer without an account, whose "mark" identifies the IP network that they came from.
+// The office stores no mail, only hashes of what each buyer was last told. A message is due while that differs from the booking.
+// The engine compares the two whenever the booking appears in the feed.
 
 // Limits of mail.
 const (
@@ -143,8 +139,7 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	f.Bytes(&c.Entries, math.MaxUint8)
 }
 
-// apply adds the message to the log. It stores nothing if the last accepted message had the same content and amounts, or if the
-// order has no address: the address may have been erased while the message was on its way.
+// apply stores nothing if the order has no address, which may have been erased while the message was in flight.
 func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
 		log := o.MailLog(c.Event, c.Booking)
@@ -156,8 +151,7 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// If the last message in the log was rejected, the new message overwrites it in two cases: the new message was rejected too,
-		// or it has the same content and so is a successful retry.
+		// A rejection is overwritten by another rejection, or by its successful retry.
 		if rejection := log.Rejected(); rejection != nil {
 			isRejected := message.Reply != 0
 			isRetry := message.Content == rejection.Content
@@ -166,7 +160,6 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 			}
 		}
 
-		// Append the message, and drop the oldest if the log is full.
 		message.At = now
 		if message.Reply == 0 {
 			log.Accepted++
@@ -202,10 +195,10 @@ func (c *QueueMail) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// Work estimates the cost of applying the command. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *QueueMail) Work() int { return 1 + 2*len(c.Bookings) }
 
-// apply skips bookings without an address. Unless it resends, it skips cancelled ones too: their cancellation is in the feed.
+// apply skips cancelled bookings unless it resends, because their cancellation is in the feed.
 func (c *QueueMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		for _, booking := range c.Bookings {
@@ -240,7 +233,6 @@ func (o *Office) eraseMail(event, booking uint32) {
 	}
 }
 
-// mailLogs stores the mail logs of an event's bookings.
 type mailLogs struct {
 	ledger[MailLog]
 	byBooking recordNumbers
@@ -250,7 +242,6 @@ func (s *mailLogs) init() {
 	s.ledger = newLedger(frameMail, func(n uint32, r *MailLog) { s.byBooking.set(r.Booking, n) }, nil)
 }
 
-// store adds or replaces a booking's log. gen is the current copy-on-write generation of the table.
 func (s *mailLogs) store(gen uint64, r MailLog) {
 	if n := s.byBooking.get(r.Booking); n != 0 {
 		s.put(gen, n, r)

@@ -9,12 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file limits mail abuse. A visitor can type anybody's address, so each message that a visitor causes without paying is counted
-// for a day: against the visitor's network (an IP address or prefix), and against that network and the recipient together. A
-// stranger in another network therefore cannot use up the recipient's own allowance. The engine sends all counts of one network to
-// the same Raft group, whatever their events are.
-
-// CountMail counts a message, unless it is past a limit. It is idempotent for a day.
+// CountMail counts a message that a visitor causes without paying, or fails with network.ErrMail at a limit. It is idempotent for
+// a day.
+//
+// A visitor can type anybody's address, so a message counts against the visitor's network, and against that network and the
+// recipient together. A stranger in another network cannot use up the recipient's own allowance. The engine sends all counts of
+// one network to the same group.
 type CountMail struct {
 	Network   network.ID
 	Recipient uint64 // a keyed hash of the mailbox
@@ -39,13 +39,10 @@ func (c *CountMail) Fields(f *fields.Fields) {
 // mailsInWork is how many messages can be scanned at the cost of one hold.
 const mailsInWork = 64
 
-// Work implements [opcode.Costly]: it estimates the cost of the command, in holds. It assumes a network at its limit, which has the
-// most messages to scan and can ask again and again.
+// Work implements [opcode.Costly]. It assumes a network at its limit, which has the most messages to scan and can ask again and again.
 func (c *CountMail) Work() int { return 16 + int(c.PerNetwork/mailsInWork) }
 
-// apply counts the message, or fails with network.ErrMail if a limit is reached.
 func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
-	// Count the network's messages of the last day, newest first.
 	inAll, toRecipient := uint32(0), uint32(0)
 	for _, n := range slices.Backward(o.mailed.byNetwork[c.Network]) {
 		earlier := o.mailed.get(n)
@@ -68,14 +65,12 @@ func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
 	o.mailed.add(o.gen, countedMail{Network: c.Network, Recipient: c.Recipient, Message: c.Message, At: now})
 }
 
-// countedMail is a message that CountMail has accepted.
 type countedMail struct {
 	Network            network.ID
 	Recipient, Message uint64
 	At                 int64 // unix ms
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *countedMail) Fields(f *fields.Fields) {
 	f.U32((*uint32)(&r.Network))
 	f.U64(&r.Recipient)
@@ -85,13 +80,12 @@ func (r *countedMail) Fields(f *fields.Fields) {
 
 func (r *countedMail) keptUntil() int64 { return r.At + day }
 
-// mailCounts stores the counted messages of the last day. Some older messages stay too, since records are forgotten by the page.
+// mailCounts stores the counted messages of the last day, and some older ones, since records are forgotten by the page.
 type mailCounts struct {
 	ledger[countedMail]
-	byNetwork map[network.ID][]uint32 // record numbers, ascending
+	byNetwork map[network.ID][]uint32 // ascending
 }
 
-// init creates the table, with callbacks that update byNetwork when a record is stored or forgotten.
 func (m *mailCounts) init() {
 	m.byNetwork = make(map[network.ID][]uint32)
 	m.ledger = newLedger(frameMailCounts,
@@ -99,9 +93,8 @@ func (m *mailCounts) init() {
 		func(n uint32, r *countedMail) { removeFrom(m.byNetwork, r.Network, n) })
 }
 
-// noteFreeSale makes the mail about a free booking count against the buyer's network. A guest, who is a buyer without an account,
-// has a "mark" on the hold that names that network. The hold is soon forgotten, so the mark is copied to the booking's mail log, but
-// only if the guest has given an address and paid nothing.
+// noteFreeSale makes the mail about a guest's free booking count against the guest's network. The hold is soon forgotten, so its
+// mark is copied to the mail log.
 func (o *Office) noteFreeSale(sale shard.Sale) {
 	e := o.seats.Event(sale.Event)
 	h, known := e.Hold(sale.Hold)
@@ -118,7 +111,6 @@ func (o *Office) noteFreeSale(sale shard.Sale) {
 	o.write(sale.Event).mail.store(o.gen, log)
 }
 
-// hasPaid reports whether the buyer of a new booking has paid something, for any of its events.
 func (o *Office) hasPaid(sale shard.Sale) bool {
 	booking := o.seats.Event(sale.Event).Booking(sale.Booking)
 	checkout, _ := o.seats.Checkout(booking.Checkout)

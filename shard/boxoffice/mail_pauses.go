@@ -58,13 +58,11 @@ func (o *Office) MailPausedSince(subject uint64, now int64) (since int64, paused
 	return 0, false
 }
 
-// mailPause is the record of a pause.
 type mailPause struct {
 	PauseMail
 	At int64 // when it began, in unix ms
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *mailPause) Fields(f *fields.Fields) {
 	r.PauseMail.Fields(f)
 	f.I64(&r.At)
@@ -72,7 +70,6 @@ func (r *mailPause) Fields(f *fields.Fields) {
 
 func (r *mailPause) keptUntil() int64 { return r.At + MailPauseLimit }
 
-// mailPauses stores a group's recent pauses.
 type mailPauses struct {
 	ledger[mailPause]
 	open map[uint64][]uint32 // by subject, the pauses that no command has ended; ascending

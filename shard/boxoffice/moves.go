@@ -8,12 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An exchange of tickets that costs the same or less takes one command, which also begins the refund. An exchange that costs more is
-// a "move", which this file tracks. The buyer pays first: the new seats are held, and paid through a checkout like any others. That
-// makes an "extra payment", a hidden booking record for the money. The booking keeps its tickets until the command that records the
-// capture completes the move. If the tickets have changed meanwhile, the payment is refunded.
-//
-// A checkout is the state of one payment. It is "booked" when the money is authorized, and "captured" when the money is taken.
+// An exchange of tickets that costs the same or less takes one command, which also begins the refund. One that costs more is a
+// "move": the new seats are held, and paid through a checkout like any others. That makes an "extra payment", a hidden booking
+// record for the money. The booking keeps its tickets until the capture completes the move. If the tickets have changed
+// meanwhile, the payment is refunded.
 
 // Payment says how the difference of an exchange is paid.
 type Payment struct {
@@ -36,8 +34,8 @@ func (p *Payment) list(f *fields.Fields) {
 	f.Text(&p.Seller, shard.MaxJournalName)
 }
 
-// beginPayment begins the move for an exchange. It also stores the booking's tickets with their next revision. Every change of the
-// tickets raises that number, so completeMove can tell whether they have changed during the payment.
+// beginPayment begins a move. It stores the tickets with their next revision, so that completeMove can tell whether they have
+// changed during the payment.
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
 	_, take := TicketDifference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)
@@ -47,7 +45,7 @@ func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *
 	}
 }
 
-// beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followPayments does the rest.
+// beginMove holds a move's new seats, and begins its checkout. followPayments does the rest.
 func (o *Office) beginMove(now int64, move moveRecord, payment *Payment, take []uint32, channel string, out *shard.Result) {
 	holder := o.seats.Event(move.Event).BookingHolder(move.Booking)
 	o.seats.HoldAndPayIn(now, &shard.Pay{
@@ -63,7 +61,6 @@ func (o *Office) beginMove(now int64, move moveRecord, payment *Payment, take []
 	out.Count = n
 }
 
-// followPayments continues the resales and the moves whose payments have changed.
 func (o *Office) followPayments(now int64) {
 	for {
 		checkout, ok := o.seats.TakeFollowed()
@@ -79,11 +76,9 @@ func (o *Office) followPayments(now int64) {
 	}
 }
 
-// followMove advances move n after its checkout has changed.
 func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 	move := *o.moves.get(n)
 
-	// Once the checkout has made its booking record, list that record as an extra payment of the booking.
 	if paid.Booking != 0 {
 		f := o.write(move.Event)
 		seatless := len(o.seats.Event(move.Event).BookingSeats(paid.Booking)) == 0
@@ -93,12 +88,10 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 		return // only refunds follow
 	}
 
-	// Wait while the payment is open, complete the move if the payment has succeeded, and end the move if it has failed.
 	switch paid.State {
 	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
 		return
 	case shard.CheckoutBooked, shard.CheckoutCaptured:
-		// Nights is set if the move changes a booking over several events, which are called its nights.
 		if move.Nights != nil {
 			o.completeNights(now, &move, paid)
 		} else {
@@ -115,8 +108,6 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 	o.BookingChanged(move.Event, move.Booking)
 }
 
-// completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
-// the payment is refunded.
 func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutInfo) {
 	e := o.seats.Event(move.Event)
 	tickets := o.Tickets(move.Event, move.Booking)
@@ -130,7 +121,6 @@ func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutI
 		move.State = MoveDone
 		move.EndedAt = now
 
-		// Take the new seats from the extra payment's record, and give them to the booking.
 		o.seats.Own(move.Event).TransferPlaces(paid.Booking, move.Booking)
 		o.seats.EndExtraPayment(move.Event, paid.Booking)
 		if move.Revision == 0 { // the older command MoveBooking began the move
@@ -145,8 +135,6 @@ func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutI
 	}
 }
 
-// isStillPossible reports whether the move is waiting for its payment, and its booking is as it was when the move began. It is not if
-// some tickets were cancelled meanwhile, for example. revision is the revision that the booking's tickets have now.
 func (r *moveRecord) isStillPossible(e *inventory.Event, revision uint32) bool {
 	if r.State != MovePaying || e.Booking(r.Booking).State != inventory.BookingBooked {
 		return false
@@ -158,7 +146,7 @@ func (r *moveRecord) isStillPossible(e *inventory.Event, revision uint32) bool {
 		return false
 	}
 
-	// The older command MoveBooking has no revisions, so its Exchange is compared with the booking's seats instead.
+	// The older command MoveBooking has no revisions, so the seats are compared instead.
 	if r.Revision == 0 {
 		return r.Exchange.fits(e.BookingSeats(r.Booking))
 	}
@@ -183,7 +171,7 @@ type MoveInfo struct {
 	State          MoveState
 }
 
-// MovePaidBy returns the move that a checkout pays for. It returns false if there is none. Read-only.
+// MovePaidBy returns the move that a checkout pays for, if any. Read-only.
 func (o *Office) MovePaidBy(checkout uint32) (MoveInfo, bool) {
 	if n := o.moves.byCheckout[checkout]; n != 0 {
 		return o.Move(n)
@@ -203,24 +191,23 @@ func (o *Office) Move(n uint32) (MoveInfo, bool) {
 // moveRecord is a stored move. Three commands can begin a move, and each uses its own fields.
 type moveRecord struct {
 	Event, Booking uint32
-	Checkout       uint32 // the checkout with which the buyer pays
+	Checkout       uint32
 	State          MoveState
 	EndedAt        int64 // unix ms; 0 while the move is in progress
 
-	// This field is set by MoveBooking.
+	// Set by MoveBooking.
 	Exchange
 
-	// These fields are set by ChangeTickets.
+	// Set by ChangeTickets.
 	Revision uint32 // the revision that the booking's tickets must still have; 0 for the other commands
 	Changes  []TicketChange
 	Tax      string
 
-	// These fields are set by ChangeNights.
+	// Set by ChangeNights.
 	Nights *ChangeNights // without its key and its payment's details
 	Holds  []uint32      // for each of its changes, the hold on the new seats, or 0
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *moveRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Event)
 	f.U32(&r.Booking)
@@ -250,15 +237,12 @@ func (r *moveRecord) keptUntil() int64 {
 
 type bookingRef struct{ event, booking uint32 }
 
-// moves stores the moves of a Raft group in a ledger: a table of numbered records in copy-on-write pages, whose current generation
-// is Office.gen.
 type moves struct {
 	ledger[moveRecord]
-	byCheckout map[uint32]uint32     // move numbers, by the checkout that pays
+	byCheckout map[uint32]uint32
 	open       map[bookingRef]uint32 // the move of a booking that is being paid
 }
 
-// init creates the table, with callbacks that update the indexes when a record is stored or forgotten.
 func (m *moves) init(seats *shard.State) {
 	m.byCheckout = make(map[uint32]uint32)
 	m.open = make(map[bookingRef]uint32)
@@ -277,18 +261,14 @@ func (m *moves) init(seats *shard.State) {
 	})
 }
 
-// isPaying reports whether a change of any night of a booking is being paid.
 func (o *Office) isPaying(event, booking uint32) bool { return o.OpenMove(event, booking) != 0 }
 
-// OpenMove returns the move that is being paid for any night of a booking, or 0 if there is none. A booking over several events has
-// its moves under its first record, which NightOf finds. Read-only.
+// OpenMove returns the move that is being paid for any night of a booking, or 0. Read-only.
 func (o *Office) OpenMove(event, booking uint32) uint32 {
 	at := o.seats.NightOf(event, booking)
 	return o.moves.open[bookingRef{at.Event, at.Booking}]
 }
 
-// checkMoves verifies that each move agrees with its booking and its checkout. It skips the moves of archived events unless
-// withHistory is set.
 func (o *Office) checkMoves(withHistory bool) error {
 	for f := range o.inMemory() {
 		if err := o.checkNights(f); err != nil {
@@ -306,7 +286,6 @@ func (o *Office) checkMoves(withHistory bool) error {
 	return nil
 }
 
-// checkMove verifies that move n agrees with its booking and its checkout.
 func (o *Office) checkMove(n uint32, move *moveRecord) error {
 	e := o.seats.Event(move.Event)
 	bookingExists := e != nil && hasBooking(e, move.Booking)

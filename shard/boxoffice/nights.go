@@ -10,15 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file changes a booking of several events, or "nights", such as a season ticket or a hotel stay. Such a booking is a "bundle"
-// with one booking record, or "part", in each night. Its first change "splits" it: from then on each night has its own share of the
-// money, and can be changed or cancelled independently.
+// ChangeNights changes the tickets of some nights of a booking, all or none. The first change splits the booking, which gives
+// each night its own share of the money.
 //
-// The command has three forms. With only Nights, it changes tickets within their nights. With To, it exchanges tickets of one night
-// for tickets of another night. With Stay, it adds nights to a booking of consecutive nights (a stay, or "span"), or drops some.
-// Methods named refuse… return why a change is not allowed, or nil.
-
-// ChangeNights changes the tickets of some nights of a booking, all or none.
+// With only Nights, it changes tickets within their nights. With To, it exchanges tickets for those of another night. With Stay,
+// it adds nights to a span, or drops some.
 type ChangeNights struct {
 	Event, Booking uint32 // the first record, whose event remembers Key
 
@@ -55,7 +51,7 @@ func (*ChangeNights) Op() *opcode.Op { return opChangeNights }
 // RequestKey implements [shard.Keyed].
 func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
+// MinVersion implements [opcode.Versioned].
 func (c *ChangeNights) MinVersion() uint32 {
 	if c.Stay.hasEdits() {
 		return NightEditVersion
@@ -69,11 +65,10 @@ func (c *ChangeNights) MinVersion() uint32 {
 	return 0
 }
 
-// Work estimates the cost of applying the command. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *ChangeNights) Work() int { return 8 * (1 + len(c.all())) }
 
-// Fields encodes the command for the log, or decodes it. A boolean in front of each optional struct says whether the struct is
-// present.
+// Fields implements [fields.Value]. A boolean precedes each optional struct, and says whether it is present.
 func (c *ChangeNights) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -90,13 +85,12 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	c.Stay.listEdits(f)
 }
 
-// listNight encodes or decodes a change, preceded by its length so that it can get further fields.
+// listNight puts a length before the change, so that it can get further fields.
 func listNight(f *fields.Fields, c *ChangeTickets) {
 	f.Limit(c.Action != 0) // an empty element's length could be trimmed with the trailing zeros
 	f.Nested(c, opcode.MaxBytes)
 }
 
-// arrivals returns the nights that gain new tickets: To, or the nights that Stay adds or edits.
 func (c *ChangeNights) arrivals() (all []arriving) {
 	if c.To != nil {
 		all = append(all, arriving{Arrival: c.To})
@@ -109,7 +103,6 @@ func (c *ChangeNights) arrivals() (all []arriving) {
 	return all
 }
 
-// all returns the changes in Nights, followed by the changes of the arrivals.
 func (c *ChangeNights) all() (all []*ChangeTickets) {
 	for i := range c.Nights {
 		all = append(all, &c.Nights[i])
@@ -120,9 +113,8 @@ func (c *ChangeNights) all() (all []*ChangeTickets) {
 	return all
 }
 
-// apply makes the change, or begins its payment. A change that costs more waits for its payment as a "move", while holds keep its
-// new seats "aside". out.Number is the booking, and out.Count is the number of the move, or 0. With an error, out.Event is the night
-// that has caused it.
+// apply sets out.Number to the booking, and out.Count to the number of the move if there is something to pay. With an error,
+// out.Event is the night that has caused it.
 func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if o.seats.Version() < shard.SeasonsVersion {
@@ -164,8 +156,8 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 		return inventory.ErrUnknownBooking
 	}
 
-	// The nights that share a voucher must still have the tickets that the change was priced with. This is not checked again after a
-	// payment, because during the payment tickets can only be cancelled, which changes no ticket's discount.
+	// The revisions are not checked again after a payment, because during it tickets can only be cancelled, which changes no
+	// ticket's discount.
 	for i, night := range o.seats.BundleOf(c.Event, c.Booking).Parts {
 		if i < len(c.Revisions) && c.Revisions[i] != 0 && c.Revisions[i] != o.Tickets(night.Event, night.Booking).Revision {
 			return ErrBookingChanged
@@ -183,8 +175,7 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	return o.refuseToBegin(now, c.Event, c.Booking, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
 
-// isOutdated reports whether the booking has another revision than the command requires. A bundle with nights in other Raft groups
-// has no revision, and always counts as outdated.
+// isOutdated checks c.Revision. A bundle over several groups has no revision, and always counts as outdated.
 func (c *ChangeNights) isOutdated(o *Office) bool {
 	if c.Revision == 0 {
 		return false
@@ -201,7 +192,6 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 		return err
 	}
 
-	// Check each night that the booking has.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		out.Event = night.Event
@@ -210,7 +200,6 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 		}
 	}
 
-	// Check the nights that it gains.
 	var err error
 	mayGainNights := c.To != nil || c.Stay != nil
 	switch {
@@ -227,11 +216,10 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 	return err
 }
 
-// refuseAsNight returns why one element of ChangeNights.Nights cannot be carried out, or nil.
 func (c *ChangeTickets) refuseAsNight(o *Office, now int64, paying bool, out *shard.Result) error {
 	err := c.refuseBooking(o, now, paying)
 	if c.cancelsNight() {
-		// A whole night can be cancelled only if the booking still has it. End is not 0 once the night was cancelled or exchanged.
+		// End is not 0 once the night was cancelled or exchanged.
 		if err != nil || o.seats.NightOf(c.Event, c.Booking).End != 0 {
 			return ErrBookingChanged
 		}
@@ -243,21 +231,17 @@ func (c *ChangeTickets) refuseAsNight(o *Office, now int64, paying bool, out *sh
 	return c.refuseTickets(o, now, out)
 }
 
-// cancelsNight reports whether the change cancels a whole night, and not only some of its tickets.
 func (c *ChangeTickets) cancelsNight() bool { return c.Action == ActionCancel && len(c.Changes) == 0 }
 
-// refuseMalformed rejects a command that does not name distinct nights of its booking, or whose payments do not add up.
 func (c *ChangeNights) refuseMalformed(o *Office) error {
 	bundle := o.seats.BundleOf(c.Event, c.Booking)
-	if bundle.Number == 0 { // a booking of one event is treated as a bundle of one night
+	if bundle.Number == 0 { // a booking of one event counts as a bundle of one night
 		bundle.Parts = []shard.Part{{Event: c.Event, Booking: c.Booking}}
 	}
 	all := c.all()
 	unassigned := c.Payment.Amount
 	records := len(bundle.Parts)
 
-	// Each change must name a different event: a night of the booking or, for an arrival, a new night. The nights' payments must add
-	// up to the whole payment.
 	for i, night := range all {
 		at := slices.IndexFunc(bundle.Parts, func(p shard.Part) bool { return p.Event == night.Event })
 		isNew := i >= len(c.Nights) && night.Booking == 0
@@ -287,12 +271,10 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 		return inventory.ErrBadRequest
 	}
 
-	// One command cannot change nights in several Raft groups.
 	if !bundle.InOneGroup() {
 		return inventory.ErrBadRequest
 	}
 
-	// An exchange for another night must consist of exactly one cancellation.
 	isOneCancellation := len(c.Nights) == 1 && c.Nights[0].Action == ActionCancel
 	if c.To != nil && !isOneCancellation {
 		return inventory.ErrBadRequest
@@ -300,8 +282,8 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 	return nil
 }
 
-// carryOut makes a change that was accepted. If the change had to be paid, extra is the booking record of its payment, and aside
-// lists the holds that have kept the new seats meanwhile, in the order of c.all().
+// carryOut makes an accepted change. If it had to be paid, extra is the booking record of its payment, and aside lists the holds
+// that have kept the new seats, in the order of c.all().
 func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint32) {
 	if len(c.all()) == 0 || o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
 		return // there is nothing to cancel or to take back
@@ -318,7 +300,6 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 		return
 	}
 
-	// Give each night its share of the payment, and then change its tickets.
 	for _, night := range c.Nights {
 		o.recordForNight(now, o.seats.NightOf(night.Event, night.Booking), extra, shard.JournalShare, night.Payment.Amount, night.Tax)
 	}
@@ -335,7 +316,6 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 	o.cancelIfEmpty(now, c.Event, c.Booking, c.Keep)
 }
 
-// cancel ends some tickets of a night. If no ticket is left, and none is up for resale, it ends the night too.
 func (c *ChangeTickets) cancel(o *Office, now int64) {
 	before := c.before(o)
 	after := before.List.End(c.Changes)
@@ -352,7 +332,6 @@ func (c *ChangeTickets) cancel(o *Office, now int64) {
 	o.countArrivals(c.Event, c.Booking) // tickets that came from other nights count for the vouchers of those nights
 }
 
-// endNight cancels a night of a split booking, and refunds its balance.
 func (o *Office) endNight(now int64, event, booking uint32) {
 	f := o.write(event)
 	end := shard.NightCancelled
@@ -360,18 +339,15 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 		end = shard.NightCalledOff
 	}
 
-	// The night's seats are about to be removed. If neither a list of tickets nor a record of the hold's terms remembers which seats
-	// were sold, add such a record.
+	// The night's seats are about to be removed, so some record must remember which were sold.
 	if e := o.seats.Event(event); o.Tickets(event, booking).Revision == 0 && f.terms.of(e.Booking(booking).Hold) == nil {
 		f.terms.add(o.gen, termsRecord{Hold: e.Booking(booking).Hold, Booking: booking, rest: &moreTerms{Seats: slices.Clone(e.BookingSeats(booking))}})
 	}
 
-	// Refund the night, and free its seats.
 	o.seats.Refund(now, event, booking, o.seats.RefundableFor(event, booking), shard.RefundForCancellation)
 	o.seats.Shrink(now, event, booking, nil, inventory.ChangeTrimmed)
 	o.seats.SetNightEnd(event, booking, end)
 
-	// End its listings for resale, and its tickets.
 	for _, n := range f.resale.openOf(booking) {
 		listing := *f.resale.get(n)
 		listing.Status = ResaleCancelled
@@ -396,8 +372,7 @@ func (o *Office) cancelIfEmpty(now int64, event, booking uint32, keep int64) {
 	}
 }
 
-// callOff cancels the night of a booking whose event is cancelled, unless that night has ended already. NightOf returns the
-// booking's first record, and how this night has ended.
+// callOff cancels the night of a booking whose event is cancelled.
 func (o *Office) callOff(now int64, event, booking uint32) {
 	if night := o.seats.NightOf(event, booking); night.End == 0 && o.seats.Event(event).Booking(booking).State == inventory.BookingBooked {
 		o.seats.SplitBooking(night.Event, night.Booking)

@@ -9,12 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file exchanges tickets of a booking for tickets of another event, or "night". The old tickets end, their money is transferred
-// in the journal, and new tickets "arrive" in the booking's record for the new night, which is added if the booking lacks it.
-//
-// The journal is the list of what became of a booking's money. Methods named refuse… return why the exchange is not allowed, or nil.
-
-// Arrival describes the new night's side of an exchange.
+// Arrival is the new night's side of an exchange, in which the old tickets end and their money is transferred in the journal.
 type Arrival struct {
 	// Night is an ActionExchange whose Changes are the new tickets, in the order of the old tickets. Its Booking is 0 if the booking
 	// has no record in that event yet. Its Tax is the tax in its Payment.
@@ -31,12 +26,12 @@ func (a *Arrival) list(f *fields.Fields) {
 	f.I64(&a.Transfer)
 	f.Text(&a.Tax, maxTaxNote)
 
-	// listRare also encodes the package and the voucher series of a hold. An arrival has neither, and so supplies empty values.
+	// An arrival has neither a package nor a voucher series.
 	listRare(f, &a.Counter, new(*PackageShare), new(uint64), new(uint32))
 	listOrigins(f, &a.Origins)
 }
 
-// tickets returns the booking's tickets for the new night, before and after the exchange, as TicketList.Receive predicts them.
+// tickets predicts the new night's tickets after the exchange.
 func (a *Arrival) tickets(o *Office) (before Tickets, after TicketList) {
 	if a.Night.Booking != 0 {
 		before = a.Night.before(o)
@@ -44,7 +39,6 @@ func (a *Arrival) tickets(o *Office) (before Tickets, after TicketList) {
 	return before, before.List.Receive(a.Night.Changes, issueStepFor(o.seats.Event(a.Night.Event).Salt()))
 }
 
-// refuseExchange returns why the tickets that the command ends cannot go to the night of To, or nil.
 func (c *ChangeNights) refuseExchange(o *Office, now int64, out *shard.Result) error {
 	from := &c.Nights[0]
 	if err := from.refuseToLeave(o, out); err != nil {
@@ -56,7 +50,6 @@ func (c *ChangeNights) refuseExchange(o *Office, now int64, out *shard.Result) e
 	return c.To.refuse(o, now, c, out)
 }
 
-// refuseToLeave returns why the tickets that the command ends cannot be exchanged for another night, or nil.
 func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 	if o.Cancellation(c.Event).Refund {
 		return ErrEventCancelled
@@ -71,7 +64,6 @@ func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 	return nil
 }
 
-// refuse returns why the booking that the command changes cannot get the arrival's tickets, or nil.
 func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard.Result) error {
 	change := &a.Night
 	e := o.seats.Event(a.Night.Event)
@@ -96,8 +88,7 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 		return inventory.ErrBadRequest
 	}
 
-	// An origin names the sale that a ticket descends from, so that the sale's voucher and fees follow the ticket. The origins must
-	// name the new tickets, and nights that the booking will have.
+	// The origins must name the new tickets, and nights that the booking will have.
 	nights := max(len(o.seats.BundleOf(command.Event, command.Booking).Parts), 1)
 	if command.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
 		nights += command.Stay.NewRecordsThrough(change.Event)
@@ -106,7 +97,6 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 		return inventory.ErrBadRequest
 	}
 
-	// The new places must be available as they were priced, within the caps of their types and the holder's limit.
 	if err := e.CheckSeats(after.Seats(), seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
@@ -118,7 +108,7 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 		return err
 	}
 
-	// Override lifts the dates of ticket types and the holder's limit, but not the types' caps.
+	// Override does not lift the types' caps.
 	if err := o.refuseTypes(now, change.Event, after.types(), before.List.types(), !change.Override, &out.Outcome); err != nil {
 		return err
 	}
@@ -128,25 +118,21 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 	return o.seats.RefuseMore(change.Event, o.seats.Event(command.Event).BookingHolder(command.Booking), inventory.People(take), &out.Outcome)
 }
 
-// exchange carries out an accepted exchange. If it had to be paid, extra is the booking record of the payment, and aside is the hold
-// that has kept the new seats.
+// exchange carries out an accepted exchange. extra and aside are as in carryOut.
 func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	from := &c.Nights[0]
 	old := from.before(o)
 
-	// NightOf returns a night's index within the booking, and the booking's first record, which has the journal.
 	source := o.seats.NightOf(from.Event, from.Booking)
 	to := c.recordFor(o, now, c.To, aside)
 	target := o.seats.NightOf(to.Event, to.Booking)
 
-	// Move the money: the surcharge and the value of the old tickets go to the new night.
 	o.recordForNight(now, target, extra, shard.JournalShare, to.Payment.Amount, to.Tax)
 	transfer := min(c.To.Transfer, o.seats.RefundableFor(from.Event, from.Booking)) // imported tickets may be worth more than was paid
 	o.recordTax(now, from.Event, from.Booking, JournalRecord{Tax: from.Tax})
 	o.recordForNight(now, source, c.Booking, shard.JournalTransferOut, transfer, "")
 	o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, transfer, c.To.Tax)
 
-	// End the old tickets, and issue the new tickets.
 	from.leave(o, now, shard.NightExchanged)
 	if len(c.To.Origins) > 0 {
 		o.recordDepartures(from)
@@ -155,8 +141,6 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	first := c.To.arrive(o, now, &to)
 	arrived := o.Tickets(to.Event, to.Booking).List[first:]
 
-	// Move the attendees' names to the new tickets. The booking's order stores each name under the index of the night (Part) and the
-	// ticket's permanent key (Seat).
 	record := o.read(c.Event).orders.of(c.Booking)
 	if len(record.Order.Names) == 0 {
 		return
@@ -173,8 +157,8 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	o.write(c.Event).orders.store(o.gen, record)
 }
 
-// recordFor returns an arrival's Night with the booking's record in that event, which it adds if there is none, and with the indexes
-// that the new tickets get there. aside is the hold that has kept the new seats during a payment, or 0.
+// recordFor returns an arrival's Night with the new tickets' indexes and the booking's record in that event, which it adds if
+// needed. aside is the hold that has kept the new seats, or 0.
 func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32) ChangeTickets {
 	to := a.Night
 	before, _ := a.tickets(o)
@@ -187,10 +171,9 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 		return to
 	}
 	to.Booking = o.seats.AddNight(now, shard.Night{Event: c.Event, Booking: c.Booking}, to.Event, c.Payment.Currency)
-	to.From = Tickets{SoldAs: o.seats.Event(to.Event).Booking(to.Booking).Hold} // the new record has no tickets yet, only a hold that identifies its terms
+	to.From = Tickets{SoldAs: o.seats.Event(to.Event).Booking(to.Booking).Hold}
 
-	// The record must have the fees and taxes that its tickets were priced with, even if the settings have changed during the
-	// payment. Instead names the earlier hold whose prices apply.
+	// The record must have the fees and taxes that its tickets were priced with, even if the settings have changed during the payment.
 	terms := EventTerms{Event: to.Event, Counter: a.Counter, Instead: aside}
 	if c.Stay != nil {
 		terms.Package = new(PackageShare) // marks a later night of a stay, which has no fees per booking
@@ -200,7 +183,6 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 	return to
 }
 
-// leave refunds and ends tickets that are exchanged for another night. If no ticket is left, the night ends, with end as the reason.
 func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
 	old := c.before(o)
 	left := old.List.End(c.Changes)
@@ -212,8 +194,7 @@ func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
 	}
 }
 
-// arrive gives the new tickets to the record that recordFor has returned. It returns the index of the first new ticket in that
-// record's list.
+// arrive gives the new tickets to the record from recordFor, and returns the index of the first.
 func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	before := to.before(o)
 	first = int(to.Changes[0].Index)
@@ -230,8 +211,8 @@ func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	return first
 }
 
-// originsFrom returns the origins of new tickets that begin at the index first. The command numbers them as if they were appended to
-// a list of the given length.
+// originsFrom renumbers the origins to begin at the index first. The command numbers them as if they were appended to a list of
+// the given length.
 func (a *Arrival) originsFrom(first, length int) []Origin {
 	origins := slices.Clone(a.Origins)
 	for i := range origins {

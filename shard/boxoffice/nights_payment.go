@@ -7,16 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ChangeNights changes a booking of several events, or "nights". If the change costs more, it waits for its payment as a "move"
-// (moves.go). The payment belongs to the booking's first event, and has no seats itself. Instead, a hold in each night keeps the new
-// seats "aside". The command that records the capture releases these holds, checks the change again, and makes it.
-//
-// A checkout is the state of the payment: it is "booked" while the money is only authorized, and then "captured". It makes a hidden
-// booking record for the money, paid.Booking. An "arrival" is a night that gains new tickets.
+// A ChangeNights that costs more waits for its payment as a move (moves.go). The payment belongs to the booking's first event,
+// and has no seats itself. Instead, a hold in each night keeps the new seats "aside". The capture releases these holds, checks
+// the change again, and makes it.
 
-// beginPayment stores the change as a move, begins its checkout, and holds the new seats. out.PendingMove is then the move's number.
 func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
-	// The stored change needs neither the idempotency key nor the details of the payment method.
 	move := moveRecord{Event: c.Event, Booking: c.Booking, Nights: c.clone(), Holds: make([]uint32, len(c.all()))}
 	move.Nights.Key = inventory.Key{}
 	move.Nights.Order = nil // from now on PendingSpans keeps events out of the new nights
@@ -28,12 +23,11 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 		return
 	}
 
-	// A booking of several events can have a second payment only after it is "split", which gives each night its own balance.
+	// A bundle can have a second payment only after it is split.
 	if o.seats.BundleOf(c.Event, c.Booking).Number != 0 {
 		o.seats.SplitBooking(c.Event, c.Booking)
 	}
 
-	// Hold each night's new seats for as long as the buyer has to pay.
 	move = *o.moves.get(out.PendingMove())
 	paid, _ := o.seats.Checkout(move.Checkout)
 	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
@@ -50,7 +44,6 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	o.moves.put(o.gen, out.PendingMove(), move)
 }
 
-// clone returns a copy whose nights can be changed.
 func (c *ChangeNights) clone() *ChangeNights {
 	d := *c
 	d.Nights = slices.Clone(c.Nights)
@@ -64,8 +57,7 @@ func (c *ChangeNights) clone() *ChangeNights {
 	return &d
 }
 
-// holdAside holds the seats and the ticket types that a night gains, and returns the hold. It returns 0 unless the change is an
-// exchange.
+// holdAside holds what a night gains, and returns the hold, or 0 unless the change is an exchange.
 func (c *ChangeTickets) holdAside(o *Office, now int64, holder []byte, before, after TicketList, until int64) uint32 {
 	if c.Action != ActionExchange {
 		return 0
@@ -73,7 +65,7 @@ func (c *ChangeTickets) holdAside(o *Office, now int64, holder []byte, before, a
 	_, gained := TicketDifference(before, after)
 	aside := termsRecord{Hold: o.seats.HoldAside(now, c.Event, gained, c.Channel, holder, until), RecheckAt: now + recheckDelay}
 
-	// The hold also lists the ticket types that the night gains, so that they count against the types' caps.
+	// The gained types must count against their caps.
 	for _, t := range after.types() {
 		if has := countOf(before.types(), t.Name); t.Count > has && t.Name != "" {
 			aside.Types = withTickets(aside.Types, t.Name, t.Count-has)
@@ -83,7 +75,6 @@ func (c *ChangeTickets) holdAside(o *Office, now int64, holder []byte, before, a
 	return aside.Hold
 }
 
-// keepAsideUntil makes the holds of a move expire at until.
 func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 	for i, hold := range r.Holds {
 		if hold != 0 {
@@ -92,11 +83,9 @@ func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 	}
 }
 
-// completeNights makes a change whose payment has been captured. While the payment is only authorized, it keeps the seats held. If
-// the change is no longer possible, it cancels and refunds the payment.
 func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.CheckoutInfo) {
-	// Prices and dates were checked when the payment began, and roomsAllowPaid sees to the holder's limits. Settings and Override switch
-	// these checks off.
+	// Prices and dates were checked when the payment began, and roomsAllowPaid checks the holder's limits, so these checks are
+	// switched off.
 	change := move.Nights.clone()
 	for _, night := range change.all() {
 		night.Settings = o.SettingsVersion(night.Event)
@@ -108,7 +97,7 @@ func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.Checkou
 		return
 	}
 
-	// Release the held seats, so that the change can take them, and check it as if it were new.
+	// Release the held seats, so that the change can take them.
 	aside := o.stateOfAside(move)
 	o.keepAsideUntil(now, move, now)
 	for _, night := range change.all() {
@@ -126,7 +115,6 @@ func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.Checkou
 	change.carryOut(o, now, paid.Booking, move.Holds)
 }
 
-// findsBookingUnchanged reports whether the booking and its tickets are as they were when the change was priced.
 func (c *ChangeNights) findsBookingUnchanged(o *Office) bool {
 	if !o.isBooked(c.Event, c.Booking) {
 		return false
@@ -139,7 +127,7 @@ func (c *ChangeNights) findsBookingUnchanged(o *Office) bool {
 		if e == nil {
 			return false
 		}
-		hasRecord := night.Booking != 0 // a new night has no tickets that could have changed
+		hasRecord := night.Booking != 0
 		if hasRecord && night.refuseOutdated(o, e, night.before(o).List) != nil {
 			return false
 		}

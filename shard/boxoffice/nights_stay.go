@@ -10,12 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file changes a stay: a booking of consecutive events, or "nights", with one booking record in each. The change is an exchange
-// with any number of nights on each side. The dropped nights put their money into one pool, from which the added nights take theirs.
-// A surcharge pays what the pool lacks, and what the pool does not need is refunded.
-//
-// Transfers of money are entries in the booking's journal. Each added night copies its attendees' names and its passes from the
-// tickets of an existing night, the "model". A pass is the one code that admits to the same place on every night.
+// A change of a stay is an exchange with any number of nights on each side. The dropped nights put their money into one pool,
+// from which the added nights take theirs. A surcharge pays what the pool lacks, and the rest of the pool is refunded. Each added
+// night copies its attendees' names and its passes from an existing night, the "model".
 
 // Stay holds the details of a ChangeNights that extends, shortens or shifts a stay. It needs shard.SpansVersion.
 //
@@ -71,8 +68,8 @@ func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
 	}
 	revision := uint32(1)
 	for _, night := range nights {
-		// Each night adds 2 for each change of its tickets, and 1 if it has ended. An ended night can get tickets again. It then
-		// loses the 1 but gains 2, so the sum still grows.
+		// A change of tickets adds 2, and an ended night 1. An ended night that gets tickets again loses 1 but gains 2, so the
+		// sum still grows.
 		revision += 2 * o.Tickets(night.Event, night.Booking).Revision
 		if night.End != 0 {
 			revision++
@@ -81,7 +78,7 @@ func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
 	return revision
 }
 
-// refuseStay returns why a stay cannot change, or nil. The elements of Nights have passed their own checks.
+// refuseStay expects that the elements of Nights have passed their own checks.
 func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error {
 	out.Event = c.Event
 	if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
@@ -94,7 +91,7 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 		return shard.ErrRefundTooHigh
 	}
 
-	// Each dropped night must be unused, afford its transfer, and be left without tickets.
+	// A dropped night must be unused, afford its transfer, and be left without tickets.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		if night.Action != ActionCancel {
@@ -112,7 +109,6 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 		}
 	}
 
-	// Each added night must be on sale and have the places.
 	for i := range c.Stay.Added {
 		added := &c.Stay.Added[i]
 		out.Event = added.Night.Event
@@ -139,11 +135,9 @@ func (c *ChangeNights) refuseAdded(o *Office, now int64, added *AddedNight, out 
 	return added.refuse(o, now, c, out)
 }
 
-// stayIsWellFormed reports whether the lists of Stay fit together, and whether the added nights get what the dropped nights give.
-// Each element of Nights must either drop its night, or only change the night's prices without a transfer.
 func (c *ChangeNights) stayIsWellFormed() bool {
 	s := c.Stay
-	if c.To != nil { // a change of a stay cannot also be an exchange for another night
+	if c.To != nil {
 		return false
 	}
 	if len(s.Transfers) != len(c.Nights) || s.Fees < 0 {
@@ -197,7 +191,7 @@ func (s *Stay) NewRecordsThrough(event uint32) (records int) {
 	return records
 }
 
-// refuseByDates rejects a night that is not on sale. Unlike an exchange, a longer stay sells something.
+// refuseByDates rejects a night that is not on sale: unlike an exchange, a longer stay sells something.
 func (a *AddedNight) refuseByDates(o *Office, now int64) error {
 	switch e := o.seats.Event(a.Night.Event); {
 	case a.Night.Override, o.IsCancelled(a.Night.Event): // a cancellation has an error of its own
@@ -209,8 +203,7 @@ func (a *AddedNight) refuseByDates(o *Office, now int64) error {
 	return nil
 }
 
-// changeStay carries out an accepted change of a stay. If it had to be paid, extra is the booking record of the payment, and aside
-// lists the holds that have kept the new seats, in the order of c.all().
+// changeStay carries out an accepted change. extra and aside are as in carryOut.
 func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []uint32) {
 	o.seats.AddSplitFees(c.Event, c.Booking, c.Stay.Fees)
 	end := shard.NightExchanged
@@ -257,8 +250,8 @@ func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []ui
 	}
 }
 
-// putOnPasses makes the booking's passes stand for a record's new tickets, which begin at the index first. issue is the serial
-// number in the codes of the current passes. It is 0 at the sale, and grows when the passes are replaced.
+// putOnPasses makes the booking's passes stand for a record's new tickets, from the index first on. issue is the serial number of
+// the current passes, and 0 until they are replaced.
 func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []Model, issue uint32) {
 	paid := &o.write(to.Event).paid
 	record := paid.of(to.Booking)
@@ -269,15 +262,13 @@ func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []M
 			continue
 		}
 
-		// OnPasses holds 1 + the ticket's index at the position of each pass, and 0 where there is no ticket.
 		index := first + i
 		for len(record.OnPasses) < int(model.Pass) {
 			record.OnPasses = append(record.OnPasses, 0)
 		}
 		record.OnPasses[model.Pass-1] = uint32(index) + 1
 
-		// If the passes were ever replaced, mark the ticket as reissued with their current issue, so that the older passes do not
-		// admit.
+		// Mark the ticket as reissued, so that replaced passes do not admit.
 		if ticket := &record.Tickets.List[index]; issue > 0 {
 			ticket.Code = codeOf(index, max(issue, issueOf(ticket.Key)+1))
 			ticket.Revoked = issue
@@ -294,7 +285,7 @@ func (o *Office) OnPasses(event, booking uint32) []uint32 {
 	return o.read(event).paid.of(booking).OnPasses
 }
 
-// copyNames gives the new tickets of a night the names on their models, unless the order would become too large.
+// copyNames copies no names if the order would become too large.
 func (c *ChangeNights) copyNames(o *Office, added *AddedNight, target shard.Night, tickets TicketList) {
 	record := o.read(c.Event).orders.of(c.Booking)
 	var names []SeatName

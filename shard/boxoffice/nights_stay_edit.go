@@ -12,8 +12,8 @@ import (
 // NightEditVersion is the cluster version with AddedNight.Edit.
 const NightEditVersion = 19
 
-// NightEdit says what becomes of the tickets that a stay already has on one of its nights. Their money takes the same way as that of
-// a dropped night: the old tickets pay into the pool, and the arrival pays for the exchanged tickets along with its new ones.
+// NightEdit says what becomes of the tickets that a stay already has on a night. As for a dropped night, the old tickets pay into
+// the pool, and the arrival pays for the exchanged tickets along with its new ones.
 type NightEdit struct {
 	Exchanged []TicketChange // the tickets that get another place, type or amount
 	Ended     []TicketChange
@@ -41,18 +41,16 @@ func (s *Stay) listEdits(f *fields.Fields) {
 	}
 }
 
-// hasEdits reports whether a night that stays gets other tickets. s may be nil.
+// hasEdits accepts a nil s.
 func (s *Stay) hasEdits() bool {
 	return s != nil && slices.ContainsFunc(s.Added, func(a AddedNight) bool { return a.Edit != nil })
 }
 
-// arriving is an arrival, with the edit of the tickets that its night already has, if any.
 type arriving struct {
 	*Arrival
 	edit *NightEdit
 }
 
-// tickets returns the booking's tickets for the night, before the change and as it is predicted to leave them.
 func (a arriving) tickets(o *Office) (before Tickets, after TicketList) {
 	if a.edit == nil {
 		return a.Arrival.tickets(o)
@@ -74,12 +72,10 @@ func (a *AddedNight) Takes(o *Office) []uint32 {
 	return take
 }
 
-// ending returns the end of the edit's tickets as a change of its own.
 func (a *AddedNight) ending() *ChangeTickets {
 	return &ChangeTickets{Event: a.Night.Event, Booking: a.Night.Booking, Action: ActionCancel, From: a.Night.From, Changes: a.Edit.Ended}
 }
 
-// refuseEdit returns why the booking cannot give up what the edit takes from it, or nil.
 func (a *AddedNight) refuseEdit(o *Office, out *shard.Result) error {
 	night := &a.Night
 	if night.Booking == 0 || night.Action != ActionExchange || min(a.Transfer, a.Edit.Transfer, a.Edit.Refund) < 0 {
@@ -103,8 +99,7 @@ func (a *AddedNight) refuseEdit(o *Office, out *shard.Result) error {
 	return a.ending().refuseToLeave(o, out)
 }
 
-// refuseEdited returns why the booking cannot have the tickets that an edited night ends up with, or nil. The places and types that
-// it gives up there make room for those that it gains.
+// refuseEdited checks the tickets that an edited night ends up with. What it gives up makes room for what it gains.
 func (a *AddedNight) refuseEdited(o *Office, now int64, command *ChangeNights, out *shard.Result) error {
 	night := &a.Night
 	e := o.seats.Event(night.Event)
@@ -138,7 +133,6 @@ func (a *AddedNight) refuseEdited(o *Office, now int64, command *ChangeNights, o
 		return err
 	}
 
-	// Only a night that gets more places sells something.
 	if inventory.People(take) <= inventory.People(free) || night.Override {
 		return nil
 	}
@@ -149,7 +143,6 @@ func (a *AddedNight) refuseEdited(o *Office, now int64, command *ChangeNights, o
 	return o.seats.RefuseMore(night.Event, holder, inventory.People(take)-inventory.People(free), &out.Outcome)
 }
 
-// giveBackEdited takes the money of the old tickets out of an edited night.
 func (c *ChangeNights) giveBackEdited(o *Office, now int64, a *AddedNight) {
 	night := &a.Night
 	o.recordTax(now, night.Event, night.Booking, JournalRecord{Tax: a.Edit.Tax})
@@ -157,7 +150,7 @@ func (c *ChangeNights) giveBackEdited(o *Office, now int64, a *AddedNight) {
 	o.seats.Refund(now, night.Event, night.Booking, a.Edit.Refund, shard.RefundForExchange)
 }
 
-// arrive gives the night its tickets, and returns the index of the first new one. to is the result of recordFor.
+// arrive returns the index of the first new ticket. to is the result of recordFor.
 func (a *AddedNight) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	if a.Edit == nil {
 		return a.Arrival.arrive(o, now, to)

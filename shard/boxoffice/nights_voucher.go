@@ -7,16 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// A stay is a booking of consecutive events, or "nights", with one booking record in each. If a stay with a percentage voucher is
-// extended, it uses the voucher for more tickets. This file checks and records that. The new tickets count on the night that they
-// are added to, as if they had been sold there: the booking's record in that event gets the voucher, and their Origin names that
-// night.
-//
-// A voucher is defined in an event's settings or in its voucher list, which takes precedence. Its limits count per event or, with
-// Limits.Series, over all events of a series. A "use" is one hold or booking with the voucher. A record's "terms" store the voucher
-// and ticket types that it was sold with.
-
-// StayVoucher says that some new tickets of an added night use its voucher. Tickets that replace dropped tickets do not count.
+// StayVoucher says that some new tickets of an added night use a percentage voucher. They count on that night, as if they had
+// been sold there. Tickets that replace dropped tickets do not count.
 type StayVoucher struct {
 	Event, Booking uint32 // the added night, and the booking's record in it; Booking is 0 if there is none yet
 	Tickets        uint32
@@ -33,8 +25,6 @@ func listStayVouchers(f *fields.Fields, list *[]StayVoucher) {
 	})
 }
 
-// vouchersAreWellFormed reports whether each element of Vouchers names a different added night, in the order of Added, and is for at
-// least one and at most all of its new tickets.
 func (s *Stay) vouchersAreWellFormed() bool {
 	rest := s.Added
 	for _, use := range s.Vouchers {
@@ -55,7 +45,7 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	for _, use := range uses {
 		v := &use.Voucher
 		listed := o.read(use.Event).vouchers.find(v.Code)
-		isCurrent := v.InSettings // without an entry in the list, the voucher must come from the settings
+		isCurrent := v.InSettings // an entry in the list takes precedence
 		if listed != nil {
 			isCurrent = *listed == *v
 		}
@@ -67,9 +57,8 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	return o.vouchersCover(uses)
 }
 
-// vouchersCover reports whether the vouchers' limits leave room for the new tickets. If a voucher's limits apply to a whole series,
-// its tickets in the series are checked, but not its uses in the series: the booking already counts as one use, and a further night
-// adds none.
+// vouchersCover reports whether the vouchers' limits leave room for the new tickets. Uses in a series are not checked, because
+// the booking already counts as one, and a further night adds none.
 func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	exceeds := func(count, limit uint32) bool { return limit > 0 && count > limit }
 	var seriesTickets uint32
@@ -92,7 +81,6 @@ func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	return true
 }
 
-// termsOfRecord returns the terms that a booking's record was sold on. It returns nil if there are none, or booking is 0.
 func (o *Office) termsOfRecord(event, booking uint32) *termsRecord {
 	if booking == 0 {
 		return nil
@@ -100,7 +88,6 @@ func (o *Office) termsOfRecord(event, booking uint32) *termsRecord {
 	return o.read(event).terms.of(o.SoldAs(event, booking))
 }
 
-// useVoucher records that a night's new tickets use its voucher, if s.Vouchers lists the night.
 func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	at := slices.IndexFunc(s.Vouchers, func(use StayVoucher) bool { return use.Event == to.Event })
 	if at < 0 {
@@ -112,7 +99,6 @@ func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	paid.Granted += use.Tickets
 	f.paid.store(o.gen, paid)
 
-	// Put the voucher into the record's terms.
 	old := o.termsOfRecord(to.Event, to.Booking)
 	if old == nil || old.more().Voucher != "" { // the booking has had this night with the voucher before
 		return
@@ -123,7 +109,7 @@ func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	details.Discount = use.Voucher.Discount()
 	details.Series = use.Voucher.Limits.Series
 	details.Tickets = use.Tickets
-	f.terms.countInSeries(details, 1) // adds the use to the event's totals for the series
+	f.terms.countInSeries(details, 1)
 	recordNumber := f.terms.byHold.Get(uint64(updated.Hold))
 	f.terms.put(o.gen, recordNumber, updated)
 }

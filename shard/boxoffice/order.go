@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines the order, which is what a shop stores with a booking: its own reference, the buyer's details, names and
-// metadata. It has the order's limits and encoding, and applies changes to it. The methods named list… encode or decode, depending
-// on the direction of their argument.
-
 // Limits of an order, in bytes of UTF-8.
 const (
 	MaxOrderReference = 128
@@ -34,7 +30,7 @@ type Order struct {
 	Names     []SeatName   // sorted by Part and Seat
 	Free      []OrderField // metadata, sorted by Key
 
-	// The remaining fields were added later, so they are encoded at the end of a command or record: see listLater.
+	// The remaining fields were added later, and are encoded last: see listLater.
 
 	BuyerName string
 	Terms     []string // URLs of the terms and conditions that the buyer has accepted, ascending
@@ -43,10 +39,9 @@ type Order struct {
 	Language string // of the buyer's mail, as a BCP 47 tag; encoded after the fields of listLater
 }
 
-// SeatName is the name of the person who will use a ticket. A booking over several events has one order for all of them, and its
-// record in each event is a "part".
+// SeatName is the name of the person who will use a ticket.
 type SeatName struct {
-	Part uint32 // the index of the ticket's event in a booking over several events
+	Part uint32 // the index of the ticket's event in a bundle, which has one order for all its events
 	Seat uint32 // the ticket's permanent key, which is the seat's number for a seat that was sold directly
 	Name string // in an OrderChange, an empty name removes the entry
 }
@@ -83,8 +78,8 @@ func (r *Order) list(f *fields.Fields) {
 	})
 }
 
-// listLater encodes or decodes the fields that need shard.CheckoutVersion. They cannot be in list, which is called in the middle of
-// commands and records, because new fields must come last.
+// listLater covers the fields that need shard.CheckoutVersion. They cannot be in list, which is called in the middle of commands
+// and records, because new fields must come last.
 func (r *Order) listLater(f *fields.Fields) {
 	f.Text(&r.BuyerName, MaxOrderName)
 	fields.List(f, &r.Terms, shard.MaxItems, func(f *fields.Fields, address *string) { f.Text(address, MaxTermsURL) })
@@ -114,7 +109,6 @@ func (r *Order) erased() Order {
 	return Order{Reference: r.Reference, Terms: r.Terms, TermsAt: r.TermsAt}
 }
 
-// acceptedAt returns the order with the time at which its terms were accepted, if it has any.
 func (r *Order) acceptedAt(at int64) Order {
 	dated := *r
 	dated.TermsAt = 0
@@ -124,13 +118,13 @@ func (r *Order) acceptedAt(at int64) Order {
 	return dated
 }
 
-// equal reports whether two orders are the same, apart from TermsAt.
+// equal ignores TermsAt.
 func (r *Order) equal(s *Order) bool {
 	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free) &&
 		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms) && r.Language == s.Language
 }
 
-// keepsAllOf reports whether the order still contains every text of an earlier order, so that no personal data was removed.
+// keepsAllOf reports whether the order still has every text of an earlier one.
 func (r *Order) keepsAllOf(was *Order) bool {
 	keeps := func(old, current string) bool { return old == "" || old == current }
 	keepsTexts := keeps(was.Reference, r.Reference) && keeps(was.Email, r.Email) && keeps(was.BuyerName, r.BuyerName)
@@ -144,7 +138,6 @@ func (r *Order) Fits() bool {
 	return r.size() <= MaxOrder && len(r.Names) <= seating.MaxSeatsPerHold && len(r.Free) <= MaxOrderFields
 }
 
-// size returns the bytes that count towards MaxOrder.
 func (r *Order) size() (size int) {
 	for _, address := range r.Terms {
 		size += len(address)
@@ -174,7 +167,6 @@ func (c *OrderChange) list(f *fields.Fields) {
 	c.Order.list(f)
 }
 
-// of returns the order r after the change.
 func (c *OrderChange) of(r Order) Order {
 	if c.SetReference {
 		r.Reference = c.Order.Reference
@@ -203,8 +195,7 @@ func CompareSeats(a, b SeatName) int {
 
 func compareKeys(a, b OrderField) int { return cmp.Compare(a.Key, b.Key) }
 
-// merge returns a sorted copy of the sorted list old, with the changes applied. A change replaces an equal element or is inserted,
-// unless removed reports that it stands for a removal.
+// merge returns a copy of the sorted list old, in which each change is inserted, replaces an equal element, or removes it.
 func merge[T any](old, changes []T, compare func(a, b T) int, removed func(T) bool) []T {
 	list := slices.Clone(old)
 	for _, c := range changes {

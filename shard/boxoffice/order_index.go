@@ -24,13 +24,11 @@ func (o *Office) initOrderIndexes() {
 	o.orderIndexes.fragments = o.seats.NewBookingIndex(ordersInFragmentFilter, o.Archived, o.fragmentKeys)
 }
 
-// hasEvictedOrders reports whether any of an event's orders are evicted. The index of words then leaves the event out, and so
-// every search asks the event's own index.
+// hasEvictedOrders makes the index of words leave an event out, so that every search asks the event's own index.
 func (o *Office) hasEvictedOrders(event uint32) bool {
 	return o.Archived(event) || len(o.read(event).orders.words.evicted) > 0
 }
 
-// evictWords is called for each order of a page that has been evicted.
 func (f *file) evictWords(r *orderRecord) {
 	f.orders.words.evict(r)
 	if f.office != nil {
@@ -38,7 +36,6 @@ func (f *file) evictWords(r *orderRecord) {
 	}
 }
 
-// reindexOrder is called after a booking's order was stored.
 func (f *file) reindexOrder(booking uint32) {
 	if f.office != nil {
 		f.office.orderIndexes.words.Changed(f.event, booking)
@@ -75,7 +72,7 @@ func (o *Office) wordKeys(event, after, last uint32) iter.Seq[lookup.Key] {
 // maxFragments bounds the work for a long search text. Far fewer exclude nearly every order.
 const maxFragments = 32
 
-// laterPart is the key of a multi-event booking's record whose order is stored with another event.
+// laterPart is the key of a record whose order is stored with another event.
 var laterPart = lookup.Whole(0)
 
 // SearchTexts returns the search for the bookings whose order has each of the folded texts in its reference, its e-mail address or one
@@ -125,7 +122,6 @@ func (r *Order) Texts(yield func(string) bool) {
 	}
 }
 
-// eachFragment yields a key for every three consecutive bytes of a text without its spaces. It returns false if yield has.
 func eachFragment(folded string, yield func(lookup.Key) bool) bool {
 	var lastThree uint64
 	length := 0

@@ -10,10 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file finds bookings by their orders: the reference, e-mail address, names and metadata that a shop stores with them. Each
-// event has an inverted index from hashed words to bookings. A search takes the candidates for the query's rarest word, and compares
-// their orders with the query. It runs in bounded steps, because it holds the group's lock. SearchOrders tells which
-// events to ask.
+// Each event has an inverted index from hashed words to bookings. A search takes the candidates for the query's rarest word, and
+// compares their orders with the query. It runs in bounded steps, because it holds the group's lock.
 
 // OrderQuery finds bookings by their orders. All fields that are set must match. Case and whitespace are ignored.
 type OrderQuery struct {
@@ -78,7 +76,6 @@ func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 	return isBuyer || slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
 }
 
-// joined normalizes a text for comparison: lower case, without whitespace.
 func joined(text string) string {
 	text = strings.ToLower(text)
 	if strings.ContainsFunc(text, unicode.IsSpace) {
@@ -136,13 +133,10 @@ func (r *Order) words(yield func(word) bool) {
 	}
 }
 
-// anyOf lists words of which an order must contain at least one.
 type anyOf []word
 
-// needs returns the words that an order must contain to match: at least one word of each element. A name yields several
-// alternatives, one for each spelling.
+// needs returns the words of a matching order: at least one of each element. A name has an alternative for each spelling.
 func (q *OrderQuery) needs(name spelling.Query) (all []anyOf) {
-	// Derive the exact words as for an order that has these fields.
 	r := Order{Reference: q.Reference, Email: q.Email}
 	if q.Key != "" {
 		r.Free = []OrderField{{Key: q.Key, Value: q.Value}}
@@ -177,13 +171,13 @@ func (c candidates) after(booking uint32) (next uint32) {
 	return next
 }
 
-// wordIndex maps each word to the bookings whose orders contain it, ascending. Most words are in only one order, and are kept in
-// single, without a list. Words depend on the Unicode tables of the Go release, so replicas do not compare this index.
+// wordIndex maps each word to its bookings, ascending. Most words are in only one order, and are kept in single. Words depend on
+// the Unicode tables of the Go release, so replicas do not compare this index.
 type wordIndex struct {
 	single map[word]uint32
 	lists  map[word][]uint32
 
-	evicted []evictedWords // the words of the orders whose pages were evicted, which the maps then lack
+	evicted []evictedWords // the words of evicted orders, which the maps lack
 	most    int            // the most words that evict has seen in the present maps
 }
 
@@ -198,7 +192,6 @@ func (x *wordIndex) find(w word) []uint32 {
 	return x.lists[w]
 }
 
-// rarest returns the candidates for the most selective need, which is the need that the fewest bookings meet.
 func (x *wordIndex) rarest(needs []anyOf) (best candidates) {
 	fewest := 0
 	for i, words := range needs {
@@ -218,7 +211,7 @@ func (x *wordIndex) rarest(needs []anyOf) (best candidates) {
 
 func (x *wordIndex) add(w word, n uint32) {
 	if list := x.lists[w]; list != nil {
-		if list[len(list)-1] < n { // the newest booking: no need to search a long list
+		if list[len(list)-1] < n { // avoids searching a long list
 			x.lists[w] = append(list, n)
 		} else {
 			addTo(x.lists, w, n)

@@ -41,7 +41,6 @@ func (x evictedWords) matches(needs []anyOf) (slots uint64) {
 	return slots
 }
 
-// evict moves the words of an order whose page has been evicted from the maps to x.evicted.
 func (x *wordIndex) evict(r *orderRecord) {
 	x.most = max(x.most, len(x.single)+len(x.lists))
 	for w := range r.Order.words {
@@ -58,7 +57,7 @@ func (x *wordIndex) evict(r *orderRecord) {
 		x.evicted[at] = slices.Clone(x.evicted[at])
 	}
 
-	// A map never shrinks, so replace the maps once they are nearly empty.
+	// A map never shrinks.
 	const nearlyEmpty = 16
 	if left := len(x.single) + len(x.lists); left < x.most/nearlyEmpty {
 		x.single = maps.Collect(maps.All(x.single))

@@ -11,13 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// An order is what a shop stores with a booking: its own reference, an e-mail address, names and metadata. This file has the
-// commands that attach and change orders, and each event's table of them. An order arrives with the payment, and is kept as an
-// "unpaid order" until the checkout has made its booking.
-//
-// A checkout is the state of one payment. An erasure removes a buyer's personal data, and gives their holds another holder. The
-// tables are ledgers: numbered records in copy-on-write pages, whose current generation is gen.
-
 // PayOrder begins a checkout, and stores the order for the booking that it may make.
 type PayOrder struct {
 	Pay   shard.Pay
@@ -52,11 +45,10 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.Text(&c.CopiedFrom, inventory.MaxHolderLen)
 }
 
-// orderBytesPerKey is how many bytes of an order count as one of a buyer's idempotency keys, see inventory.Event.Charge. This
-// bounds what a buyer can store: an order is kept for a month even if it is never paid.
+// orderBytesPerKey is how many bytes of an order count as one of a buyer's idempotency keys (see inventory.Event.Charge). This
+// bounds what a buyer can store, since even an unpaid order is kept for a month.
 const orderBytesPerKey = 1 << 10
 
-// apply begins the checkout with the results of shard.Pay, and stores the order as unpaid.
 func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 	if !c.Order.Fits() {
 		out.Err = inventory.ErrBadRequest
@@ -64,18 +56,16 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 	}
 	o.seats.Apply(now, &c.Pay, out)
 
-	// Only a new checkout stores its order. out.Number is the checkout.
 	if out.Err != nil || out.Replayed || c.Order.IsZero() {
 		return
 	}
 	o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
 
-	// Charge a large order against the number of requests that the buyer may have stored.
 	for range c.Order.size() / orderBytesPerKey {
 		o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
 	}
 
-	// Details that were copied from an earlier booking must not outlive an erasure of their owner.
+	// Copied details must not outlive an erasure of their owner.
 	h, known := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold)
 	hasOtherHolder := known && string(h.Holder()) != c.CopiedFrom
 	if c.CopiedFrom != "" && hasOtherHolder {
@@ -105,8 +95,7 @@ func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.Text(&c.Change.Order.BuyerName, MaxOrderName)
 }
 
-// apply changes the order. A change that changes nothing is not in the feed. The error is ErrBadRequest if the order would not
-// fit.
+// apply leaves a change that changes nothing out of the feed.
 func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {
@@ -146,16 +135,13 @@ func (o *Office) EraseOrder(event, booking uint32, reference string) bool {
 	return true
 }
 
-// orderRecord is the order of a booking.
 type orderRecord struct {
-	Booking uint32
-	Order   Order
-	// These fields are set for a booking that was imported from another system.
+	Booking  uint32
+	Order    Order
 	Imported bool
 	BookedAt int64 // in the other system, unix ms
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *orderRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	r.Order.list(f)
@@ -167,7 +153,6 @@ func (r *orderRecord) Fields(f *fields.Fields) {
 
 func (r *orderRecord) keptUntil() int64 { return never }
 
-// orders stores the orders of an event's bookings.
 type orders struct {
 	ledger[orderRecord]
 	byBooking    recordNumbers
@@ -214,7 +199,6 @@ func (s *orders) init(stored func(booking uint32)) {
 	}, nil)
 }
 
-// of returns a copy of a booking's record, or an empty record for that booking if it has none.
 func (s *orders) of(booking uint32) orderRecord {
 	if r := s.get(s.byBooking.get(booking)); r != nil {
 		return *r
@@ -222,8 +206,6 @@ func (s *orders) of(booking uint32) orderRecord {
 	return orderRecord{Booking: booking}
 }
 
-// store adds or replaces a booking's record. It removes the old order's words from the search index, and the ledger's callback adds
-// the new words.
 func (s *orders) store(gen uint64, r orderRecord) {
 	n := s.byBooking.get(r.Booking)
 	if n == 0 {
@@ -236,8 +218,8 @@ func (s *orders) store(gen uint64, r orderRecord) {
 	s.put(gen, n, r)
 }
 
-// storeOrder moves the unpaid order of a checkout to the booking that the checkout has made. A payment that succeeds after its hold
-// has ended is booked with another hold, so only the checkout's number identifies the order.
+// storeOrder moves an unpaid order to its booking. A late payment is booked with another hold, so only the checkout identifies
+// the order.
 func (o *Office) storeOrder(sale shard.Sale) {
 	if len(o.unpaid.byCheckout) == 0 || !o.seats.BookingIsShown(sale.Event, sale.Booking) {
 		return
@@ -260,11 +242,10 @@ func (o *Office) Order(event, booking uint32) OrderInfo {
 	return OrderInfo{r.Order, r.Imported, r.BookedAt}
 }
 
-// NameOn returns the attendee's name on a ticket, or "" if there is none. A booking over several events stores its names with the
-// first event, so they are not found if that event is in another group. Read-only.
+// NameOn returns the attendee's name on a ticket, or "". A bundle stores its names with its first event, so they are not found if
+// that event is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
-	// Find the record that has the order, and the index of the ticket's event in the booking. A bundle is a booking over several
-	// events, and its Home is 0 if this Raft group decides it.
+	// Home is 0 if this group decides the bundle.
 	first := OrderAt{t.Event, t.Booking}
 	part := 0
 	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {

@@ -6,29 +6,22 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// An order (the shop's reference, and the buyer's details) arrives with a payment, before there is a booking to attach it to. This
-// file keeps such orders by the number of their checkout, the record of the payment, until the booking is made or they expire.
-//
-// The table is a ledger: numbered records in copy-on-write pages, whose current generation is gen.
-
 const (
 	day = 24 * 3_600_000 // ms
-	// unpaidKept is how long the order of a checkout that has made no booking is kept, because its payment may succeed
-	// late.
+	// unpaidKept is long because a payment may succeed late.
 	unpaidKept = 30 * day
 )
 
-// endOfDay returns the next multiple of a day, so that many records are due together.
+// endOfDay rounds up, so that many records are due together.
 func endOfDay(at int64) int64 { return (at/day + 1) * day }
 
 // unpaidOrder is the order of a checkout that has made no booking yet. It is zeroed once there is a booking, or when it expires.
 type unpaidOrder struct {
 	Checkout uint32
-	Until    int64 // when it is removed, unix ms
+	Until    int64 // unix ms
 	Order    Order
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *unpaidOrder) Fields(f *fields.Fields) {
 	f.U32(&r.Checkout)
 	f.I64(&r.Until)
@@ -39,12 +32,12 @@ func (r *unpaidOrder) Fields(f *fields.Fields) {
 
 func (r *unpaidOrder) keptUntil() int64 { return r.Until }
 
-// unpaidOrders stores the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page may take
-// long to fill. The records contain personal data, so each is emptied as soon as it is due.
+// unpaidOrders empties each record as soon as it is due, because the records hold personal data, and are otherwise forgotten only
+// by the page.
 type unpaidOrders struct {
 	ledger[unpaidOrder]
-	byCheckout map[uint32]uint32 // record numbers
-	next       int64             // no record has to be emptied earlier, unix ms
+	byCheckout map[uint32]uint32
+	next       int64 // no record has to be emptied earlier, unix ms
 }
 
 func (u *unpaidOrders) init() {
@@ -58,7 +51,6 @@ func (u *unpaidOrders) init() {
 	}, nil)
 }
 
-// take returns the order of a checkout, and empties its record.
 func (u *unpaidOrders) take(gen uint64, checkout uint32) (r unpaidOrder, ok bool) {
 	n := u.byCheckout[checkout]
 	if n == 0 || checkout == 0 {
@@ -70,10 +62,8 @@ func (u *unpaidOrders) take(gen uint64, checkout uint32) (r unpaidOrder, ok bool
 	return r, true
 }
 
-// due returns a time, in unix ms, before which no record has to be emptied or forgotten.
 func (u *unpaidOrders) due() int64 { return min(u.next, u.ledger.due()) }
 
-// empty empties all records that are due.
 func (u *unpaidOrders) empty(gen uint64, now int64) {
 	if u.next > now {
 		return
@@ -91,7 +81,7 @@ func (u *unpaidOrders) empty(gen uint64, now int64) {
 func (u *unpaidOrders) check() error {
 	for n, r := range u.all() {
 		if r.Checkout == 0 {
-			continue // the record was emptied
+			continue
 		}
 		if u.byCheckout[r.Checkout] != n || r.Until < u.next {
 			return fmt.Errorf("unpaid order %d is of checkout %d until %d, and the next one ends at %d", n, r.Checkout, r.Until, u.next)

@@ -9,16 +9,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking can have tickets for several events, or "nights", with one booking record in each. An exchange for another night ends a
-// ticket, and makes a new ticket "arrive" in that night's record. This file records which sale the new ticket descends from, so that
-// the sale's voucher, channel and fees follow it. That origin is stored with the new night, which can therefore be read while the
-// night of the sale is evicted. Exchanges from before shard.OriginsVersion have no origin.
+// A ticket that arrives by an exchange for another night records the sale that it descends from, so that the sale's voucher,
+// channel and fees follow it. That origin is stored with the new night, which can therefore be read while the night of the sale
+// is evicted. Exchanges from before shard.OriginsVersion have no origin.
 //
-// A stay is a booking of consecutive nights, which can be extended. A ticket is "live" while it is valid or up for resale. The
-// origins are stored in the event's table "paid", which has a paidRecord with the tickets of each changed booking. Snapshots share
-// these records, so their slices are clipped or cloned before a change.
+// A ticket is "live" while it is valid or up for resale.
 
-// maxFeesNote is the maximum size in bytes of Origin.Fees.
+// maxFeesNote limits Origin.Fees, in bytes.
 const maxFeesNote = 32 << 10
 
 // Origin describes the sale of some tickets that have come from another night.
@@ -38,11 +35,11 @@ type Origin struct {
 type Descent struct {
 	Index uint32 // in the TicketList of the new night
 
-	// Sold is 1 + the index of the original ticket in the TicketList of Origin.Night. It is 0 if that ticket was not part of a sale,
-	// for example because it was added when a stay was extended. It is also 0 if an earlier exchange did not record the original.
+	// Sold is 1 + the index of the original ticket in the TicketList of Origin.Night. It is 0 if that ticket was not part of a
+	// sale, or if an earlier exchange did not record it.
 	Sold uint32
 
-	// If the original ticket was added by a change of a stay, and not sold, these two fields identify it instead of Sold.
+	// These two fields identify an original ticket that a change of a stay has added, in place of Sold.
 	AddedOn uint8  // the index of its night among the parts of the booking
 	AddedAs uint32 // 1 + its index in that night's TicketList; 0 if there is no such ticket
 }
@@ -74,7 +71,6 @@ func (o *Office) Origins(event, booking uint32) (received []Origin, departed []u
 	return r.Origins, r.Departed
 }
 
-// checkOrigins verifies that origins name only tickets with first ≤ index < end, and only nights that exist.
 func checkOrigins(origins []Origin, first, end, nights int) error {
 	for _, origin := range origins {
 		if int(origin.Night) >= nights || int(origin.Live) > len(origin.Tickets) {
@@ -92,7 +88,6 @@ func checkOrigins(origins []Origin, first, end, nights int) error {
 	return nil
 }
 
-// recordDepartures records that the tickets which the change ends were exchanged for tickets of other nights.
 func (o *Office) recordDepartures(from *ChangeTickets) {
 	source := &o.write(from.Event).paid
 	left := source.of(from.Booking)
@@ -103,7 +98,6 @@ func (o *Office) recordDepartures(from *ChangeTickets) {
 	source.store(o.gen, left)
 }
 
-// recordOrigins stores the origins of the new tickets of a booking record.
 func (o *Office) recordOrigins(to *ChangeTickets, origins []Origin) {
 	if len(origins) == 0 {
 		return
@@ -118,8 +112,8 @@ func (o *Office) recordOrigins(to *ChangeTickets, origins []Origin) {
 	target.store(o.gen, arrived)
 }
 
-// countArrivals must be called when tickets that a record has received from other nights may have ended. A voucher's tickets are
-// counted in the night of the sale, so that night must be told how many of them are still in use here. It is idempotent.
+// countArrivals must be called when tickets from other nights may have ended, because a voucher's tickets are counted in the
+// night of the sale. It is idempotent.
 func (o *Office) countArrivals(event, booking uint32) {
 	f := o.read(event)
 	record := f.paid.of(booking)
@@ -127,8 +121,7 @@ func (o *Office) countArrivals(event, booking uint32) {
 		return
 	}
 
-	// Recount the live tickets of each origin. A ticket that is listed for resale has ended, but is still live.
-	forResale := make(map[uint32]bool) // by the index of the ticket
+	forResale := make(map[uint32]bool)
 	for _, n := range f.resale.openOf(booking) {
 		index := f.resale.get(n).Ticket - 1 // a listing numbers tickets from 1
 		forResale[index] = true
@@ -147,8 +140,7 @@ func (o *Office) countArrivals(event, booking uint32) {
 	}
 	o.write(event).paid.store(o.gen, record)
 
-	// Forward the differences to the nights that sold the tickets with a voucher. Away counts a sale's live tickets that have been
-	// exchanged.
+	// Forward the differences to the nights that sold the tickets with a voucher.
 	nights := o.seats.BundleOf(event, booking).Parts
 	for i, origin := range record.Origins {
 		if origin.Voucher == "" || origin.Live == before[i].Live || int(origin.Night) >= len(nights) {
@@ -162,9 +154,8 @@ func (o *Office) countArrivals(event, booking uint32) {
 	}
 }
 
-// ticketsOfSale returns how many of the tickets that this record's night has sold are live, on any night. here is the number of live
-// tickets that the record holds now. The result is here, minus the tickets that have arrived, plus the tickets that were exchanged
-// away.
+// ticketsOfSale returns how many of the tickets that this night has sold are live, on any night. here is how many live tickets
+// the record holds now.
 func (r *paidRecord) ticketsOfSale(here uint32) uint32 {
 	for _, origin := range r.Origins {
 		here -= min(origin.Live, here)

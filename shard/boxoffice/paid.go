@@ -10,11 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file stores the tickets of bookings, and what was paid for them. A sale stores nothing here, because its tickets follow from
-// its seats and from its hold's terms (the ticket types and the voucher). The tickets are "listed", that is stored one by one, when
-// they first change. Imports and the old commands of positional.go store a simpler list instead, of the price of each Place.
-//
-// The same record lists a booking's extra payments: the hidden booking records that hold the money paid for its exchanges.
+// A sale stores no tickets, because they follow from its seats and its hold's terms. They are "listed", that is stored one by
+// one, when they first change. Imports and the old commands of positional.go store the price of each Place instead.
 
 // Tickets are the listed tickets of a booking.
 type Tickets struct {
@@ -29,7 +26,6 @@ func (t *Tickets) list(f *fields.Fields) {
 	t.List.Fields(f)
 }
 
-// next returns the revision that follows t.
 func (t Tickets) next(list TicketList) Tickets { return Tickets{t.Revision + 1, t.SoldAs, list} }
 
 // Tickets returns the listed tickets of a booking. Callers must not change them. Read-only.
@@ -37,9 +33,9 @@ func (o *Office) Tickets(event, booking uint32) Tickets {
 	return o.read(event).paid.of(booking).Tickets
 }
 
-// Reissues returns how often tickets of a booking record were given new codes to revoke their old codes. The links that are mailed
-// to the buyer depend on this count. Reissues from before the cluster version shard.EndedLinksVersion do not count, because the
-// links that were mailed after them must go on working. Read-only.
+// Reissues returns how often tickets of a booking record were given new codes to revoke their old ones. Mailed links depend on
+// this count, so reissues from before shard.EndedLinksVersion do not count: the links mailed after them must go on working.
+// Read-only.
 func (o *Office) Reissues(event, booking uint32) uint32 {
 	return o.read(event).paid.of(booking).Reissues
 }
@@ -71,18 +67,16 @@ func (o *Office) SoldAs(event, booking uint32) uint32 {
 	return b.Hold
 }
 
-// maxPaidChanges is the number of extra payments at which a booking can begin no further one. A ledger forgets no payment, and each refund
-// reads all of them while the group is locked.
+// maxPaidChanges limits the extra payments that a booking can begin. None is ever forgotten, and each refund reads all of them
+// while the group is locked.
 const maxPaidChanges = 10_000
 
-// maxExtraPayments limits stored lists of a booking's payments. It is far higher, because payments that had failed can still arrive.
+// maxExtraPayments limits the stored lists. It is far higher, because payments that had failed can still arrive.
 const maxExtraPayments = 1 << 20
 
-// Place is what was paid for one place of a booking whose tickets are not listed yet. A place is named by a code: a seat's number,
-// or a standing area packed with the place's ordinal. A booking's list of seats has only one code for each area, packed with a
-// quantity.
+// Place is what was paid for one place of a booking whose tickets are not listed yet.
 type Place struct {
-	Seat   uint32 // code of the seat, or of a place in an area (inventory.AreaCode with its ordinal, from 1, as quantity)
+	Seat   uint32 // the seat's number, or inventory.AreaCode with the place's ordinal, from 1, as quantity
 	Type   string // the ticket type; empty if there is none
 	Amount int64  // minor units
 	Off    int64  // the discount on the place's usual price, for example by a voucher; an exchange keeps it
@@ -99,9 +93,8 @@ func listPlaces(f *fields.Fields, list *[]Place) {
 	fields.List(f, list, seating.MaxSeatsPerHold, func(f *fields.Fields, p *Place) { p.list(f) })
 }
 
-// merged converts single places to a booking's list of seats: sorted, and with one code for each area, whose low bits count its
-// places. The input has the form that TicketPlace returns, in which every standing place is its area's code with the quantity 1.
-// merged reuses the memory of places.
+// merged converts results of TicketPlace to a booking's list of seats: sorted, and with one code for each area, whose low bits
+// count its places. It reuses the memory of places.
 func merged(places []uint32) []uint32 {
 	slices.Sort(places)
 	codes := places[:0]
@@ -120,7 +113,8 @@ func inArea(code uint32) bool {
 	return is
 }
 
-// paidRecord is what the office keeps about the tickets and the money of a booking.
+// paidRecord holds the tickets and the extra payments of a booking. Snapshots share its slices, so they are clipped or cloned
+// before a change.
 type paidRecord struct {
 	Booking  uint32
 	Listed   bool     // the prices are in Places, the older form. Despite the name, it is false once Tickets is in use
@@ -130,18 +124,16 @@ type paidRecord struct {
 	Unspent  []uint32 // the Payments that have no seats, and whose exchange was not made
 	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
 
-	// A booking over several events, or "nights", has a record in each. These fields follow tickets through exchanges for other
-	// nights: see origins.go.
+	// These fields follow tickets through exchanges for other nights: see origins.go.
 	Origins  []Origin // of the tickets that have arrived
 	Departed []uint32 // the indexes of the tickets that have left
-	Away     uint32   // how many tickets that this night sold with a voucher were exchanged, and are still valid or for resale
+	Away     uint32   // how many tickets that this night sold with a voucher were exchanged, and are still live
 
-	// These fields are set for a night that was added to a stay, a booking of consecutive nights.
-	OnPasses []uint32 // for each of the booking's passes (one code for all nights): 1 + the index of its ticket here, or 0
+	// These fields are set for a night that was added to a stay.
+	OnPasses []uint32 // for each pass: 1 + the index of its ticket here, or 0
 	Granted  uint32   // how many added tickets have used this night's voucher
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *paidRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	f.Bool(&r.Listed)
@@ -159,15 +151,13 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 
 func (r *paidRecord) keptUntil() int64 { return never }
 
-// paid stores the paidRecords of an event's bookings in a ledger: a table of numbered records in copy-on-write pages, whose current
-// generation the methods take as gen.
 type paid struct {
 	ledger[paidRecord]
-	byBooking map[uint32]uint32 // record numbers
+	byBooking map[uint32]uint32
 	byPayment map[uint32]uint32 // the booking that an extra payment is for
 }
 
-// init creates the table. changed is called for each record that is stored or read from a snapshot.
+// init takes a function to call for each record that is stored or read from a snapshot.
 func (m *paid) init(changed func(booking uint32)) {
 	m.ledger = newLedger(framePaid, func(n uint32, r *paidRecord) {
 		if m.byBooking == nil {
@@ -182,7 +172,6 @@ func (m *paid) init(changed func(booking uint32)) {
 	}, nil)
 }
 
-// of returns a copy of a booking's record, or an empty record for that booking if it has none.
 func (m *paid) of(booking uint32) paidRecord {
 	if r := m.get(m.byBooking[booking]); r != nil {
 		return *r
@@ -213,7 +202,7 @@ func (m *paid) setTickets(gen uint64, booking uint32, t Tickets) {
 	m.store(gen, r)
 }
 
-// addPayment adds an extra payment to a booking, once. A payment without seats counts as unspent until spend is called.
+// addPayment is idempotent. A payment without seats is unspent until spend is called.
 func (m *paid) addPayment(gen uint64, booking, extra uint32, seatless bool) {
 	r := m.of(booking)
 	if slices.Contains(r.Payments, extra) {
@@ -226,7 +215,6 @@ func (m *paid) addPayment(gen uint64, booking, extra uint32, seatless bool) {
 	m.store(gen, r)
 }
 
-// spend notes that the exchange which an extra payment paid for has been made.
 func (m *paid) spend(gen uint64, booking, extra uint32) {
 	r := m.of(booking)
 	r.Unspent = without(slices.Clone(r.Unspent), extra)
@@ -254,12 +242,11 @@ func hasPlace(seats []uint32, code uint32) bool {
 		return false
 	}
 
-	// The booking's one code for an area holds its number of places, and an area's codes sort by that number. So the booking has more
-	// than n places in the area if the next higher code in its list is of the same area.
+	// An area's codes sort by their number of places, so the booking has more than n if the next higher code is of the same area.
 	return i < len(seats) && TicketPlace(seats[i]) == TicketPlace(code)
 }
 
-// extras returns the table that lists an event's extra payments. It does not read the archive if the event has none.
+// extras does not read the archive if the event has no extra payments.
 func (o *Office) extras(event uint32) *paid {
 	if a := o.slot(event).archived; a != nil && !a.hasExtras {
 		return &noFile.paid
@@ -267,8 +254,7 @@ func (o *Office) extras(event uint32) *paid {
 	return &o.read(event).paid
 }
 
-// PaidFor returns the booking that a record is an extra payment for, or 0 if the record is not an extra payment. It implements
-// shard.Office.
+// PaidFor returns the booking that a record is an extra payment for, or 0. It implements shard.Office.
 func (o *Office) PaidFor(event, record uint32) uint32 { return o.extras(event).byPayment[record] }
 
 // PaymentsOf returns the extra payments of a booking, the oldest first. It implements shard.Office.

@@ -9,14 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A season pass is one code for the same place on all nights (events) of a package. This file encodes passes, and replaces them.
-//
-// A pass has no record. It names the place and an "issue", the serial number that a ticket's code gets when it is reissued. On each
-// night, the pass stands for the place's ticket if Ticket.Reissue equals the pass's issue, so a door reads no other night's tickets.
-// Passes are sold with issue 0. Replacing them gives all tickets the same new even issue. A ticket that is reissued alone gets an
-// odd issue, and so leaves its pass.
-//
-// The booking has one record, with its own list of tickets, in each night.
+// A pass has no record. It names the place and an "issue", the serial number that a ticket's code gets when it is reissued. On
+// each night, the pass stands for the place's ticket if Ticket.Reissue equals the pass's issue, so a door reads no other night's
+// tickets. Passes are sold with issue 0. Replacing them gives all tickets the same new even issue. A ticket that is reissued
+// alone gets an odd issue, and so leaves its pass.
 
 // Pass names a season pass within its booking.
 type Pass struct {
@@ -36,12 +32,11 @@ func PassWith(code uint32) (p Pass) {
 // IsPassIssue reports whether an issue can belong to a pass, rather than to a ticket that was reissued alone.
 func IsPassIssue(issue uint32) bool { return issue%2 == 0 }
 
-// CodeFor returns the ticket code under which a scan of pass p is recorded for ticket i. Normally that is the ticket's current code.
+// CodeFor returns the code under which a scan of pass p is recorded for ticket i, normally the ticket's current code.
 //
-// If the ticket was reissued after the pass was made, CodeFor returns the older, revoked code that has the pass's issue. An offline
-// door may have scanned the pass before the reissue, and that scan is then judged like a scan of the old ticket. The code with issue
-// 0 is Ticket.Key. A ticket that has arrived can begin with a higher issue than a pass has. Its Key then stands for that pass, unless
-// the pass was revoked before the ticket existed.
+// If the ticket was reissued after the pass was made, it is the revoked code with the pass's issue, so that an offline scan from
+// before the reissue is judged like one of the old ticket. Ticket.Key stands for every issue up to the ticket's first, unless the
+// pass was revoked before the ticket existed.
 func (l TicketList) CodeFor(i int, p Pass) uint32 {
 	t := &l[i]
 	firstIssue := issueOf(t.Key)
@@ -88,7 +83,7 @@ func (*ReissueSeason) Op() *opcode.Op { return opReissueSeason }
 // RequestKey implements [shard.Keyed].
 func (c *ReissueSeason) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
-// Work estimates the cost of applying the command. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *ReissueSeason) Work() int { return 8 * (1 + len(c.Nights)) }
 
 // Fields encodes the command for the log, or decodes it.
@@ -106,8 +101,7 @@ func (c *ReissueSeason) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply gives the chosen tickets of all nights new codes with one issue. out.Number is the booking. The errors are those of
-// ChangeTickets.
+// apply sets out.Number to the booking. The errors are those of ChangeTickets.
 func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		var before []Tickets
@@ -121,7 +115,7 @@ func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 			for _, index := range c.pick(o, &night, after) {
 				ticket := &after[index]
 				ticket.Code = codeOf(index, issue)
-				ticket.Revoked = ticket.Reissue // Revoked keeps the issue of the reissue before the last
+				ticket.Revoked = ticket.Reissue
 				ticket.Reissue = issue
 				ticket.ReissuedAt = now
 			}
@@ -133,7 +127,7 @@ func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// plan checks the command. It returns the present tickets of each night, and an issue that none of these tickets has had.
+// plan returns the present tickets of each night, and an issue that none of them has had.
 func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) (before []Tickets, issue uint32, _ error) {
 	if !hasBooking(firstEvent, c.Booking) {
 		return nil, 0, inventory.ErrUnknownBooking
@@ -144,13 +138,11 @@ func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) 
 			return nil, 0, inventory.ErrUnknownBooking
 		}
 
-		// Check the night as if its tickets were reissued alone.
 		change := ChangeTickets{Event: night.Event, Booking: night.Booking, Action: ActionReissue, Settings: o.SettingsVersion(night.Event), Hold: night.Hold, From: night.From}
 		if err := change.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return nil, 0, err
 		}
 
-		// before returns the stored tickets, or night.From if the record's tickets have never changed and so are not stored.
 		tickets := change.before(o)
 		if err := change.refuseOutdated(o, e, tickets.List); err != nil {
 			return nil, 0, err
@@ -159,15 +151,13 @@ func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) 
 			return nil, 0, inventory.ErrBadRequest
 		}
 
-		// The new issue must exceed every ticket's present issue. The step is larger after a restore, to skip codes that the backup
-		// lacks.
+		// The step is larger after a restore, to skip codes that the backup lacks.
 		for _, t := range tickets.List {
 			issue = max(issue, issueOf(t.Code)+uint32(issueStepFor(e.Salt())))
 		}
 		before = append(before, tickets)
 	}
 
-	// Make the issue even if the passes are replaced, and odd otherwise.
 	if IsPassIssue(issue) != (c.Scope == ReissuePasses) {
 		issue++
 	}
@@ -177,7 +167,6 @@ func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) 
 	return before, issue, nil
 }
 
-// pick returns the indexes of a night's tickets that get new codes.
 func (c *ReissueSeason) pick(o *Office, n *SeasonNight, tickets TicketList) (indexes []int) {
 	if c.Scope == ReissueNamed {
 		for _, change := range n.Changes {
@@ -191,8 +180,7 @@ func (c *ReissueSeason) pick(o *Office, n *SeasonNight, tickets TicketList) (ind
 		}
 	}
 
-	// Tickets that are up for resale have ended, but may be taken back. A listing's Ticket is 1 + the ticket's index, or 0 if it has
-	// none.
+	// Tickets that are up for resale have ended, but may be taken back.
 	for _, r := range o.Resales(n.Event, n.Booking) {
 		if c.Scope == ReissuePasses && r.Status == ResaleOpen && r.Ticket != 0 {
 			indexes = append(indexes, int(r.Ticket-1))

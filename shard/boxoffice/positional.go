@@ -12,16 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in a standing area. The commands
-// in this file cancel such tickets, give them back for resale, and take them back; positional_move.go exchanges them. The commands
-// are in old logs, so what they do never changes. They reject a booking whose tickets ChangeTickets has stored individually.
-//
-// Lists of seats hold seat numbers, and one code for each standing area, which packs the area and a quantity. A Place is one place
-// with its price; in an area its code has an ordinal instead of the quantity. A "listing" is the record of one place that is up for
-// resale. Once runs a command unless its idempotency key already has a result.
+// Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in an area. The commands here
+// and in positional_move.go are in old logs, so what they do must never change. They reject a booking whose tickets ChangeTickets
+// has listed.
 
-// RefusePositional returns ErrBookingChanged if a booking's tickets are stored individually, so that they cannot be named by
-// position. It implements shard.Office.
+// RefusePositional returns ErrBookingChanged if a booking's tickets are listed, and so cannot be named by position. It implements
+// shard.Office.
 func (o *Office) RefusePositional(event, booking uint32) error {
 	if o.Tickets(event, booking).Revision != 0 {
 		return ErrBookingChanged
@@ -50,7 +46,7 @@ func (c *CancelPlaces) Fields(f *fields.Fields) {
 	key(f, &c.Cancel.Key)
 }
 
-// apply has the result of shard.CancelSeats, or ErrBookingChanged if the booking has other places than c.Has.
+// apply has the result of shard.CancelSeats, or ErrBookingChanged.
 func (c *CancelPlaces) apply(o *Office, now int64, out *shard.Result) {
 	cancel := c.Cancel
 	cancel.Key = inventory.Key{} // Once remembers the result
@@ -86,16 +82,13 @@ func (c *GiveBack) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply puts all of the seats on sale, or none. out.Number is the booking. The error is ErrBookingChanged if the
-// booking has other places than c.Has, and ErrAlreadyCheckedIn, with the check-in as out.Number, if a ticket has been
-// used.
+// apply puts all of the seats on sale, or none. out.Number is the booking, or with ErrAlreadyCheckedIn the check-in.
 func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if out.Err = c.refuse(o, now, e); out.Err != nil {
 			return
 		}
 
-		// Find what was paid for each place.
 		places, listed := o.Places(c.Event, c.Booking)
 		if !listed {
 			places = c.Has
@@ -105,7 +98,6 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// Divide the places into kept and given. A place that is given back must be unused.
 		left, _ := inventory.Without(e.BookingSeats(c.Booking), c.Seats)
 		var kept, given []Place
 		for _, p := range places {
@@ -118,14 +110,13 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 				out.Err = ErrAlreadyCheckedIn
 				return
 			}
-			p.Seat = TicketPlace(p.Seat) // a listing has no ordinal: all places of an area share one code
+			p.Seat = TicketPlace(p.Seat) // a listing has no ordinal
 			given = append(given, p)
 		}
 
-		// List the given places for resale, and put them on sale.
 		f := o.write(c.Event)
 
-		// From shard.IsolationVersion on, old listings that the booking took back are dropped, so that they do not pile up.
+		// Old listings that the booking took back must not pile up.
 		if o.isolated() {
 			f.resale.supersede(o.gen, c.Booking, given)
 		}
@@ -148,7 +139,7 @@ func (c *GiveBack) refuse(o *Office, now int64, e *inventory.Event) error {
 		return ErrBookingChanged
 	case e.SaleOver(now):
 		return inventory.ErrSaleOver
-	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0: // an exchange is being paid
+	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
 		return shard.ErrPaymentOpen
 	case o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold: // the numbers of listings would overflow
 		return inventory.ErrTooManyHolds
@@ -182,8 +173,7 @@ func (c *TakeBack) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply takes all of the seats back, or none. If one of them is held, the error is inventory.ErrSeatsUnavailable, and
-// out.Conflicts has these seats.
+// apply takes all of the seats back, or none. With inventory.ErrSeatsUnavailable, out.Conflicts has those that are held.
 func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {
@@ -194,7 +184,6 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// Find the seats to take back. They must be listed by this booking, and unsold.
 		open := o.read(c.Event).resale.openOf(c.Booking)
 		unsold := o.read(c.Event).resale.SeatsOf(open)
 		seats := c.Seats
@@ -221,8 +210,6 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// refuseTaken returns why the booking cannot have the seats now, or nil. It needs a new hold, and nobody else may be holding the seats
-// or paying for them. open has the numbers of the booking's open listings.
 func (c *TakeBack) refuseTaken(o *Office, now int64, e *inventory.Event, seats, open []uint32, out *shard.Result) error {
 	if err := cmp.Or(o.refuseNewHold(e, c.Booking), o.refuseWhileOffering(now, c.Event)); err != nil {
 		return err
@@ -235,7 +222,6 @@ func (c *TakeBack) refuseTaken(o *Office, now int64, e *inventory.Event, seats, 
 	return o.read(c.Event).resale.refuseAwaiting(open, out)
 }
 
-// withdrawListings withdraws those of the open listings that are for the seats, and returns their places to the booking.
 func (c *TakeBack) withdrawListings(o *Office, now int64, seats, open []uint32) {
 	f := o.write(c.Event)
 	places, _ := o.Places(c.Event, c.Booking)
@@ -255,7 +241,6 @@ func (c *TakeBack) withdrawListings(o *Office, now int64, seats, open []uint32) 
 	f.paid.setPlaces(o.gen, c.Booking, places)
 }
 
-// SeatsOf returns the seats of records as a booking lists them.
 func (t *resale) SeatsOf(records []uint32) (codes []uint32) {
 	for _, n := range records {
 		codes = append(codes, t.get(n).Seat)

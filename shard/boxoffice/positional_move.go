@@ -12,13 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines MoveBooking, the predecessor of ChangeTickets for exchanging seats, which old logs contain. It names a ticket by
-// its place: a seat's number, or the code of the nth place that the booking has in a standing area. What it does must never change.
-//
-// A booking's list of seats has one code for each area, which packs the area and a quantity. TicketPlace maps all places of an area
-// to one code. A Place is one place with its price. A move that costs more waits for its payment (moves.go). gen is the current
-// copy-on-write generation of the tables.
-
 // Pair is a place that a booking gives up, and the place that it gets instead.
 type Pair struct{ From, To uint32 }
 
@@ -38,13 +31,12 @@ func (x *Exchange) list(f *fields.Fields) {
 
 // Seats returns the net effect of the exchange: the seats and area codes that the booking frees, and those that it takes.
 func (x *Exchange) Seats() (free, take []uint32) {
-	gain := make(map[uint32]int) // the net gain, by seat or area
+	gain := make(map[uint32]int)
 	for _, p := range x.Pairs {
 		gain[TicketPlace(p.From)]--
 		gain[TicketPlace(p.To)]++
 	}
 
-	// A negative gain frees places, and a positive gain takes them. A range over a negative number runs zero times.
 	for _, code := range slices.Sorted(maps.Keys(gain)) {
 		for range -gain[code] {
 			free = inventory.Union(free, []uint32{code})
@@ -56,14 +48,14 @@ func (x *Exchange) Seats() (free, take []uint32) {
 	return free, take
 }
 
-// fits reports whether a booking with these seats has exactly x.Places after the exchange.
 func (x *Exchange) fits(seats []uint32) bool {
 	free, take := x.Seats()
 	kept, ok := inventory.Without(seats, free)
 	return ok && slices.Equal(inventory.Union(kept, take), SeatsOf(x.Places))
 }
 
-// MoveBooking gives a booking other seats in place of some or all that it has.
+// MoveBooking gives a booking other seats in place of some or all that it has. It is the predecessor of ChangeTickets, and is in
+// old logs, so what it does must never change.
 type MoveBooking struct {
 	Event    uint32
 	Booking  uint32
@@ -91,17 +83,15 @@ func (c *MoveBooking) Fields(f *fields.Fields) {
 	c.Payment.list(f)
 }
 
-// apply moves the booking or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is
-// the number of the move if it has to be paid, else 0.
+// apply sets out.Number to the booking, and out.Count to the number of the move if there is something to pay.
 //
 // Errors: ErrBookingChanged and ErrSettingsChanged if the prices may be others now; inventory.ErrNotOfBooking; ErrEventCancelled;
-// inventory.ErrSeatsUnavailable with out.Conflicts; shard.ErrPaymentOpen while another move is
-// being paid; shard.ErrRefundTooHigh; ErrOffering.
+// inventory.ErrSeatsUnavailable with out.Conflicts; shard.ErrPaymentOpen while another move is being paid;
+// shard.ErrRefundTooHigh; ErrOffering.
 func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		o.seats.EndExpired(now, c.Event)
 
-		// From shard.IsolationVersion on, the waiting list is offered the free seats first.
 		if o.isolated() {
 			if out.Err = o.BeforeClaim(now, c.Event); out.Err != nil {
 				return
@@ -111,7 +101,6 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// A move that costs more waits for its payment. Any other move is made now.
 		if c.Payment.Amount > 0 {
 			_, take := c.Seats()
 			o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Exchange: c.Exchange}, &c.Payment, take, "", out)
@@ -122,7 +111,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 		}
 		o.rebook(now, c.Event, c.Booking, &c.Exchange)
 		_, take := c.Seats()
-		o.noteResold(now, o.write(c.Event), c.Booking, take) // the new seats may have been listed for resale
+		o.noteResold(now, o.write(c.Event), c.Booking, take)
 		e := o.seats.Event(c.Event)
 		e.AnswerBooking(c.Booking, &out.Outcome)
 	})
@@ -137,7 +126,7 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 		return inventory.ErrUnknownBooking
 	case o.IsCancelled(c.Event):
 		return ErrEventCancelled
-	case e.Booking(c.Booking).Bundle != 0: // this command cannot change a booking over several events
+	case e.Booking(c.Booking).Bundle != 0:
 		return inventory.ErrBadRequest
 	case c.Refund < 0 || c.Payment.Amount < 0:
 		return inventory.ErrBadRequest
@@ -157,7 +146,6 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 		return shard.ErrRefundTooHigh
 	}
 
-	// The booking must own the seats that it frees, and the seats that it takes must be available.
 	for _, seats := range [][]uint32{free, take} {
 		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
 			return err
@@ -172,7 +160,6 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 	return e.Unavailable(now, take, &out.Outcome)
 }
 
-// refuseNewHold returns why a booking cannot get other seats now, or nil.
 func (o *Office) refuseNewHold(e *inventory.Event, booking uint32) error {
 	switch {
 	case o.moves.open[bookingRef{e.No(), booking}] != 0:
@@ -183,7 +170,7 @@ func (o *Office) refuseNewHold(e *inventory.Event, booking uint32) error {
 	return nil
 }
 
-// rebook makes an exchange that fits the booking. The seats to take must be available.
+// rebook expects an exchange that fits the booking, and whose seats are available.
 func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
 	o.seats.Own(event).Rebook(now, booking, SeatsOf(x.Places))
 	f := o.write(event)
@@ -222,8 +209,7 @@ func SeatsOf(places []Place) (codes []uint32) {
 	for _, p := range places {
 		area, ordinal, ok := inventory.SplitCode(p.Seat)
 
-		// A seat, or an area's first place, adds a code. The nth place replaces the area's code, since its ordinal is the quantity
-		// so far.
+		// The nth place replaces the area's code, since its ordinal is the quantity so far.
 		switch last := len(codes) - 1; {
 		case !ok || ordinal == 1:
 			codes = append(codes, p.Seat)
@@ -236,7 +222,7 @@ func SeatsOf(places []Place) (codes []uint32) {
 	return codes
 }
 
-// moveNames gives the names on a booking's seats to the seats that it gets for them. Places in areas have no names.
+// moveNames drops the names that move to places in areas.
 func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 	r := s.of(booking)
 	var names []SeatName
@@ -244,7 +230,7 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 		if i := slices.IndexFunc(pairs, func(p Pair) bool { return p.From == n.Seat }); i >= 0 {
 			n.Seat = pairs[i].To
 		} else if slices.ContainsFunc(pairs, func(p Pair) bool { return p.To == n.Seat }) {
-			continue // the name is left over from an earlier time when the booking had this seat
+			continue // left over from an earlier time when the booking had this seat
 		}
 		if _, _, inArea := inventory.SplitCode(n.Seat); !inArea {
 			names = append(names, n)
@@ -257,7 +243,7 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 	}
 }
 
-// move transfers the check-ins of a booking's tickets to their replacements, so that the replacements cannot be used to enter again.
+// move transfers the check-ins of tickets to their replacements, so that these cannot be used to enter again.
 func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pair) {
 	type moving struct {
 		number uint32
@@ -275,7 +261,7 @@ func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pa
 	}
 	for _, p := range pairs {
 		for _, s := range slices.Clone(c.scans[TicketRef{event, booking, p.To}]) {
-			c.undo(gen, now, s.Number) // the scan is left over from an earlier time when the booking had this seat
+			c.undo(gen, now, s.Number) // left over from an earlier time when the booking had this seat
 		}
 	}
 	for _, m := range all {

@@ -8,25 +8,19 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// A buyer in a waiting room can leave a request for seats. When the room admits the buyer, this file makes an "offer": a hold that
-// meets the request. It finds seats in the same way as the waiting list does, and shares the list's budget of work per log entry,
-// entryWork.
-//
-// Work is counted in units of roughly a microsecond.
-
-// lotsInWork is how many lots (blocked or allotted places of an area) an offer scans per unit of work, counting all its scans.
+// lotsInWork is how many lots an offer scans per unit of work, counting all its scans.
 const lotsInWork = 64
 
-// QueueOffer describes the request of a buyer whom a waiting room admits, and receives the result of OfferToQueue.
+// QueueOffer is the request of a buyer whom a waiting room admits, and receives the result of OfferToQueue.
 type QueueOffer struct {
 	Event      uint32   // must have inventory.OfferRules and a plan
 	Party      Wish     // how many places, and of which kind; without categories
 	Categories []uint32 // the acceptable categories, the preferred first; empty for any
 	Types      []TicketType
 	MaxPrice   *int64
-	Channel    string // set if the buyer waits in the line (queue) of a channel, which keeps places for those who know its key
+	Channel    string // set if the buyer waits in a channel's line
 	Holder     []byte
-	Mark       network.Mark // the IP network of a buyer without an account; the caller has checked the network's limit
+	Mark       network.Mark // set for a guest; the caller has checked the network's limit
 	TTL        int64        // ms
 	Allowance  allowance    // of the buyer, for whom Holder only stands in
 
@@ -37,10 +31,9 @@ type QueueOffer struct {
 	Work         int  // in the unit of entryWork
 }
 
-// OfferToQueue holds seats for a request, and stores the result in q. It marks the hold as inventory.HoldPending, so that the hold
-// cannot be used until the buyer accepts it. The errors are those of a claim.
+// OfferToQueue holds seats for a request, as the waiting list would, and stores the result in q. The hold is
+// inventory.HoldPending until the buyer accepts it. The errors are those of a claim.
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
-	// Narrow the request to the ticket types that are available, and to the categories that the buyer can afford.
 	e := o.seats.Event(q.Event)
 	if o.refuseTypes(now, q.Event, q.Types, nil, checkDates, new(inventory.Outcome)) != nil {
 		q.Types = o.availableTypes(now, q.Event, q.Types)
@@ -52,8 +45,7 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 		return inventory.ErrSeatsUnavailable
 	}
 
-	// Claim seats that meet the criteria. reach says which seats the buyer may get: a channel's line also reaches that channel's
-	// seats. wish.hold calls the function for each possible claim, the best first, until a claim is granted.
+	// A channel's line also reaches that channel's seats.
 	key := e.KeyOf(q.Channel)
 	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
@@ -68,7 +60,6 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 		return err
 	}
 
-	// Mark the hold, and store what its price depends on.
 	o.seats.Own(q.Event).MarkPending(q.Hold)
 	o.seats.Own(q.Event).MarkHold(q.Hold, q.Mark)
 	if len(q.Types) > 0 || byLine {
@@ -77,8 +68,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	return nil
 }
 
-// Wish returns the criteria for the search: Party, restricted to the acceptable categories that are within MaxPrice. categories is
-// the number of categories in the event's seat map. It returns false if no category is left.
+// Wish returns the criteria for the search: Party, restricted to the acceptable categories that are within MaxPrice. categories
+// is how many the event's chart has. It returns false if no category is left.
 func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish, bool) {
 	wish, ranked := q.Party, q.Categories
 	if q.MaxPrice != nil {
@@ -92,7 +83,7 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 			types = append(types, "") // the remaining tickets have the standard price
 		}
 
-		// affordable is a bit mask, in which bit 0 stands for category 1.
+		// Bit 0 stands for category 1.
 		affordable := rules.Affordable(new(rules.List(q.Channel)), types, *q.MaxPrice)
 		ranked = slices.DeleteFunc(slices.Clone(ranked), func(c uint32) bool { return affordable>>(c-1)&1 == 0 })
 		allChoicesTooExpensive := len(q.Categories) > 0 && len(ranked) == 0
@@ -100,8 +91,7 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 			return wish, false
 		}
 
-		// For a buyer who takes any category, the mask Among limits the search to the affordable categories. If every category is
-		// affordable, Among stays 0, so that the buyer shares the search of buyers without a maximum price.
+		// If every category is affordable, Among stays 0, so that the buyer shares the search of buyers without a maximum price.
 		allAffordable := affordable == 1<<categories-1
 		if len(ranked) == 0 && !allAffordable {
 			wish.Among = affordable
@@ -126,8 +116,8 @@ func (o *Office) BeforeQueueOffers(now int64, events []uint32) bool {
 		}
 	}
 
-	// BeforeClaim fails while seats are still being offered to the waiting list. Continue those offers here if the entry has work to
-	// spare, because the leader proposes the background command Step only after many entries for the waiting rooms.
+	// Continue the waiting lists' offers here if the entry has work to spare, because the leader proposes Step only after many
+	// entries for the waiting rooms.
 	offering := func(event uint32) bool { return o.BeforeClaim(now, event) != nil }
 	if slices.ContainsFunc(events, offering) && o.worked < entryWork {
 		o.continueRounds(now)

@@ -12,18 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A renewal is a long hold that keeps the seats of one of last season's bookings in this season's package of events, until the
-// subscriber pays, declines or misses the deadline. A campaign makes the renewals for one package; each request to run it is a
-// round.
-//
-// This file stores campaigns and renewals, and follows what becomes of their holds; renewals_hold.go makes the holds. A renewal's
-// record outlives its hold, so that nothing is held again that was paid or declined. It has no personal data, which stays with last
-// season's booking.
-//
-// The events of a package are its "nights". A renewal has a hold in each night, and its record names the hold of the first night.
-// The tables are ledgers: numbered records in copy-on-write pages, whose current generation is gen.
+// A campaign makes the renewals for one package, and each request to run it is a round. A renewal's record outlives its hold, so
+// that nothing is held again that was paid or declined. It has no personal data, which stays with last season's booking.
 
-// maxRenewalName bounds the names of packages and places in these records.
+// maxRenewalName bounds the names of packages and places.
 const maxRenewalName = 1 << 10
 
 // CampaignStatus says whether the group's leader has work to do for a Campaign.
@@ -138,18 +130,17 @@ type subscriberRef struct {
 	from     Subscription
 }
 
-// renewals stores the campaigns and renewals of a group. They span events, so they are in no event's file, and are kept forever.
+// renewals span events, so they are in no event's file. They are kept forever.
 type renewals struct {
 	ledger[Renewal]
 	campaigns    ledger[Campaign]
-	byCampaign   map[uint32][]uint32 // record numbers, ascending
+	byCampaign   map[uint32][]uint32 // ascending
 	bySubscriber map[subscriberRef]uint32
 	byHold       map[holdRef]uint32 // by FirstHold and by Hold
 	byBooking    map[bookingRef]uint32
 	ended        []uint32 // the records whose hold the current command has ended
 }
 
-// init creates the two tables. The callback indexes each renewal that is stored or read from a snapshot.
 func (s *renewals) init() {
 	*s = renewals{
 		byCampaign:   map[uint32][]uint32{},
@@ -171,7 +162,6 @@ func (s *renewals) init() {
 	}, nil)
 }
 
-// store adds or replaces a subscriber's record, and returns its number.
 func (s *renewals) store(gen uint64, r Renewal) uint32 {
 	n := s.bySubscriber[subscriberRef{r.Campaign, r.From}]
 	old := s.get(n)
@@ -201,7 +191,6 @@ func (c *StartRenewals) Fields(f *fields.Fields) {
 	c.Campaign.Fields(f)
 }
 
-// apply stores the campaign as running. If the package has a campaign already, the command replaces it and counts one more round.
 func (c *StartRenewals) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		next := c.Campaign
@@ -245,8 +234,7 @@ func (o *Office) RenewalFor(campaign uint32, from Subscription) *Renewal {
 	return o.Renewal(o.renewals.bySubscriber[subscriberRef{campaign, from}])
 }
 
-// RenewalOfHold returns the renewal that has a hold, or had it before. Changing a hold replaces it by a new hold, so the search
-// follows the chain of replacements. It returns nil if there is no such renewal.
+// RenewalOfHold returns the renewal that has a hold, or had it before the hold was replaced, or nil.
 func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
 	for ; hold != 0; event, hold = o.ReplacementOf(event, hold) {
 		if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
@@ -297,14 +285,12 @@ func (o *Office) RefuseRenewalGrowth(event, hold uint32, seats []uint32) error {
 	return nil
 }
 
-// noteEndedRenewal remembers the renewal that an ended hold belongs to, if any, for followRenewals.
 func (o *Office) noteEndedRenewal(event, hold uint32) {
 	if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
 		o.renewals.ended = append(o.renewals.ended, n)
 	}
 }
 
-// followRenewals records what a command has done to the holds of renewals.
 func (o *Office) followRenewals() {
 	for _, n := range o.renewals.ended {
 		renewal := *o.Renewal(n)
@@ -313,7 +299,7 @@ func (o *Office) followRenewals() {
 			renewal.Hold = next
 		}
 		switch h, _ := o.seats.Event(renewal.Event).HoldInfo(renewal.Hold); h.State {
-		case inventory.HoldHeld: // the hold was replaced by a changed hold
+		case inventory.HoldHeld: // the hold was replaced
 			renewal.Places = max(renewal.Places, inventory.People(h.Seats))
 			renewal.Seats = h.Seats
 		case inventory.HoldBooked:
@@ -329,8 +315,8 @@ func (o *Office) followRenewals() {
 	o.renewals.ended = o.renewals.ended[:0]
 }
 
-// noteLateRenewal marks a renewal as paid if its payment has succeeded after its hold had ended. Such a sale is booked with another
-// hold, so the renewal is found through the checkout, the record of the payment.
+// noteLateRenewal marks a renewal as paid after a late payment. Such a sale has another hold, so the renewal is found through the
+// checkout.
 func (o *Office) noteLateRenewal(sale shard.Sale) {
 	if len(o.renewals.byHold) == 0 {
 		return
@@ -344,7 +330,7 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 		return
 	}
 
-	// Each night has a sale of its own, but the renewal records only the booking of its first night.
+	// Each night has a sale, but the renewal records only that of its first night.
 	isFirstNight := checkout.Event == sale.Event && renewal.Event == sale.Event
 	endedUnpaid := renewal.Status != RenewalHeld && renewal.Booking == 0
 	if isFirstNight && endedUnpaid {
@@ -355,7 +341,6 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 	}
 }
 
-// checkRenewals verifies the invariants of all renewals.
 func (o *Office) checkRenewals() error {
 	for n, r := range o.renewals.all() {
 		if !o.renewalIsConsistent(r) {
@@ -365,7 +350,6 @@ func (o *Office) checkRenewals() error {
 	return nil
 }
 
-// renewalIsConsistent reports whether a renewal agrees with its campaign, the index of subscribers, its booking and its hold.
 func (o *Office) renewalIsConsistent(r *Renewal) bool {
 	isIndexed := o.RenewalFor(r.Campaign, r.From) == r
 	if o.Campaign(r.Campaign) == nil || !isIndexed || int(r.Event) >= o.seats.Events() {
@@ -378,7 +362,6 @@ func (o *Office) renewalIsConsistent(r *Renewal) bool {
 		return true
 	}
 
-	// A held renewal has an active hold, whose expiry is scheduled.
 	h, known := o.seats.Event(r.Event).Hold(r.Hold)
 	isActive := known && h.Renewal() && h.State() == inventory.HoldHeld
 	return isActive && o.seats.EventDue(r.Event) <= max(h.Expires(), o.seats.Now())

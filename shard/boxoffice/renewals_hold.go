@@ -11,15 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file makes renewals: long holds that keep last season's seats for their subscribers, on every night (event) of the new
-// season's package. A campaign makes the renewals of one package, and each run of it is a round. The leader reads last season's
-// bookings, and proposes them in batches as Renew commands. A place is held only if it is free on all nights.
-
 // MaxRenew is the maximum number of subscribers in a Renew.
 const MaxRenew = 256
 
-// RenewalSubject is added to a renewal's number in the feed, the list of changes that webhooks and mail follow. The offset tells the
-// renewal from the other subjects of notifications: entries of waiting lists, and queue tickets.
+// RenewalSubject is added to a renewal's number in the feed, to tell it from entries of waiting lists and from queue tickets.
 const RenewalSubject = 1 << 30
 
 // MissReason says why a subscriber's place was not held. Zero means that it was.
@@ -67,8 +62,9 @@ type Subscriber struct {
 	TypesDropped bool
 }
 
-// Renew is a step of a campaign's round. It is idempotent, because it skips the subscribers who are "settled": this round has
-// handled them, or they have paid or declined.
+// Renew is a step of a campaign's round: the leader reads last season's bookings, and proposes them in batches. A place is held
+// only if it is free on all nights. Renew is idempotent, because it skips the subscribers whom this round has handled, or who
+// have paid or declined.
 type Renew struct {
 	Campaign, Round uint32
 	Subscribers     []Subscriber
@@ -98,11 +94,10 @@ func (c *Renew) Fields(f *fields.Fields) {
 	c.Terms.Fields(f)
 }
 
-// Work estimates the cost of applying the command. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *Renew) Work() int { return 1 + 4*len(c.Subscribers)*len(c.Terms.Events) }
 
-// apply makes or extends the renewal of each subscriber, and then sets the campaign's status. It fails with ErrSettingsChanged if
-// the round is over, or a night has changed.
+// apply fails with ErrSettingsChanged if the round is over, or a night has changed.
 func (c *Renew) apply(o *Office, now int64, out *shard.Result) {
 	if out.Err = c.refuse(o, now); out.Err != nil {
 		return
@@ -118,7 +113,6 @@ func (c *Renew) apply(o *Office, now int64, out *shard.Result) {
 	o.renewals.campaigns.put(o.gen, c.Campaign, campaign)
 }
 
-// refuse returns ErrSettingsChanged if the command is outdated, and inventory.ErrBadRequest if it is malformed.
 func (c *Renew) refuse(o *Office, now int64) error {
 	campaign := o.Campaign(c.Campaign)
 	nights := c.Terms.Events
@@ -146,7 +140,6 @@ func (c *Renew) refuse(o *Office, now int64) error {
 	return nil
 }
 
-// renew holds a subscriber's places, or moves the deadline of those that are held.
 func (c *Renew) renew(o *Office, now int64, campaign *Campaign, subscriber *Subscriber) {
 	renewal := Renewal{Campaign: c.Campaign, From: subscriber.From}
 	old := o.RenewalFor(c.Campaign, subscriber.From)
@@ -162,7 +155,7 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, subscriber *Subs
 		}
 	}
 
-	// Bring the renewal up to this round. The feed is notified only of a new hold or a new deadline.
+	// The feed is notified only of a new hold or a new deadline.
 	renewal.Channel = cmp.Or(campaign.Channel, renewal.Channel)
 	isNews := renewal.Status != RenewalHeld || renewal.Deadline != campaign.Deadline
 	renewal.Round = c.Round
@@ -177,7 +170,6 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, subscriber *Subs
 	}
 }
 
-// hold holds the subscriber's places that are free on all nights, and records the result in renewal.
 func (c *Renew) hold(o *Office, now int64, channel string, subscriber *Subscriber, renewal *Renewal) {
 	var free []WantedPlace
 	free, renewal.Missed = c.choose(o, now, channel, subscriber.Places)
@@ -188,7 +180,6 @@ func (c *Renew) hold(o *Office, now int64, channel string, subscriber *Subscribe
 		return
 	}
 
-	// Grant one hold in each night, with its ticket types.
 	renewal.TypesDropped = c.dropSoldOutTypes(o, free) || subscriber.TypesDropped
 	items := make([]inventory.Item, len(c.Terms.Events))
 	for night := range items {
@@ -204,16 +195,14 @@ func (c *Renew) hold(o *Office, now int64, channel string, subscriber *Subscribe
 	renewal.Hold = parts[0].Hold
 	renewal.Seats = items[0].Seats
 
-	// The link that the subscriber is sent names the first hold. It stays valid, unless that hold's event was deleted.
+	// The subscriber's link names the first hold, and stays valid unless that hold's event was deleted.
 	if renewal.FirstHold == 0 || o.seats.Deleted(renewal.FirstEvent) {
 		delete(o.renewals.byHold, holdRef{renewal.FirstEvent, renewal.FirstHold})
 		renewal.FirstEvent, renewal.FirstHold = renewal.Event, renewal.Hold
 	}
 }
 
-// choose divides the wanted places into those that can be held on all nights, and those that cannot.
 func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlace) (free []WantedPlace, missed []MissedPlace) {
-	// First check that each place is available, together with the places accepted before it.
 	var available []WantedPlace
 	for _, place := range wanted {
 		together := append(available, place)
@@ -227,7 +216,6 @@ func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlac
 		}
 	}
 
-	// Then drop the seats that would split a table or box that is sold whole.
 	for _, place := range available {
 		checked := c.checkOnAllNights(o, place, func(e *inventory.Event, night int) MissReason {
 			if e.SplitsWhole(place.Codes[night], seatsOn(night, available)) {
@@ -244,8 +232,7 @@ func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlac
 	return free, missed
 }
 
-// checkOnAllNights calls check for each night until it gives a reason, and returns the place with that reason and that night's
-// event. A place that has a reason already is returned unchanged.
+// checkOnAllNights returns the place with the first reason that check gives, unless it has one already.
 func (c *Renew) checkOnAllNights(o *Office, place WantedPlace, check func(e *inventory.Event, night int) MissReason) WantedPlace {
 	for night := 0; place.Reason == 0 && night < len(place.Codes); night++ {
 		place.Event = c.Terms.Events[night].Event
@@ -254,8 +241,8 @@ func (c *Renew) checkOnAllNights(o *Office, place WantedPlace, check func(e *inv
 	return place
 }
 
-// whyMissed returns why some seats cannot be held, or 0 if they can. All but one of the seats are known to be free, so the first
-// conflict is about that seat. A seat that is kept for a channel also has the status Blocked, and KeptFor names that channel.
+// whyMissed returns 0 if the seats can be held. All but one are known to be free, so the first conflict is about that seat. A
+// seat that is kept for a channel also has the status Blocked.
 func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) MissReason {
 	var out inventory.Outcome
 	switch {
@@ -264,7 +251,7 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 	case e.CheckSeats(seats, seating.MaxSeatsPerHold) != nil:
 		return MissNotInChart
 	case e.UnavailableIn(channel, now, seats, &out) == nil:
-		// The seats are free, but a waiting room may have promised that many places to the buyers that it has admitted.
+		// A waiting room may have promised the free places.
 		if e.Guarantees(now) && e.RefusePromised(now, nil, e.GeneralAmong(seats, channel), &out) != nil {
 			return MissTaken
 		}
@@ -277,7 +264,7 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 	return MissBlocked
 }
 
-// dropSoldOutTypes gives the standard price to the places for which a night has no ticket of their type left.
+// dropSoldOutTypes gives the standard price to places whose type is sold out on some night.
 func (c *Renew) dropSoldOutTypes(o *Office, places []WantedPlace) (dropped bool) {
 	for i := range places {
 		for night := 0; places[i].Type != "" && night < len(c.Terms.Events); night++ {
@@ -290,7 +277,6 @@ func (c *Renew) dropSoldOutTypes(o *Office, places []WantedPlace) (dropped bool)
 	return dropped
 }
 
-// seatsOn returns the places as a hold on one night lists them.
 func seatsOn(night int, places []WantedPlace) []uint32 {
 	codes := make([]uint32, len(places))
 	for i := range places {
@@ -299,7 +285,6 @@ func seatsOn(night int, places []WantedPlace) []uint32 {
 	return merged(codes)
 }
 
-// typesOn returns the ticket types of the places on one night.
 func typesOn(night int, places []WantedPlace) (types []TicketType) {
 	for _, p := range places {
 		t := TicketType{Name: p.Type, Count: 1, Seat: p.Codes[night], OfSeat: true}

@@ -10,21 +10,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Buyers can give seats back for resale, which makes a "listing" for each. The seats leave the booking and are on sale again, but
-// the buyer is refunded for a seat only when it has been sold again and paid: see resale_capture.go. Until it is sold, the buyer can
-// take it back.
+// A seat that is given back for resale gets a "listing". It leaves the booking and is on sale again, but its owner is refunded
+// only when it has been sold again and paid, and can take it back until then.
 //
-// Places in a standing area have no numbers, so a rule decides whose place a new buyer gets. The organizer's own places are sold
-// first, and then the listed places, oldest first. A listing therefore counts as sold when the area has fewer unsold places than
-// open listings.
-//
-// A place is named by a code: a seat's number, or a code for a standing area, which SplitCode unpacks into the area and a quantity.
-// The listings are in the event's "file" of records, in a ledger: a table in copy-on-write pages, whose current generation is gen.
+// In a standing area, the organizer's own places are sold first, and then the listed places, oldest first. A listing therefore
+// counts as sold when the area has fewer unsold places than open listings.
 
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")
 
-// noteResold sells the listings of the seats that a booking record has just taken. buyer is the number of that record.
+// noteResold sells the listings of the seats that the booking record buyer has just taken.
 func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	if len(f.resale.open) == 0 {
 		return
@@ -41,11 +36,10 @@ func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	}
 }
 
-// soldInArea returns those of an area's listings that are sold with a quantity of its places. unsold is how many places the area has
-// left afterwards, and as many listings stay open.
+// soldInArea returns the listings that are sold with a quantity of an area's places, after which unsold places are left.
 //
-// A listed place that was blocked is missing from the unsold places, although nobody bought it. So if the event has lots, a sale of n
-// places ends at most n listings.
+// A listed place that was blocked is missing from the unsold places, although nobody bought it. So if the event has lots, a sale
+// of n places ends at most n listings.
 func soldInArea(e *inventory.Event, listings []uint32, quantity, unsold uint32) []uint32 {
 	stayOpen := int(unsold)
 	if len(e.Lots()) > 0 {
@@ -66,8 +60,7 @@ func (o *Office) onSale(now int64, f *file, place uint32) (listings []uint32) {
 	return listings
 }
 
-// resell ends listing n because its seat is sold, and refunds the booking that gave the seat back. If that booking was cancelled
-// meanwhile, it has already been refunded in full, and the listing ends as cancelled.
+// resell ends listing n, and refunds its owner. A booking that was cancelled meanwhile has already been refunded in full.
 func (o *Office) resell(now int64, f *file, n uint32) {
 	listing := *f.resale.get(n)
 	listing.Status = ResaleCancelled
@@ -80,7 +73,7 @@ func (o *Office) resell(now int64, f *file, n uint32) {
 		listing.Status = ResaleSold
 	}
 	f.resale.put(o.gen, n, listing)
-	f.recount(listing.Booking)                // updates the counts of ticket types and vouchers; other changes of a listing do that by storing the tickets
+	f.recount(listing.Booking)                // other changes of a listing recount by storing the tickets
 	o.countArrivals(f.event, listing.Booking) // the ticket may have been sold with a voucher for another event of the booking
 }
 
@@ -126,7 +119,6 @@ func (r *Resale) Fields(f *fields.Fields) {
 	f.U32(&r.Buyer)
 }
 
-// keptUntil returns when the record may be forgotten, in unix ms.
 func (r *Resale) keptUntil() int64 {
 	switch r.Status {
 	case 0: // emptied by supersede
@@ -157,15 +149,14 @@ func (o *Office) Resells(event, booking uint32) bool {
 	return len(o.read(event).resale.openOf(booking)) > 0
 }
 
-// resale stores the listings of an event. Its maps are nil until the first record, to keep small events small.
+// resale's maps are nil until the first record, to keep small events small.
 type resale struct {
 	ledger[Resale]
-	byBooking map[uint32][]uint32 // record numbers, ascending
-	open      map[uint32][]uint32 // numbers of open records without a Buyer, by Place.Seat: a seat has at most one, an area any number
-	awaiting  map[uint32][]uint32 // numbers of the other open records, by Buyer
+	byBooking map[uint32][]uint32 // ascending
+	open      map[uint32][]uint32 // open records without a Buyer, by Place.Seat: a seat has at most one, an area any number
+	awaiting  map[uint32][]uint32 // the other open records, by Buyer
 }
 
-// init creates the ledger. Its first callback files each stored record in the indexes, and its second removes a forgotten record.
 func (t *resale) init() {
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
 		if t.byBooking == nil {
@@ -190,7 +181,6 @@ func (t *resale) init() {
 	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
 
-// list puts some of a booking's tickets up for resale.
 func (t *resale) list(gen uint64, now int64, booking uint32, tickets TicketList, changes []TicketChange, taxed bool) {
 	given := make([]Place, len(changes))
 	for i, c := range changes {
@@ -202,7 +192,6 @@ func (t *resale) list(gen uint64, now int64, booking uint32, tickets TicketList,
 	}
 }
 
-// areOpen reports whether records are ascending, of a booking, and still on sale.
 func (t *resale) areOpen(booking uint32, records []uint32) bool {
 	for i, n := range records {
 		if i > 0 && n <= records[i-1] {
@@ -215,7 +204,6 @@ func (t *resale) areOpen(booking uint32, records []uint32) bool {
 	return true
 }
 
-// restore returns a booking's tickets with the tickets of some open listings valid again.
 func (t *resale) restore(tickets TicketList, records []uint32) TicketList {
 	var indexes []int
 	var others []Ticket
@@ -229,7 +217,7 @@ func (t *resale) restore(tickets TicketList, records []uint32) TicketList {
 	return tickets.Restore(indexes, others)
 }
 
-// withdraw marks open records as taken back. They are ascending.
+// withdraw expects open records, ascending.
 func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 	seats := make(map[uint32]bool)
 	for _, n := range records {
@@ -250,19 +238,17 @@ func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 	}
 }
 
-// maxTakenBack is how many records of seats that a booking has taken back remain when it gives back others.
+// maxTakenBack is how many ResaleTakenBack records supersede leaves a booking.
 const maxTakenBack = seating.MaxSeatsPerHold
 
 // supersede keeps records from piling up when a booking gives places back and takes them back again and again. It empties the
-// booking's ResaleTakenBack records for the places in given. Of the booking's other ResaleTakenBack records, it keeps the newest
-// maxTakenBack. This is safe because no money was moved for a listing that was taken back.
+// ResaleTakenBack records for the places in given, and all others but the newest maxTakenBack. No money was moved for them.
 func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	givenAgain := make(map[uint32]int)
 	for _, p := range given {
 		givenAgain[p.Seat]++
 	}
 
-	// Go through the booking's listings, newest first. One call empties a bounded number of them.
 	kept := 0
 	emptied := 0
 	for _, n := range slices.Backward(slices.Clone(t.byBooking[booking])) {
@@ -279,12 +265,11 @@ func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	}
 }
 
-// openOf returns the numbers of a booking's open listings, oldest first.
 func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
 }
 
-// listedTickets returns the indexes of a booking's tickets that have a listing, in whatever state.
+// listedTickets includes listings in any state.
 func (t *resale) listedTickets(booking uint32) map[uint32]bool {
 	indexes := make(map[uint32]bool)
 	for _, n := range t.byBooking[booking] {
@@ -295,7 +280,7 @@ func (t *resale) listedTickets(booking uint32) map[uint32]bool {
 	return indexes
 }
 
-// unsold returns all seats and area codes that their buyers can still take back, ascending.
+// unsold returns what buyers can still take back, ascending.
 func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	for _, r := range t.all() {
 		if _, _, inArea := inventory.SplitCode(r.Seat); inArea && r.Buyer != 0 {
@@ -308,7 +293,6 @@ func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	return merged(codes)
 }
 
-// check verifies that what is for resale was not sold, and belongs to a booking.
 func (t *resale) check(e *inventory.Event, paid *paid) error {
 	for n, r := range t.all() {
 		if *r == (Resale{}) {
@@ -324,7 +308,6 @@ func (t *resale) check(e *inventory.Event, paid *paid) error {
 	return nil
 }
 
-// checkListing verifies that listing n has a valid state, and agrees with its booking and its ticket.
 func (t *resale) checkListing(e *inventory.Event, paid *paid, n uint32, r *Resale) error {
 	isOpen := r.Status == ResaleOpen
 	hasValidStatus := r.Status != 0 && (r.EndedAt == 0) == isOpen
@@ -343,7 +326,6 @@ func (t *resale) checkListing(e *inventory.Event, paid *paid, n uint32, r *Resal
 	return nil
 }
 
-// checkPlace verifies that the seat or area of listing n exists, and that a seat on sale is neither booked nor listed twice.
 func (t *resale) checkPlace(e *inventory.Event, n uint32, r *Resale) error {
 	area, _, inArea := inventory.SplitCode(r.Seat)
 	exists := r.Seat < e.Seats()

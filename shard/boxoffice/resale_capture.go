@@ -11,16 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A listing is a seat or a standing place that its owner has given back for resale. The owner is refunded when it is sold again. But
-// seats are booked before their payment is captured, and the capture can fail. So a listing whose seat is booked again stays open,
-// and awaits the payment of its Buyer, the new booking record. It is sold with the capture. If the buyer's booking ends first, the
-// listing is on sale again.
-//
-// A checkout is the state of one payment; it is "booked" while the money is only authorized. A booking over several events is a
-// bundle with one record in each. Its first record has the checkout, which lives in the bundle's "home" Raft group; a Home or a
-// Group of 0 means this group. The listings are in the event's "file" of records, and resell ends a listing and refunds its owner.
+// Seats are booked before their payment is captured, and the capture can fail. So a listing whose seat is booked again stays
+// open, and awaits the payment of its Buyer. It is sold with the capture. If the buyer's booking ends first, the listing is on
+// sale again.
 
-// sellTo sells listing n to a booking record, or makes it await that record's payment. buyer is 0 if the record is not known.
+// sellTo sells listing n to a booking record, or makes it await that record's payment. buyer is 0 if it is unknown.
 func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
 	// Older cluster versions sell a listing as soon as its seat is booked, and their logs must apply with the same results.
 	canWait := buyer != 0 && o.seats.Version() >= shard.CapturedResaleVersion
@@ -34,31 +29,28 @@ func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
 	o.followBuyer(f.event, buyer)
 }
 
-// checkoutOf returns the checkout that pays for a booking record, or 0 if this group has none.
+// checkoutOf returns 0 if this group has no checkout for the record.
 func (o *Office) checkoutOf(event, record uint32) uint32 {
 	first := o.seats.NightOf(event, record)
 	return o.seats.Event(first.Event).Booking(first.Booking).Checkout
 }
 
-// isPaidElsewhere reports whether another group has the payment of a booking record.
 func (o *Office) isPaidElsewhere(event, record uint32) bool {
 	return o.seats.BundleOf(event, record).Home != 0
 }
 
-// mayBeUncaptured reports whether a booking record's payment is only authorized, or is in another group and so unknown here.
+// mayBeUncaptured reports whether a record's payment is only authorized, or is in another group and so unknown here.
 func (o *Office) mayBeUncaptured(event, record uint32) bool {
 	paid, _ := o.seats.Checkout(o.checkoutOf(event, record))
 	return paid.State == shard.CheckoutBooked || o.isPaidElsewhere(event, record)
 }
 
-// followBuyer arranges for followResales to be called when the payment of a booking record changes.
 func (o *Office) followBuyer(event, record uint32) {
 	if checkout := o.checkoutOf(event, record); checkout != 0 {
 		o.seats.FollowCheckout(checkout, true)
 	}
 }
 
-// followResales settles the listings that await a checkout, once it is captured or has failed.
 func (o *Office) followResales(now int64, checkout uint32) {
 	paid, _ := o.seats.Checkout(checkout)
 	if paid.Booking == 0 || paid.State == shard.CheckoutBooked {
@@ -70,7 +62,7 @@ func (o *Office) followResales(now int64, checkout uint32) {
 			o.settleResales(now, p.Event, p.Booking)
 		}
 	}
-	if o.moves.byCheckout[checkout] == 0 { // an exchange of tickets that this checkout pays for must go on following it
+	if o.moves.byCheckout[checkout] == 0 { // a move must go on following its checkout
 		o.seats.FollowCheckout(checkout, false)
 	}
 }
@@ -98,15 +90,13 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 	listing.Buyer = 0
 	f.resale.put(o.gen, n, listing)
 
-	// If the place is not free any more, the listing goes straight to whoever has it now.
 	e := o.seats.Event(f.event)
 	area, _, inArea := inventory.SplitCode(listing.Seat)
 	switch {
 	case !o.isBooked(f.event, listing.Booking):
 		o.resell(now, f, n) // the place is the organizer's again
-	// Standing places have no numbers, so count them. If the other listings account for all of the area's unsold places, this
-	// listing's place must have been sold. The count proves nothing if the event has lots (blocked or allotted places), because the
-	// place may be in one of them.
+	// Standing places have no numbers. If the other listings account for all unsold places, this listing's place must have been
+	// sold. That proves nothing if the event has lots, because the place may be in one.
 	case inArea:
 		if len(otherListings) >= int(e.UnsoldPlaces(area)) && len(e.Lots()) == 0 {
 			o.sellTo(now, f, n, o.uncapturedIn(f.event, listing.Seat))
@@ -131,7 +121,6 @@ func (o *Office) uncapturedIn(event, place uint32) uint32 {
 	return 0
 }
 
-// refuseAwaiting rejects the withdrawal of listings if one of them awaits a payment.
 func (t *resale) refuseAwaiting(records []uint32, out *shard.Result) error {
 	for _, n := range records {
 		r := t.get(n)
@@ -139,7 +128,7 @@ func (t *resale) refuseAwaiting(records []uint32, out *shard.Result) error {
 			continue
 		}
 
-		// Report the conflict as a claim would. A conflict in an area names the area, without a quantity.
+		// As for a claim, a conflict in an area has no quantity.
 		conflict := inventory.Conflict{Seat: r.Seat, Status: inventory.Booked}
 		if area, _, inArea := inventory.SplitCode(r.Seat); inArea {
 			conflict = inventory.Conflict{Seat: inventory.AreaCode(area, 0), Status: inventory.Held}
@@ -150,7 +139,6 @@ func (t *resale) refuseAwaiting(records []uint32, out *shard.Result) error {
 	return nil
 }
 
-// checkAwaiting verifies that no listing awaits a payment that has ended.
 func (o *Office) checkAwaiting(f *file, e *inventory.Event) error {
 	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {
 		if !hasBooking(e, buyer) || !o.mayBeUncaptured(f.event, buyer) {

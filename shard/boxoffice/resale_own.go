@@ -12,10 +12,8 @@ import (
 // the booking although nobody has bought anything. Outcome.Conflicts has the seat or the area.
 var ErrOwnListing = errors.New("usher: the booking has listed this place for resale")
 
-// refuseOwnListings returns ErrOwnListing if a change would sell a listing of its own booking.
-//
-// It is not repeated after a payment. The booking can list nothing meanwhile, and if others buy the rest of an area, its listing is
-// rightly sold.
+// refuseOwnListings is not repeated after a payment. The booking can list nothing meanwhile, and if others buy the rest of an
+// area, its listing is rightly sold.
 func (o *Office) refuseOwnListings(changes []placeChange, out *shard.Result) error {
 	if o.seats.Version() < shard.GuardedChangesVersion {
 		return nil
@@ -33,7 +31,6 @@ func (o *Office) refuseOwnListings(changes []placeChange, out *shard.Result) err
 	return nil
 }
 
-// sellsOwnListing reports whether a booking would buy one of its own listings by taking a free seat, or free places of an area.
 func (o *Office) sellsOwnListing(event, booking, code uint32) bool {
 	area, quantity, inArea := inventory.SplitCode(code)
 	if !inArea {
