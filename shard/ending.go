@@ -114,7 +114,6 @@ func (r *ending) Write(f *frame.Writer) {
 	}
 }
 
-// readEndings begins at the current frame, and returns the kind of the next.
 func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	if kind != frameEndings {
 		f.Fail("expected a frame of manually ended payments, found kind %d", kind)

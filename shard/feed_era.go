@@ -72,7 +72,6 @@ func (p *PastEra) write(w *frame.Writer) {
 	w.End()
 }
 
-// readPastEra decodes the current frame, and returns the kind of the next.
 func (f *feed) readPastEra(r *frame.Reader) frame.Kind {
 	p := &PastEra{era: r.U64(), last: r.U64(), older: f.past}
 	r.Done()

@@ -76,7 +76,6 @@ func (f *feed) writeKey(w *frame.Writer) {
 	}
 }
 
-// readFeedKey begins at the current frame, and returns the kind of the next.
 func (s *State) readFeedKey(f *frame.Reader) frame.Kind {
 	k := &s.feed.key
 	copy(k.Secret[:], f.Take(16))

@@ -9,13 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file defines the commands that extend and release a hold. A hold's fencing token is a number that grows with each grant, and
-// so exposes a stale holder. A lease is a hold whose token must be shown. A bundle ties together the holds of one reservation over
-// several events: commands name its first hold, and the others follow.
-//
-// The field Key of a command is its idempotency key. Each event stores the results of recent keys in a table of limited size, of
-// which one buyer, or the guests of one network, may fill only a share. The Fields method of a command both encodes and decodes it.
-
 // Extend moves a hold's expiry to now + TTL, within its maximum lifetime (inventory.Life). The fencing token stays the same.
 type Extend struct {
 	Event uint32
@@ -29,7 +22,7 @@ type Extend struct {
 
 var (
 	opExtend      = opcode.Define[Extend](opcode.Op{Number: 2, Since: 1})
-	opExtendBuyer = opcode.Define[Extend](opcode.Op{Number: 100, Since: IsolationVersion}) // with BuyerTTL
+	opExtendBuyer = opcode.Define[Extend](opcode.Op{Number: 100, Since: IsolationVersion})
 )
 
 func (c *Extend) Op() *opcode.Op {
@@ -55,11 +48,11 @@ func (c *Extend) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply moves the hold's expiry, unless the hold is being paid. If the hold has ended, the error says how;
-// it is ErrStaleFencingToken if one of the seats has been granted again. With ErrNotExtendable, out.Expires is when the hold
-// expires, and out.Count its maximum lifetime in seconds.
+// apply fails if the hold is being paid. If the hold has ended, the error says how, or is ErrStaleFencingToken if one of its
+// seats has been granted again. With ErrNotExtendable, out.Expires is the hold's expiry, and out.Count its maximum lifetime in
+// seconds.
 func (c *Extend) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
+	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
 	}
@@ -74,7 +67,6 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Compute the new expiry, and move all holds of the bundle to it.
 	h, _ := e.Hold(c.Hold)
 	limit := s.ExtendableUntil(c.Event, c.Hold, c.BuyerTTL != 0)
 	out.Expires, out.Err = c.expiry(now, h.Expires(), limit)
@@ -84,7 +76,7 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 	}
 	e = s.own(c.Event)
 	s.moveExpiry(e, c.Hold, out.Expires)
-	e.AnswerHold(c.Hold, out.Expires, &out.Outcome) // writes the hold to the result
+	e.AnswerHold(c.Hold, out.Expires, &out.Outcome)
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
@@ -97,19 +89,15 @@ func (c *Extend) Repeated(out *Result) {
 	}
 }
 
-// expiry returns the new expiry of a hold that expires at current, and can be extended until limit.
-//
-// An extension is cut to the limit, and fails if the hold already lasts that long. A buyer's extension is also cut to BuyerTTL.
-// Other callers may ask for a long TTL (inventory.IsLong), to which the limit does not apply.
-//
-// The limits never shorten a hold, but a caller may, by asking for an earlier expiry. There is one exception. If the hold already
-// lasts beyond the limit, a buyer's request to shorten it is ignored, because the buyer could not get that time back.
+// expiry returns the new expiry of a hold that expires at current, and can be extended until limit. The limits never shorten a
+// hold, but a caller may. A buyer's request to shorten a hold that lasts beyond the limit is ignored, because the buyer could not
+// get that time back.
 func (c *Extend) expiry(now, current, limit int64) (int64, error) {
 	wanted := now + c.TTL
 	buyer := c.BuyerTTL != 0
 	switch {
 	case !buyer && inventory.IsLong(c.TTL):
-		return wanted, nil // the limit does not apply to long holds
+		return wanted, nil
 	case wanted > current && limit <= current:
 		return current, inventory.ErrNotExtendable
 	case wanted > current && buyer:
@@ -117,7 +105,7 @@ func (c *Extend) expiry(now, current, limit int64) (int64, error) {
 	case wanted > current:
 		return min(wanted, limit), nil
 	case buyer && limit < current:
-		return current, nil // the buyer could not undo a shortening
+		return current, nil
 	default:
 		return wanted, nil
 	}
@@ -128,8 +116,8 @@ type Release struct {
 	Event uint32
 	Hold  uint32
 	Token uint64 // the hold's fencing token; 0 skips the check
-	// Declined means that the hold ends because its payment was declined. Result.Declined is then true. The result is stored under
-	// the idempotency key, so a retry with that key also learns of the decline, even if the retry is a Book.
+	// Declined means that the hold ends because its payment was declined. A retry with the same key, even a Book, learns of this
+	// by Result.Declined.
 	Declined bool
 	Key      inventory.Key
 }
@@ -148,15 +136,14 @@ func (c *Release) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply frees the seats. It changes nothing if the hold was released or has expired; a booked hold is
-// ErrAlreadyBooked.
+// apply changes nothing if the hold was released or has expired. A booked hold is ErrAlreadyBooked.
 func (c *Release) apply(s *State, now int64, out *Result) {
 	key := &c.Key
 	e, ok := s.startCommand(now, c.Event, key, out)
 
-	// A release must succeed even if the buyer, or a guest's network, has no room left for idempotency keys.
+	// A release must succeed even without room for its key: others wait for the seats, and a second release does no harm.
 	if key.Buyer() != 0 && lacksRoomForKey(out.Err) {
-		key = &inventory.Key{} // release without a key: others wait for the seats, and a second release does no harm
+		key = &inventory.Key{}
 		e, ok = s.startCommand(now, c.Event, key, out)
 	}
 	if !ok {
@@ -181,7 +168,6 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// End the hold, unless it has ended before.
 	e = s.own(c.Event)
 	if h.State() == inventory.HoldHeld {
 		end := inventory.HoldReleased
@@ -189,28 +175,27 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 			end = inventory.HoldExpired
 		}
 		e.EndHold(now, c.Hold, end)
-		s.endDependents(now, e) // updates the payments and bundles of the ended holds
-	} else if key.Mark() != 0 { // the key is a guest's
+		s.endDependents(now, e)
+	} else if key.Mark() != 0 {
 		key = &inventory.Key{} // a guest could otherwise fill the table by releasing one hold again and again
 	}
 
 	const noExpiry = 0
 	e.AnswerHold(c.Hold, noExpiry, &out.Outcome)
 	if c.Declined {
-		out.Count = 1 // makes Result.Declined true
+		out.Count = 1
 	}
 	e.Remember(now, key, &out.Outcome)
 }
 
-// lacksRoomForKey reports whether err means that there is no room for a command's idempotency key.
 func lacksRoomForKey(err error) bool {
 	return errors.Is(err, inventory.ErrIdempotencyFull) || err == network.ErrKeys
 }
 
-// CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says why
-// not; for a hold that has ended, this never changes. Read-only.
+// CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says why not; for a
+// hold that has ended, this never changes. Read-only.
 //
-// Of a reservation over several events (see bundle.go) only the first hold is usable, and only once all are granted.
+// Of a bundle, only the first hold is usable, and only once all are granted.
 func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
 	e := s.Live(no)
 	if e == nil {
@@ -222,8 +207,7 @@ func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
 	return e.CheckUsable(now, n, token)
 }
 
-// checkUsable returns an error unless hold n is active and has this token. It also ends the hold if it has expired, so that the
-// state agrees with the result.
+// checkUsable ends the hold if it has expired, so that the state agrees with the result.
 func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint64, out *Result) error {
 	err := s.CheckUsable(now, e.No(), n, token)
 	if h, _ := e.Hold(n); err == inventory.ErrHoldExpired && h.State() == inventory.HoldHeld {

@@ -7,10 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file makes retries safe. A command may carry an idempotency key, which consists of a hash that identifies the request and a
-// fingerprint (Print) of its contents. Each event remembers the results of recent keys in a table of limited size, and "replays" the
-// stored result to a retry. Two kinds of requests have a key but no result yet: a payment in progress, whose checkout record holds
-// the key, and an undecided reservation over several events, whose bundle record holds it.
+// An idempotency key has a hash that identifies the request, and a fingerprint (Print) of its contents. Each event remembers the
+// results of recent keys in a table of limited size. A payment in progress and an open bundle have no result yet, so their own
+// records hold the key.
 
 // Keyed is a command with an idempotency key.
 type Keyed interface {
@@ -18,7 +17,7 @@ type Keyed interface {
 	RequestKey() (event uint32, key *inventory.Key)
 }
 
-// keyField encodes or decodes an optional idempotency key. A zero key takes one byte.
+// keyField takes one byte for a zero key.
 func keyField(f *fields.Fields, k *inventory.Key) {
 	present := !k.IsZero()
 	f.Flags(&present)
@@ -29,8 +28,7 @@ func keyField(f *fields.Fields, k *inventory.Key) {
 	}
 }
 
-// startCommand finds the event, replays the result of a known key, and checks that there is room for a new key. It returns false if
-// the command must stop, in which case out holds the replayed result or the error.
+// startCommand finds the event, replays a known key, and checks that there is room for a new one. It returns false if out is complete.
 func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
 	e, ok := s.startOrReplay(now, no, key, out)
 	if !ok {
@@ -43,8 +41,8 @@ func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Resu
 	return e, true
 }
 
-// refusePaymentKey returns an error if the event has no room for the key of a command that sells a hold. From the cluster version
-// network.Since on, such keys have extra room, so that other buyers cannot prevent a payment by filling the table.
+// refusePaymentKey gives the key of a sale extra room from network.Since on, so that other buyers cannot prevent a payment by
+// filling the table.
 func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
 	if s.version < network.Since {
 		return e.RefuseKey(key)
@@ -52,8 +50,7 @@ func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
 	return e.RefusePaymentKey(key)
 }
 
-// startOrReplay finds the event, and replays the result of a known key. It returns false if out is complete. The caller must check
-// that there is room for a new key.
+// startOrReplay is startCommand without the check for room, which the caller must make.
 func (s *State) startOrReplay(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
 	out.Reset(now)
 	e := s.Live(no)
@@ -131,16 +128,15 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// The hash of a key includes the caller's identity. So if a caller begins to authenticate between a request and its retry, the two
-// have different hashes. The authenticated attempt therefore also carries the hash that it would have had before, its "former"
-// hash. The functions below ensure that the request takes effect once, whichever attempt arrives first.
+// A key's hash includes the caller's identity, so it changes if the caller begins to authenticate between a request and its
+// retry. The authenticated attempt therefore also carries its "former" hash, and the request takes effect once, whichever attempt
+// arrives first.
 
-// ApplyRetried runs a command that may have been applied before under the hash former. k points to the command's key, and apply
-// applies the command. If the state knows the request under another key, *k is replaced by that key, so that apply replays the
-// result.
+// ApplyRetried calls apply for a command that may have been applied before under the hash former. If the state knows the request
+// under another key, that key replaces the command's own, *k, so that apply replays the result.
 //
-// If the command takes effect now, the unauthenticated attempt may still be on its way. So the event stores a link, which makes the
-// hash former an alias of the command's key. FollowLink later leads that attempt to the stored result.
+// If the command takes effect now, the unauthenticated attempt may still be on its way, so former becomes an alias of the key
+// (see FollowLink).
 func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [16]byte, out *Result, apply func()) {
 	sent := *k
 	*k = s.KnownKey(now, event, sent, &former)
@@ -152,11 +148,9 @@ func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [
 	}
 }
 
-// KnownKey returns the idempotency key under which an earlier attempt of a command was stored. Read-only.
-//
-// It first tries k, or the key that k is an alias of. If nothing is stored there, it tries the hash former, which may be nil. A
-// match under former counts only if its fingerprint shows that it is the same command. If neither matches, KnownKey returns the key
-// that it tried first.
+// KnownKey returns the idempotency key under which an earlier attempt of a command was stored. It tries k, or the key that k is
+// an alias of, and then former, which may be nil and counts only with the same fingerprint. If neither matches, it returns the
+// key that it tried first. Read-only.
 func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]byte) inventory.Key {
 	e := s.Event(event)
 	if e == nil {
@@ -176,8 +170,6 @@ func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]b
 	return k
 }
 
-// findKey reports whether there is a result, a payment or a bundle with this key, and whether it is of the same
-// command.
 func (s *State) findKey(now int64, e *inventory.Event, k *inventory.Key) (known, same bool) {
 	known, same = e.Answered(now, k)
 	if known {

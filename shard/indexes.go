@@ -16,7 +16,6 @@ type indexes struct {
 	sales      map[uint32]*saleIndex // by event
 }
 
-// holdersInFilter is the page size of the indexes by holder.
 const holdersInFilter = inventory.HoldsForgottenAtOnce
 
 func (s *State) initIndexes() {
@@ -42,7 +41,6 @@ func (s *State) NewBookingIndex(pageSize uint32, archived func(event uint32) boo
 	return x
 }
 
-// followWrites returns a lookup.Source.Written, which yields the blocks of events whose counts of writes have changed.
 func (s *State) followWrites() iter.Seq[uint32] {
 	var seen []uint64
 	return func(yield func(uint32) bool) {
@@ -125,7 +123,6 @@ func (s *State) ScanHolds(scan *HoldScan, buf []uint32) (found []uint32, done bo
 	return buf, scan.After >= last
 }
 
-// forget drops an event that has been evicted or deleted.
 func (x *indexes) forget(event uint32) {
 	x.holds.Forget(event)
 	delete(x.sales, event)
@@ -134,7 +131,6 @@ func (x *indexes) forget(event uint32) {
 	}
 }
 
-// check verifies what the indexes have read so far against the records.
 func (x *indexes) check() error {
 	for _, index := range x.ofBookings {
 		if err := index.Check(); err != nil {

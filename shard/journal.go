@@ -6,15 +6,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file defines the entries that record what became of a booking's money after its sale.
-//
-// A payment is stored as a booking record: either the record of the sale, or an extra payment for a later change. The record holds
-// the payment's amount, time and method, and its checkout (the record of the calls to the provider) tracks its refunds. The journal
-// holds only what these two cannot tell, so an ordinary sale has no entry. Entries are never changed or removed.
-//
-// This package writes entries wherever it moves money, package boxoffice stores them with their event, and package
-// engine/internal/boxoffice/account combines them with the records into the ledger that callers see.
-
 // MaxJournalName is the maximum size in bytes of the name of a seller, or of whoever pays a refund out.
 const MaxJournalName = 128
 
@@ -30,7 +21,7 @@ const (
 	JournalTender  JournalKind = 5 // the payment was made in cash or by card, whatever its record says. From cluster version 17 on
 	JournalTax     JournalKind = 6 // a change of tickets has changed the tax: see boxoffice.JournalRecord. From TaxVersion on
 
-	// The remaining kinds occur only in split bookings: bookings of several events ("nights") that can be changed independently.
+	// The remaining kinds occur only in split bookings.
 	JournalShare       JournalKind = 7 // this share of an extra payment is for the night
 	JournalTransferOut JournalKind = 8 // an exchange takes money from the night. Payment is the sale
 	JournalTransferIn  JournalKind = 9 // an exchange gives money to the night
@@ -53,7 +44,9 @@ const (
 	RefundForExchange RefundReason = 7 // the new tickets for another night cost less
 )
 
-// JournalEntry is a fact about one payment.
+// JournalEntry is a fact about one payment. The journal holds only what the payment's booking record and checkout cannot tell, so
+// an ordinary sale has no entry. Entries are never changed or removed. Package boxoffice stores them, and package
+// engine/internal/boxoffice/account turns them into the ledger that callers see.
 type JournalEntry struct {
 	Payment uint32 // the number of its booking record
 	Kind    JournalKind
@@ -81,17 +74,15 @@ func (e *JournalEntry) Fields(f *fields.Fields) {
 // Valid reports whether the entry's values are in range.
 func (e *JournalEntry) Valid() bool {
 	if e.Kind == JournalTax {
-		// A tax entry sets no other fields than these.
 		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, Night: e.Night, At: e.At}
 	}
 	validNumbers := e.Kind != 0 && e.Amount > 0 && e.From >= 0
 	return validNumbers && e.reasonFitsKind() && len(e.By) <= MaxJournalName
 }
 
-// reasonFitsKind reports whether an entry of this kind can have this reason.
 func (e *JournalEntry) reasonFitsKind() bool {
 	switch e.Reason {
-	case 0: // no reason; the kinds from JournalShare on are those of split bookings
+	case 0:
 		return e.Kind == JournalPayout || e.Kind == JournalCovered || e.Kind >= JournalShare
 	case TenderCash, TenderCard:
 		return e.Kind == JournalPayout || e.Kind == JournalTender

@@ -7,24 +7,21 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again and sold at
-// once; otherwise the checkout (the record of the payment) "unwinds", which voids or refunds the money. The functions here take a
-// transition t: t.settle is the provider's report, and t.checkout is a working copy of the checkout, which putCheckout stores.
+// A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again and sold
+// at once. Otherwise the checkout unwinds.
 //
-// A bundle, which is the holds of one reservation over several events, may span several Raft groups, so it cannot be granted again
-// here. The checkout's driver, which is the leader's job that calls the provider, reserves these seats again. It then reports the
+// A bundle may span several groups, so it cannot be granted again here. The checkout's driver reserves its seats, and reports the
 // new hold in Settle.Anew, or its failure in Settle.Gone.
 
-// sellLate books the seats again, or starts the refund.
 func (s *State) sellLate(t *transition) {
 	hold, why := s.grantAgain(t)
-	if hold == 0 && why == "" { // a bundle whose seats the driver has not tried to reserve yet
+	if hold == 0 && why == "" {
 		s.awaitSeats(t)
 		return
 	}
 	t.checkout.late = true
 	if hold == 0 {
-		t.notePayment() // records the payment's ID, and whether the money was captured
+		t.notePayment()
 		t.checkout.unwind(why)
 		s.putCheckout(t.number, t.checkout)
 		return
@@ -35,7 +32,7 @@ func (s *State) sellLate(t *transition) {
 
 // awaitSeats records the payment, and leaves it to the checkout's driver to reserve the seats again.
 func (s *State) awaitSeats(t *transition) {
-	t.checkout.state = CheckoutLapsed // the state of a checkout whose hold has ended; it may have been CheckoutDeclined
+	t.checkout.state = CheckoutLapsed // it may have been CheckoutDeclined
 	t.checkout.endedAt = 0
 	t.checkout.payment = string(t.settle.Payment)
 	if t.checkout.pending == nil {
@@ -44,13 +41,13 @@ func (s *State) awaitSeats(t *transition) {
 	s.putCheckout(t.number, t.checkout)
 }
 
-// grantAgain grants the seats of an ended hold to the same holder, in a new hold. If that is impossible, it
-// returns 0 and the reason. It returns 0 without a reason if the driver must first reserve the seats.
+// grantAgain returns a new hold on the seats of an ended one, or 0 and the reason. It returns 0 without a reason if the driver
+// must first reserve the seats.
 func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	e := s.at(t.checkout.event)
 	h, ok := e.Hold(t.checkout.hold)
 	switch {
-	case !t.matches(): // the amount or the currency is not the one that was asked for
+	case !t.matches():
 		return 0, t.mismatch()
 	case !ok:
 		return 0, forgottenHold
@@ -65,15 +62,14 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	return s.regrant(t.now, &again, noBundle), ""
 }
 
-// regrant is a new hold on the seats of one that has ended.
 type regrant struct {
 	event uint32
 	seats []uint32
 	terms inventory.Terms
 }
 
-// mayGrantAgain checks that the seats of an ended hold are free, and that the holder's limits, the voucher and the ticket types still
-// allow their sale. Otherwise it returns the reason. channel is the one that some of the seats came from, or 0.
+// mayGrantAgain returns the reason if the seats of an ended hold cannot be sold to its holder. channel is the one that some of
+// the seats came from, or 0.
 func (s *State) mayGrantAgain(now int64, event, hold uint32, channel uint8) (_ regrant, why string) {
 	e := s.at(event)
 	h, known := e.Hold(hold)
@@ -83,19 +79,18 @@ func (s *State) mayGrantAgain(now int64, event, hold uint32, channel uint8) (_ r
 	seats := slices.Clone(h.Seats())
 	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: channel}
 	again.MaxSeats = s.allowed(e, again.Holder)
-	if e.MustSweepFirst(seats) { // expired holds could affect the decision
+	if e.MustSweepFirst(seats) {
 		e = s.endAllExpired(now, e)
 	}
 
-	// From SeasonsVersion on, a hold may have no seats, and exist only to pay for a change of a booking. The new seats may be held
-	// in another event, so this event's objections, such as the end of its sale, are ignored. The event must only have a hold number
-	// left for the new hold.
+	// A hold without seats only pays for a change of a booking. The new seats may be in another event, so this event's
+	// objections, such as the end of its sale, are ignored. The event must only have a hold number left.
 	paysForChange := len(seats) == 0 && s.version >= SeasonsVersion
 	isExempt := paysForChange && !e.HoldsUsedUp()
 	if err := e.RefuseAgain(now, seats, &again); err != nil && !isExempt {
 		return regrant{}, whyNotGranted[err]
 	}
-	if s.refuseSeatsInTour(event, again.Holder, seats, new(inventory.Outcome)) != nil { // the limit per holder that several events share
+	if s.refuseSeatsInTour(event, again.Holder, seats, new(inventory.Outcome)) != nil {
 		return regrant{}, whyNotGranted[inventory.ErrLimitExceeded]
 	}
 	if s.office.VoucherIsGone(event, hold) {
@@ -107,7 +102,7 @@ func (s *State) mayGrantAgain(now int64, event, hold uint32, channel uint8) (_ r
 	return regrant{event, seats, again}, ""
 }
 
-// regrant grants a hold that mayGrantAgain has allowed, and returns its number. The caller sells it at once.
+// regrant grants a hold that the caller sells at once.
 func (s *State) regrant(now int64, g *regrant, bundle uint32) uint32 {
 	e := s.own(g.event)
 	s.endExpiredOn(e, now, g.seats)
@@ -118,7 +113,6 @@ func (s *State) regrant(now int64, g *regrant, bundle uint32) uint32 {
 
 const forgottenHold = "paid long after the hold had ended"
 
-// whyNotGranted maps each error of RefuseAgain to the reason that the checkout records.
 var whyNotGranted = map[error]string{
 	inventory.ErrSaleOver:         "paid after the hold had ended, and the event's sale is over",
 	inventory.ErrTooManyHolds:     "paid after the event's hold numbers were used up",
@@ -128,8 +122,7 @@ var whyNotGranted = map[error]string{
 	inventory.ErrProductLimit:     "paid after the hold had ended, and the holder has as much of a product as is allowed",
 }
 
-// findReplacement returns the new hold that the driver has reserved for an ended hold over several events. It returns 0 and a
-// reason if there can be none, and 0 without a reason if the driver has yet to try.
+// findReplacement is grantAgain for a bundle, whose new hold the driver reserves.
 func (s *State) findReplacement(t *transition, ended inventory.Hold) (hold uint32, why string) {
 	switch e := s.at(t.checkout.event); {
 	case t.settle.Gone:
@@ -142,8 +135,7 @@ func (s *State) findReplacement(t *transition, ended inventory.Hold) (hold uint3
 	return t.settle.Anew, ""
 }
 
-// replaces reports whether newHold can be sold in place of an ended one. It must have the same holder,
-// the same events, and in this group also the same seats.
+// replaces reports whether newHold can be sold in place of an ended hold.
 func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, newHold uint32) bool {
 	h, ok := e.Hold(newHold)
 	isActive := ok && h.State() == inventory.HoldHeld && h.Expires() > now
@@ -155,13 +147,12 @@ func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, ne
 		return false
 	}
 
-	// Compare the two bundles hold by hold. A Group of 0 means this group.
 	old, next := s.bundles.Get(ended.Bundle()), s.bundles.Get(h.Bundle())
 	return old != nil && slices.EqualFunc(old.parts, next.parts, func(a, b Part) bool {
 		if a.Group != b.Group || a.Event != b.Event {
 			return false
 		}
-		if a.Group != 0 { // in another group, whose seats are unknown here
+		if a.Group != 0 { // another group's seats are unknown here
 			return true
 		}
 		e := s.at(a.Event)

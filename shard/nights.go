@@ -6,14 +6,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking of several events is a bundle: it has one part, a booking record, in each event. Normally the parts change only
-// together. If all the events are in this group, the bundle can be split, so that each part, then called a night, can be changed
-// independently. A bundle is split by its first such change. Only the engine knows which events form a series, so the engine decides
-// which bundles may be split. A booking of one event also becomes a split bundle when tickets are exchanged for another night.
+// A booked bundle whose events are all in this group can be split, so that each part, then called a night, changes independently.
+// Its first such change splits it. The engine decides which bundles may be split, because only it knows which events form a
+// series. A booking of one event becomes a split bundle when tickets are exchanged for another night.
 //
-// A split bundle is still one booking. Its first record holds all its payments, their state and their journal, in which each entry
-// names its night. The records of the other nights hold only seats, so a refund need not load their events. All records stay
-// BookingBooked until the whole booking is cancelled: a night that has ended is simply a night without seats.
+// A split bundle is still one booking. Its first record holds all payments, their state and their journal. The other records hold
+// only seats, so a refund need not load their events. All records stay BookingBooked until the whole booking is cancelled: a
+// night that has ended is a night without seats.
 
 // SplitBooking splits the booking that has this first record, unless it is split already. The booking must be booked, and all its
 // events must be in this group.
@@ -21,7 +20,6 @@ func (s *State) SplitBooking(event, booking uint32) {
 	s.beginFeed()
 	first := *s.at(event).Booking(booking)
 
-	// A booking of one event has no bundle yet, so it gets a split bundle with a single night.
 	if first.Bundle == 0 {
 		number := s.newBundle(bundle{
 			state: BundleBooked,
@@ -37,8 +35,7 @@ func (s *State) SplitBooking(event, booking uint32) {
 
 	s.changeBundle(first.Bundle, func(b *bundle) { b.split.Sold = uint8(len(b.parts)) })
 
-	// From now on, only the first record follows the payment. If the payment is still to be captured, the capture will not reach
-	// the other records, so mark their money as taken now.
+	// From now on only the first record follows the payment, so a pending capture will not reach the others.
 	if first.Money == inventory.MoneyReserved {
 		for _, part := range s.bundles.Get(first.Bundle).parts[1:] {
 			s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) { b.Money = inventory.MoneyTaken })
@@ -65,7 +62,7 @@ type NightEnd uint8
 
 // The reasons for which a night ends. The numbers are in snapshots and never change.
 const (
-	NightCancelled NightEnd = 1 // its tickets were cancelled
+	NightCancelled NightEnd = 1
 	NightCalledOff NightEnd = 2 // its tickets were cancelled, and so was its event
 	NightExchanged NightEnd = 3 // its tickets were exchanged for another night
 )
@@ -74,7 +71,7 @@ const (
 // another group decides about its bundle. Read-only.
 func (s *State) NightOf(event, booking uint32) Night {
 	b := s.bundles.Get(s.at(event).Booking(booking).Bundle)
-	if b == nil || b.home != 0 { // a home of 0 is this group
+	if b == nil || b.home != 0 {
 		return Night{Event: event, Booking: booking}
 	}
 	isThisEvent := func(part Part) bool { return part.Group == 0 && part.Event == event }
@@ -90,13 +87,12 @@ func (s *State) AddNight(now int64, first Night, event uint32, currency [3]byte)
 	newEvent := s.own(event)
 	firstRecord := firstEvent.Booking(first.Booking)
 
-	// Every booking record comes from a hold, so grant an empty hold to the booking's holder, and sell it at once.
+	// Every booking record comes from a hold.
 	var hold inventory.Outcome
 	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: firstEvent.BookingHolder(first.Booking)}
 	newEvent.Grant(now, nil, &terms, firstRecord.Bundle, &hold)
 	record := newEvent.Sell(now, hold.Number, &inventory.Sale{Currency: currency})
 
-	// Add the record to the bundle, and to the feed of changes. If the booking was paid outside Usher, so is its new night.
 	s.changeBundle(firstRecord.Bundle, func(b *bundle) {
 		b.parts = append(b.parts, Part{Event: event, Hold: hold.Number, Booking: record})
 	})
@@ -149,7 +145,6 @@ func (s *State) BundleOf(event, booking uint32) BundleInfo {
 	return b
 }
 
-// splitOf returns the bundle of a booking record if that bundle is split, and otherwise nil.
 func (s *State) splitOf(record *inventory.Booking) *bundle {
 	if record.Bundle == 0 {
 		return nil
@@ -161,7 +156,6 @@ func (s *State) splitOf(record *inventory.Booking) *bundle {
 	return b
 }
 
-// changeBundle lets change modify a copy of a bundle, with a copy of its parts, and stores the copy as the bundle.
 func (s *State) changeBundle(number uint32, change func(*bundle)) {
 	changed := *s.bundles.Get(number)
 	changed.parts = slices.Clone(changed.parts)

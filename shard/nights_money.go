@@ -10,20 +10,14 @@ import (
 	"github.com/usherhq/usher/shard/money"
 )
 
-// This file divides the money of a split booking among its nights. Such a booking covers several events, its nights, each of which
-// can be changed or cancelled independently (nights.go).
-//
-// The booking's payments are its sale and any extra payments for later changes. Each payment is a booking record in the first night's
-// event, and has a journal of what became of its money: shares for nights, transfers between nights, refunds, and money that the
-// organizer has kept instead of refunding it. Payments and nights are independent: each night has a balance, and any payment of the
-// booking can refund it. All amounts are in minor units of the currency.
+// The payments of a split booking are its sale and its extra payments, all of them records in the first night's event. Payments
+// and nights are independent: each night has a balance, and any payment can refund it. Amounts are in minor units.
 
 // balances returns the refundable money of each night of a bundle, in the order of its parts.
 func (s *State) balances(b *bundle) []int64 {
 	first := b.parts[0]
 	balances := make([]int64, len(b.parts))
 
-	// Add up what the journals have moved to and from each night.
 	for _, payment := range s.payments(first.Event, first.Booking) {
 		for entry := range s.office.Journal(first.Event, payment) {
 			switch entry.Kind {
@@ -39,9 +33,8 @@ func (s *State) balances(b *bundle) []int64 {
 		}
 	}
 
-	// Add to each night but the first what it cost in the original sale. The first night cannot be computed that way, because early
-	// releases of Usher made refunds without a journal entry. So its balance is the booking's refundable total minus the balances of
-	// the other nights.
+	// Early releases made refunds without a journal entry, so the first night's balance must be derived from the booking's
+	// refundable total.
 	balances[0] = s.Refundable(first.Event, first.Booking)
 	for night := 1; night < len(balances); night++ {
 		balances[night] += b.parts[night].Amount
@@ -50,7 +43,7 @@ func (s *State) balances(b *bundle) []int64 {
 	return balances
 }
 
-// payments returns the booking records that hold a booking's payments: first the sale, then the changes that were made.
+// payments returns the booking's own record, then its extra payments.
 func (s *State) payments(event, booking uint32) []uint32 {
 	return slices.Insert(s.ExtraPayments(event, booking), 0, booking)
 }
@@ -61,19 +54,19 @@ func (s *State) RefundableFor(event, booking uint32) int64 {
 	record := s.at(event).Booking(booking)
 	b := s.splitOf(record)
 	switch {
-	case record.Bundle == 0: // a booking of one event
+	case record.Bundle == 0:
 		return s.Refundable(event, booking)
 	case b == nil: // a bundle that is not split has no refunds until it is cancelled as a whole
 		return record.Amount
-	case b.parts[0].Event == event: // the first night, whose balance includes the fees
+	case b.parts[0].Event == event:
 		return max(s.balances(b)[0]-b.split.Fees, 0)
 	default:
 		return max(s.balances(b)[s.NightOf(event, booking).Index], 0)
 	}
 }
 
-// keepByNight records the money that the organizer keeps of each night of a cancelled bundle, as CancelSeats.KeepByNight lists it,
-// and returns the sum. No night gives more than its balance, because the booking may have changed since the command was made.
+// keepByNight records CancelSeats.KeepByNight, and returns the sum. No night gives more than its balance, because the booking may
+// have changed since the command was made.
 func (s *State) keepByNight(now int64, c *CancelSeats) (kept int64) {
 	b := s.bundles.Get(s.at(c.Event).Booking(c.Booking).Bundle)
 	if b == nil || len(c.KeepByNight) == 0 {
@@ -93,8 +86,7 @@ func (s *State) keepByNight(now int64, c *CancelSeats) (kept int64) {
 
 // divide returns each night's share of a refund for money.EveryNight. It must be called before the refund's money moves.
 func (s *State) divide(e *inventory.Event, refund *JournalEntry) []money.Share {
-	// The refund's payment is an extra payment for a booking, or else the booking's own sale. It has no nights if that booking is not
-	// split, or if the extra payment is for a change that was not made.
+	// The payment has no nights if its booking is not split, or if it is for a change that was not made.
 	booking := cmp.Or(s.PaidFor(e.No(), refund.Payment), refund.Payment)
 	b := s.splitOf(e.Booking(booking))
 	payment := money.Payment{Refundable: refund.Amount}
@@ -122,7 +114,6 @@ func PaymentByJournal(journal iter.Seq[*JournalEntry], night, nights int) money.
 	return p
 }
 
-// paysFor reports whether the extra payment with this journal was made for a night.
 func paysFor(journal iter.Seq[*JournalEntry], night int) bool {
 	hasShares := false
 	for entry := range journal {
@@ -139,8 +130,8 @@ func paysFor(journal iter.Seq[*JournalEntry], night int) bool {
 	return !hasShares && night == 0
 }
 
-// moneyByNight returns what the journal of one payment holds for each night. If ofKept is set, that is the kept money that has not
-// been refunded since. Otherwise it is the night's share of the payment, less what was refunded or kept.
+// moneyByNight returns each night's share of one payment, less what was refunded or kept. With ofKept, it returns the kept money
+// that has not been refunded since.
 func moneyByNight(journal iter.Seq[*JournalEntry], nights int, ofKept bool) []int64 {
 	inflow := JournalShare
 	if ofKept {
@@ -170,9 +161,7 @@ func (s *State) Refunded(record *inventory.Booking) int64 {
 	return record.Refunded
 }
 
-// setRefunded stores the total of a checkout's refunds, and the new state of its money, with the checkout's booking, if it has one.
 func (s *State) setRefunded(t *transition, state inventory.MoneyState) {
-	// A split bundle stores the full total, which may exceed the amount of its first record.
 	if t.checkout.booking != 0 {
 		record := s.at(t.checkout.event).Booking(t.checkout.booking)
 		if s.splitOf(record) != nil {
@@ -190,7 +179,7 @@ func (s *State) CheckNights(event, booking uint32) error {
 	split := s.splitOf(s.at(event).Booking(booking))
 	nights := len(s.BundleOf(event, booking).Parts)
 
-	// Only a split booking names nights in its journal, except that any bundle records kept money by night (see keepByNight).
+	// Only a split booking names nights, except that any bundle records kept money by night.
 	for _, payment := range append([]uint32{booking}, s.office.PaymentsOf(event, booking)...) {
 		for entry := range s.office.Journal(event, payment) {
 			mayNameNight := split != nil || entry.Kind == JournalKept

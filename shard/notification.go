@@ -9,14 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The feed lists a group's bookings in the order of their last change, which Seq numbers. It also carries notifications ("news" in
-// names), which are about an event or about an entry of its waiting list. Like a booking, each such subject has one position in the
-// feed: the position of its newest notification.
-//
-// Subscribers, such as webhooks, read the feed. An entry that a subscriber has rejected is kept for it as a dead letter, until a
-// newer entry supersedes it.
+// The feed also carries notifications ("news" in names) about an event or an entry of its waiting list. Like a booking, each
+// subject has one position: that of its newest notification.
 
-// maxNotifications is the maximum number of subjects in a snapshot, counting events and entries of waiting lists.
 const maxNotifications = 64 << 20
 
 // subject is what a notification is about: a record of an event, or the event itself if about is 0.
@@ -24,7 +19,7 @@ type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
-// notifications stores the feed's notifications. Fields marked "derived" are not in snapshots.
+// notifications does not store its derived fields in snapshots.
 type notifications struct {
 	// list is ascending by Seq. Superseded notifications stay until they are the majority. Snapshots share the list, so it only
 	// grows or is replaced.
@@ -32,7 +27,7 @@ type notifications struct {
 	newest map[subject]uint64 // Seq of the subject's newest notification; derived
 	sum    uint64             // the sum of notificationSum over the newest notification of each subject
 
-	admitted map[uint32]bool // the events with a notification that their waiting room has admitted somebody; derived
+	admitted map[uint32]bool // the events with a NewsAdmitted; derived
 }
 
 // Notify appends a notification to the feed, replacing an older one about the same subject. about is the number of the
@@ -70,7 +65,6 @@ func (s *State) ForgetOffers(event uint32) {
 // HasAdmissionNews reports whether the feed has an inventory.NewsAdmitted of an event. Read-only.
 func (s *State) HasAdmissionNews(event uint32) bool { return s.feed.notifications.admitted[event] }
 
-// add appends a notification, which supersedes any earlier notification about its subject.
 func (w *notifications) add(entry inventory.FeedEntry) {
 	if w.newest == nil {
 		w.newest = make(map[subject]uint64)
@@ -83,7 +77,6 @@ func (w *notifications) add(entry inventory.FeedEntry) {
 		w.sum -= notificationSum(w.at(was))
 	}
 
-	// Drop the superseded notifications once they are the majority of a long list.
 	if len(w.list) >= 256 && len(w.list) > 2*len(w.newest) {
 		w.list = slices.Collect(w.live(w.list))
 	}
@@ -92,13 +85,12 @@ func (w *notifications) add(entry inventory.FeedEntry) {
 	w.sum += notificationSum(&entry)
 }
 
-// notificationSum returns a notification's contribution to the digest, the hash by which replicas compare their states.
-// Contributions are added up, so that one can be subtracted again.
+// notificationSum returns a notification's contribution to the digest. Contributions are added up, so that one can be subtracted again.
 func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }
 
-// after returns the notifications after seq, including those that a newer one has replaced.
+// after includes superseded notifications.
 func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	at, _ := slices.BinarySearchFunc(w.list, seq, func(f inventory.FeedEntry, seq uint64) int {
 		if f.Seq <= seq {
@@ -109,13 +101,11 @@ func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	return w.list[at:]
 }
 
-// at returns the notification at position seq, which must be in the list.
+// at requires that seq is in the list.
 func (w *notifications) at(seq uint64) *inventory.FeedEntry { return &w.after(seq - 1)[0] }
 
-// isNewest reports whether there is no newer notification about the subject.
 func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
 
-// live yields the entries that are the newest about their subjects.
 func (w *notifications) live(entries []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
 	return func(yield func(inventory.FeedEntry) bool) {
 		for i := range entries {
@@ -126,13 +116,11 @@ func (w *notifications) live(entries []inventory.FeedEntry) iter.Seq[inventory.F
 	}
 }
 
-// freeze returns the notifications for writing to a snapshot.
 func (w *notifications) freeze() notifications {
 	return notifications{list: slices.Clip(w.list), sum: w.sum}
 }
 
-// write writes the newest notification of each subject to a snapshot. The receiver must be a result of freeze, which lacks the
-// index of subjects, so write builds that index first.
+// write must be called on a result of freeze, whose index of subjects it builds first.
 func (w *notifications) write(f *frame.Writer) {
 	if len(w.list) == 0 {
 		return
@@ -153,7 +141,6 @@ func (w *notifications) write(f *frame.Writer) {
 	f.End()
 }
 
-// readNotifications reads the notifications, whose frame has already been read, and returns the kind of the next frame.
 func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	all := &s.feed.notifications
 	n := f.U32()
@@ -180,12 +167,10 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
-// isNewsOfKnownEvent reports whether an entry is a notification, and its event exists.
 func (s *State) isNewsOfKnownEvent(entry *inventory.FeedEntry) bool {
 	return entry.Kind.IsNews() && int(entry.Event) < len(s.events)
 }
 
-// checkNotifications verifies that the notifications are in the order of the feed, and adds their positions to seen.
 func (s *State) checkNotifications(seen *positionSet) error {
 	all := &s.feed.notifications
 	last := uint64(0)

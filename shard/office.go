@@ -6,12 +6,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file connects the seats to package boxoffice, which keeps prices, tickets, resale and waiting lists. Office is what the
-// State asks of the box office. The methods after it let the box office run its commands, and learn of sales and of freed seats.
-//
-// An extra payment is a booking record that only holds the money paid for changing another booking. The journal lists what became
-// of each payment's money after the sale.
-
 // Office provides what a sale must know of the box office. It is replicated by the same log as the state, and locked
 // with it.
 type Office interface {
@@ -46,7 +40,6 @@ type Office interface {
 	BookingChanged(event, booking uint32)
 }
 
-// noOffice is the Office of a state that has none.
 type noOffice struct{}
 
 func (noOffice) IsUnspent(_, _, _ uint32) bool      { return false }
@@ -123,7 +116,6 @@ func (s *State) SellerOf(sale Sale) string {
 	return sale.seller
 }
 
-// sell books a hold, and returns the booking's number.
 func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sale) uint32 {
 	n := e.Sell(now, hold, c)
 	s.office.BookingChanged(e.No(), n)

@@ -2,19 +2,11 @@ package shard
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// This file has the operations on bookings that the commands of package boxoffice use: to publish a change, to resell seats, and to
-// cancel. The feed lists bookings in the order of their last change, for webhooks; beginFeed starts it if that has not happened
-// yet.
-//
-// A bundle is a booking over several events, with one record, or "part", in each. Its home is the Raft group that decides it, where
-// 0 means this group. An extra payment is a booking record that only holds the money paid for changing another booking.
-
 // NoteChange moves a booking to the end of the feed.
 func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind) {
 	s.beginFeed()
 
-	// Readers of the feed see only a bundle's first record. So a change of any of its records is published under the first, provided
-	// that the first is in this group. Cluster versions before TicketsVersion always published the named record.
+	// Readers of the feed see only a bundle's first record. Cluster versions before TicketsVersion always published the named record.
 	r := s.bundles.Get(s.at(event).Booking(booking).Bundle)
 	firstRecordIsHere := r != nil && r.home == 0
 	if firstRecordIsHere && s.Version() >= TicketsVersion {
@@ -34,9 +26,9 @@ func (s *State) Trim(now int64, c *CancelSeats) {
 func (s *State) GiveBack(now int64, event, booking uint32, seats, left []uint32) {
 	s.beginFeed()
 	e := s.own(event)
-	e.Vacate(booking, seats) // frees the seats
+	e.Vacate(booking, seats)
 	e.KeepSeats(booking, left)
-	s.NoteSeats(now, event, booking, inventory.ChangeResale) // publishes the change in the feed
+	s.NoteSeats(now, event, booking, inventory.ChangeResale)
 }
 
 // TakeBack undoes a GiveBack for some of its seats, which must not be held or booked. The booking gets a new hold,
@@ -63,13 +55,13 @@ func (s *State) CancelAnyBooking(now int64, event, n uint32) bool {
 	e := s.own(event)
 	b := e.Booking(n)
 	if b.State != inventory.BookingBooked {
-		return true // already cancelled
+		return true
 	}
 	if b.Bundle == 0 && !s.bookingIsShown(e, n) {
 		return true // an extra payment, which is cancelled with its booking
 	}
 	if r := s.bundles.Get(b.Bundle); r != nil {
-		if r.home != 0 { // another group decides
+		if r.home != 0 {
 			return false
 		}
 		e = s.own(r.parts[0].Event)

@@ -6,12 +6,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the operations on holds that the commands of package boxoffice and of the waiting rooms use. An offer is a hold
-// that the system makes for somebody who waits, such as a party on a waiting list. An item is the request for seats in one event.
-//
-// A bundle ties together the holds of one reservation over several events; its home is the Raft group that decides it, where 0
-// means this group. A tour is a set of events that share one limit per holder.
-
 // Offer holds an item for a party of a waiting list, for ttl milliseconds. The result is that of a Claim. The seats count
 // as a buyer's, and a buyer cannot extend the hold.
 func (s *State) Offer(now int64, item inventory.Item, holder []byte, ttl int64, out *Result) {
@@ -24,7 +18,7 @@ func (s *State) Offer(now int64, item inventory.Item, holder []byte, ttl int64, 
 		out.Err = inventory.ErrLimitExceeded // a waiting list skips the party, whichever limit it has reached
 	}
 	if out.Err == nil && claim.Buyer {
-		s.own(item.Event).MarkOffer(out.Number) // keeps the buyer from extending the hold
+		s.own(item.Event).MarkOffer(out.Number)
 	}
 }
 
@@ -63,12 +57,12 @@ func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *invent
 // Read-only.
 func (s *State) RefuseReplacement(now int64, hold uint32, item *inventory.Item, terms *inventory.Terms, out *Result) error {
 	e := s.at(item.Event)
-	terms.MaxSeats = s.allowed(e, terms.Holder) // the holder's own limit, if a waiting room has set one
+	terms.MaxSeats = s.allowed(e, terms.Holder)
 	if old, known := e.Hold(hold); known {
 		terms.Guest = s.limitsAsGuest(old.Mark())
 	}
 	err := e.RefuseReplacement(now, hold, item, terms, &out.Outcome)
-	s.markUndecided(nil, out) // flags the taken seats that may be free again in a moment
+	s.markUndecided(nil, out)
 	return err
 }
 
@@ -101,13 +95,12 @@ func (s *State) ReleaseNextUnless(now int64, event, after uint32, stays func(inv
 		}
 		if !stays(h) {
 			e.EndHold(now, n, inventory.HoldReleased)
-			s.endDependents(now, e) // updates the payments and bundles of the ended holds
+			s.endDependents(now, e)
 		}
 		return n
 	}
 }
 
-// awaitsDecision reports whether a hold belongs to a bundle that another group decides, or that is still undecided.
 func (s *State) awaitsDecision(h inventory.Hold) bool {
 	r := s.bundles.Get(h.Bundle())
 	if r == nil {

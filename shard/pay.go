@@ -10,13 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file begins a checkout: the record of one attempt to pay for a hold. The leader then calls the payment provider, and logs
-// each response as a Settle command (settle.go), which books the seats or ends the attempt.
-//
-// A bundle ties together the holds of one reservation over several events, and one checkout pays for all of them. The command's Key
-// is its idempotency key. Each event stores the results of recent keys in a table of limited size, of which one buyer may fill only
-// a share.
-
 // Pay begins the checkout of a hold. It postpones the hold's expiry by Grace, within the hold's maximum lifetime. Meanwhile the
 // hold can be neither extended nor paid in another way. The limits for buyers apply if Key names a buyer.
 type Pay struct {
@@ -38,7 +31,7 @@ const MaxAmounts = MaxItems + 1
 
 var (
 	opPay       = opcode.Define[Pay](opcode.Op{Number: 28, Since: 4})
-	opPaySeller = opcode.Define[Pay](opcode.Op{Number: 146, Since: TicketsVersion}) // with Seller
+	opPaySeller = opcode.Define[Pay](opcode.Op{Number: 146, Since: TicketsVersion})
 )
 
 func (c *Pay) Op() *opcode.Op {
@@ -71,9 +64,8 @@ func (c *Pay) Fields(f *fields.Fields) {
 	f.Require(c.Grace <= inventory.MaxTTL, "the grace period is too long")
 }
 
-// apply begins a checkout. out.Number is its number, out.Expires the hold's postponed expiry. A retry with its key
-// returns the same checkout or its result. While another checkout pays the hold, the error is ErrPaymentOpen, and
-// out.Number is that checkout. Amount is what the provider is asked for: with Parts, their sum.
+// apply sets out.Number to the checkout, and out.Expires to the hold's postponed expiry. A retry gets the same checkout or its
+// result. While another checkout pays the hold, the error is ErrPaymentOpen, and out.Number is that checkout.
 func (c *Pay) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	e := s.Live(c.Event)
@@ -91,15 +83,13 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// A caller who has authenticated between two attempts sends a different idempotency key with each, and the event links the two
-	// keys. Continue with the key that has the result, on a copy of the command.
+	// A caller who has authenticated between two attempts sends two keys. Continue with the one that has the result.
 	if key := e.FollowLink(now, c.Key); key != c.Key {
 		linked := *c
 		c = &linked
 		linked.Key = key
 	}
 
-	// Recognize the retry of a payment that was declined or is in progress, and check that the hold can be paid for.
 	if s.replayKeptDecline(e, c, out) {
 		return
 	}
@@ -110,8 +100,7 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Create the checkout, and keep the hold alive while it is being paid.
-	s.beginFeed() // starts the feed of booking changes, unless it has begun
+	s.beginFeed()
 	e = s.own(c.Event)
 	h, _ := e.Hold(c.Hold)
 	created := c.record(now, h.Expires())
@@ -142,10 +131,9 @@ func (c *Pay) valid() bool {
 	return validMethod && validSizes && partsAddUp && validAmount && validGrace
 }
 
-// checkPayable returns an error if the hold cannot be paid. If the same request is already paying it,
-// checkPayable fills out and sets out.Replayed.
+// checkPayable fills out and sets out.Replayed if the same request is already paying the hold.
 func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result) error {
-	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() { // a lease is a hold whose fencing token must be shown
+	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() {
 		return inventory.ErrTokenRequired
 	}
 	if err := s.checkUsable(now, e, c.Hold, c.Token, out); err != nil {
@@ -159,7 +147,6 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 		return s.checkParts(e, c)
 	}
 
-	// The hold is being paid. That is an error unless this command is a retry of the same payment.
 	r := s.checkouts.Get(out.Number) // checkNotPaying has set out.Number to the paying checkout
 	if c.Key.IsZero() || r.pending.key.Hash != c.Key.Hash {
 		return err
@@ -190,7 +177,6 @@ func (s *State) checkParts(e *inventory.Event, c *Pay) error {
 	return nil
 }
 
-// checkNotPaying returns ErrPaymentOpen if the hold is being paid. It then writes the number and the state of that checkout to out.
 func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) error {
 	if h, _ := e.Hold(hold); !h.Paying() {
 		return nil
@@ -204,9 +190,8 @@ func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) err
 // bounded, because each attempt stores a checkout that the full table does not count.
 const assuredTries = 5
 
-// checkRemembered refuses an idempotency key that another checkout uses, or for which the event's table has no room.
 func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
-	// The first attempts for a hold may use the extra room that the table has for payments. Later attempts need ordinary room.
+	// Only the first attempts may use the extra room for payments.
 	keyErr := s.refusePaymentKey(e, &c.Key)
 	if before := s.checkouts.Get(s.checkouts.index[holdRef{e.No(), c.Hold}]); before != nil && before.try >= assuredTries-1 {
 		keyErr = e.RefuseKey(&c.Key)
@@ -216,13 +201,13 @@ func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
 		return inventory.ErrIdempotencyMismatch
 	case keyErr != nil:
 		return keyErr
-	case s.checkouts.Last == math.MaxUint32: // no checkout number is left
+	case s.checkouts.Last == math.MaxUint32:
 		return inventory.ErrTooManyHolds
 	}
 	return nil
 }
 
-// record returns the new checkout for the payment. ends is when the hold would expire without the payment.
+// record takes the time at which the hold would expire without the payment.
 func (c *Pay) record(now, ends int64) checkout {
 	return checkout{
 		state: CheckoutPaying, event: c.Event, hold: c.Hold, amount: c.Amount, currency: c.Currency,
@@ -231,14 +216,12 @@ func (c *Pay) record(now, ends int64) checkout {
 	}
 }
 
-// postponeExpiry postpones a hold's expiry while the hold is being paid.
 func (s *State) postponeExpiry(e *inventory.Event, hold uint32, until int64) {
 	e.SetPaying(hold, true)
 	s.moveExpiry(e, hold, until)
 }
 
-// restoreExpiry restores a hold's old expiry, or ends the hold if that has passed. Its checkout must no longer be
-// paying.
+// restoreExpiry requires that the hold's checkout is no longer paying.
 func (s *State) restoreExpiry(now int64, e *inventory.Event, hold uint32, ends int64) {
 	e.SetPaying(hold, false)
 	if ends > now {
@@ -249,7 +232,6 @@ func (s *State) restoreExpiry(now int64, e *inventory.Event, hold uint32, ends i
 	s.endDependents(now, e)
 }
 
-// writePayResult writes checkout n, and the postponed expiry of its hold, to out.
 func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e.AnswerHold(r.hold, r.until, &out.Outcome)
@@ -257,9 +239,8 @@ func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	out.Checkout = r.state
 }
 
-// updateUnpaidCheckouts updates the checkouts of holds that ended while being paid, which the event queues for TakeUnpaid. If the
-// hold has expired, its checkout expires too, and a late payment can still buy the seats. If the hold was released, its checkout
-// unwinds: any money is voided or refunded.
+// updateUnpaidCheckouts updates the checkouts of holds that ended while being paid. After an expiry, a late payment can still buy
+// the seats.
 func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	for hold, ok := e.TakeUnpaid(); ok; hold, ok = e.TakeUnpaid() {
 		n := s.checkouts.index[holdRef{e.No(), hold}]
@@ -276,9 +257,8 @@ func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	}
 }
 
-// replayKeptDecline reports whether c retries its hold's latest payment, and that payment was a "kept decline": the provider
-// declined it, but the hold stayed, as a season subscriber's renewal does. It then writes that checkout to out. Without this replay,
-// a client that has missed the response would ask the bank again with every retry.
+// replayKeptDecline replays the hold's latest payment if that was a kept decline. Otherwise a client that has missed the response
+// would ask the bank again with every retry.
 func (s *State) replayKeptDecline(e *inventory.Event, c *Pay, out *Result) bool {
 	n := s.checkouts.index[holdRef{e.No(), c.Hold}]
 	r := s.checkouts.Get(n)

@@ -5,20 +5,11 @@ import (
 	"github.com/usherhq/usher/shard/money"
 )
 
-// This file queues the refunds of a payment, and computes how much can still be refunded. It calls no payment provider: a refund is
-// added to the booking's checkout (the record of its payment), and the leader then sends it. A checkout makes one refund at a time:
-// refunding is the current amount, next waits behind it, and returned is the total of the completed refunds. A checkout is
-// forgotten soon after its capture, and is rebuilt from the booking if a refund needs it.
-//
-// The journal records the reason for each refund, and any money that the organizer keeps. A bundle is a booking over several events,
-// or nights, with one booking record in each. Amounts are in minor units of the currency.
-
-// addRefund records a refund of amount in the journal, queues it on the checkout of booking record n, behind any refund in progress,
-// and returns the checkout's number. It queues nothing, and returns false, if the amount is 0 or the booking is imported
-// or confirmed: another system took that money, and so has to refund it.
+// addRefund journals a refund, queues it on the checkout of record n, and returns that checkout. It queues nothing, and returns
+// false, if the amount is 0 or another system took the money and so has to refund it.
 func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
-	// The other system may have taken less than the tickets are worth here, so the refund is capped. A refund of money that the
-	// organizer had kept (RefundOfKept) is exempt, because refundable does not count kept money.
+	// The other system may have taken less than the tickets are worth here. RefundOfKept is exempt, because refundable does not
+	// count kept money.
 	elsewhere := e.Booking(n).Money.IsOutside()
 	if elsewhere && why != RefundOfKept {
 		amount = min(amount, s.refundable(e, n))
@@ -28,7 +19,6 @@ func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64,
 		return 0, false
 	}
 
-	// Queue the refund. A captured checkout is soon forgotten, so it may have to be rebuilt first.
 	number = e.Booking(n).Checkout
 	r := s.checkouts.Get(number)
 	if r == nil {
@@ -48,8 +38,7 @@ func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64,
 	return number, true
 }
 
-// refundable returns how much of the money of booking record n and its bundle is neither refunded, kept by the organizer, nor
-// already returned by a chargeback ("covered").
+// refundable returns how much of the money of record n and its bundle is neither refunded, kept nor covered.
 func (s *State) refundable(e *inventory.Event, n uint32) int64 {
 	b := e.Booking(n)
 	left := s.PaidAmount(b) - s.Refunded(b)
@@ -66,7 +55,7 @@ func (s *State) Refunding(b *inventory.Booking) int64 {
 	switch r := s.checkouts.Get(b.Checkout); {
 	case r == nil:
 		return 0
-	case r.state == CheckoutUnwinding: // the whole payment is unwanted, and is being returned
+	case r.state == CheckoutUnwinding:
 		return r.amount - r.returned
 	default:
 		return r.refunding + r.next
@@ -86,8 +75,7 @@ func (s *State) PaidAmount(b *inventory.Booking) int64 {
 	return total
 }
 
-// record adds an entry to the journal, unless its amount is 0 or the cluster version has no journal. A refund for money.EveryNight,
-// which is never stored, is divided into one entry for each night.
+// record divides a refund for money.EveryNight, which is never stored, into one journal entry for each night.
 func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
 	entry.At = now
 	switch {
@@ -103,12 +91,10 @@ func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
 	}
 }
 
-// journaled returns the sum of a booking record's entries of one kind.
 func (s *State) journaled(e *inventory.Event, n uint32, kind JournalKind) int64 {
 	return JournalSum(s.office.Journal(e.No(), n), kind)
 }
 
-// finishWithoutRefund ends a checkout that has no money left to refund.
 func (s *State) finishWithoutRefund(now int64, n uint32) {
 	if r := s.checkouts.Get(n); r != nil {
 		next := *r
@@ -117,8 +103,7 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 	}
 }
 
-// checkoutFrom rebuilds a captured checkout from its booking. That is needed if the checkout was forgotten, or if the booking never
-// had one because it was made by a release without checkouts.
+// checkoutFrom rebuilds a captured checkout that was forgotten, or whose booking was made by a release without checkouts.
 func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 	b := e.Booking(n)
 	method, payment := splitPayment(string(e.BookingPayment(n)))
@@ -128,13 +113,12 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 	}
 }
 
-// reviveCheckout stores the forgotten checkout of a booking again, and returns its number. owed matters only for a bundle: it is
-// the amount that is neither refunded, kept by the organizer, nor covered by a chargeback.
+// reviveCheckout stores a booking's forgotten checkout again. owed, which only a bundle needs, is the amount that is neither
+// refunded, kept nor covered.
 func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
 	r := s.checkoutFrom(now, e, n)
 
-	// A bundle that is not split into independent nights stores no total of its refunds: each record's Refunded is capped at that
-	// record's own amount. So compute the total as the payment minus what is kept, covered or still owed.
+	// A bundle that is not split stores no total of its refunds: each record's Refunded is capped at its own amount.
 	if b := e.Booking(n); b.Bundle != 0 && s.splitOf(b) == nil {
 		r.returned = max(r.returned, r.amount-s.journaled(e, n, JournalKept)-s.covered(e, n)-owed)
 	}

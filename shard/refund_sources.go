@@ -5,13 +5,6 @@ import (
 	"github.com/usherhq/usher/shard/money"
 )
 
-// This file divides refunds, and money that the organizer keeps instead of refunding it, among the payments of a booking. A booking
-// has the payment of its sale, and an extra payment for each later change that cost money. Each payment is stored as a booking
-// record and known by that record's number. Its checkout tracks its refunds, and its journal lists what became of its money.
-//
-// A "night" is one event of a booking. A booking over several events is a bundle, and is "split" if its nights can change
-// independently. Disputed money is money that the buyer has charged back. Amounts are in minor units of the currency.
-
 // Refund refunds an amount of one night of a booking, at most RefundableFor. money.Divide decides which payments give it.
 func (s *State) Refund(now int64, event, booking uint32, amount int64, why RefundReason) {
 	s.beginFeed()
@@ -47,7 +40,6 @@ func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	}
 }
 
-// keep records in the journal that the organizer keeps amount of a night's money, divided among the night's payments.
 func (s *State) keep(now int64, night Night, amount int64) {
 	if amount == 0 {
 		return
@@ -75,8 +67,7 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 	s.beginFeed()
 	e := s.own(event)
 
-	// The checkout may have been forgotten. For a bundle that is not split, rebuild it here, because only reviveCheckout works out
-	// how much of such a bundle was refunded.
+	// Only reviveCheckout works out how much was refunded of a bundle that is not split.
 	if b := e.Booking(payment); b.Bundle != 0 && s.splitOf(b) == nil && s.checkouts.Get(b.Checkout) == nil && !b.Money.IsOutside() {
 		const owed = 0
 		n := s.reviveCheckout(now, e, payment, owed)
@@ -85,8 +76,7 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 	s.refundRecord(now, e, payment, amount, RefundOfKept, money.EveryNight)
 }
 
-// apportion divides an amount among the payments of night's booking. The entries that it returns have only their Payment, Night and
-// Amount.
+// apportion divides an amount among the payments of night's booking. The entries have only Payment, Night and Amount.
 func (s *State) apportion(night Night, r money.Request) (entries []JournalEntry) {
 	e := s.at(night.Event)
 	var balances []int64
@@ -107,7 +97,6 @@ func (s *State) apportion(night Night, r money.Request) (entries []JournalEntry)
 	return entries
 }
 
-// refundRecord queues a refund of one payment, and updates the booking records that share the payment.
 func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason, night uint8) {
 	n, ok := s.addRefund(now, e, booking, amount, why, night)
 	if !ok {

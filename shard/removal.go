@@ -2,9 +2,6 @@ package shard
 
 import "github.com/usherhq/usher/shard/frame"
 
-// This file counts the commands that have removed personal data from a group. Older log entries and snapshots still contain that
-// data, so a node watches the count, and purges these files. A snapshot stores the count in a frame (a record) of its own.
-
 // NoteRemoval records that a command has removed personal data, which older log entries and snapshots still have. It does nothing
 // below RecoveryVersion.
 func (s *State) NoteRemoval() {
@@ -24,7 +21,6 @@ func writeRemovals(f *frame.Writer, removals uint64) {
 	}
 }
 
-// readRemovals reads the count, whose frame has already been read, and returns the kind of the next frame.
 func (s *State) readRemovals(f *frame.Reader) frame.Kind {
 	s.removals = f.U64()
 	f.Done()

@@ -2,9 +2,6 @@ package shard
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// A renewal is a long hold that keeps a season subscriber's seats for the next season, until a deadline. It has one hold, or "part",
-// in each event, and a bundle ties several holds together.
-
 // GrantRenewal holds free seats of some events for a subscriber, whatever the rules and the times of their sales. It returns the
 // holds in the order of the items. The caller has ended expired holds.
 func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []byte, channel string) []Part {
@@ -29,8 +26,7 @@ func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []
 func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	e := s.own(event)
 	if h, _ := e.Hold(hold); h.Paying() {
-		// The payment's record, its checkout, stores two expiries of the hold: until applies during the payment, and pending.ends
-		// after a failure. pending is copied, because a snapshot may share it.
+		// pending is copied, because a snapshot may share it.
 		info, _ := s.CheckoutOf(event, hold)
 		paying := *s.checkouts.Get(info.Number)
 		paying.pending = new(*paying.pending)
@@ -42,18 +38,17 @@ func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	s.moveExpiry(e, hold, until)
 }
 
-// endRenewals ends expired renewals of an event, until limit holds have ended. It adds the number of renewals to out.Count, and
-// returns the number of holds, including the renewals' holds in other events.
+// endRenewals stops once limit holds have ended, counting those in other events, and returns their number. It adds the number of
+// renewals to out.Count.
 func (s *State) endRenewals(now int64, e *inventory.Event, limit int, out *Result) (done int) {
 	if limit <= 0 || e.RenewalsDue() > now {
 		return 0
 	}
 
-	// The event calls back after each renewal that it ends, and stops on false. endDependents then ends the holds in other events.
 	e.EndRenewals(now, func(bundle uint32) bool {
 		b, _ := s.Bundle(bundle)
 		out.Count++
-		done += max(len(b.Parts), 1) // a renewal of one event has no bundle
+		done += max(len(b.Parts), 1)
 		return done < limit
 	})
 	s.endDependents(now, e)

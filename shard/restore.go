@@ -7,20 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Restore reads a snapshot, which is a sequence of checksummed records called frames. It returns the state that was written, or an
-// error that wraps ErrBadSnapshot and says where the fault is.
+// Restore reads a snapshot. Its errors wrap ErrBadSnapshot and say where the fault is. A bug writes valid checksums, so Restore
+// also verifies the order of the frames and the range of every number, recomputes the digest, and calls CheckLive.
 //
-// Checksums alone are not enough: they detect corruption, but a bug writes valid checksums. So Restore also verifies the order of
-// the frames and the range of every number, recomputes the digest (the hash of the whole state), and calls CheckLive.
-//
-// The archive stores events on disk, as compressed blocks. Restore moves an event there if its sale ended at least endedFor ms
-// before the state's time. It does so right after reading each event, so that the old events are never all in memory at once. Events
-// that the snapshot already stores as blocks are only copied. Pages of bookings that are as old go there too, if their event's sale
-// has no end. Everything stays in memory if endedFor is negative or archive is nil; with a nil archive, the snapshot must have no
-// blocks.
+// An event whose sale ended at least endedFor ms before the state's time goes to the archive as soon as it is read, so that the
+// old events are never all in memory at once. So do equally old pages of bookings, if their event's sale has no end. Everything
+// stays in memory if endedFor is negative or archive is nil. With a nil archive, the snapshot must have no blocks.
 func Restore(r io.Reader, archive frame.Archive, endedFor int64) (*State, error) {
-	// f.Read moves to the next frame and returns its kind, and f.Done checks that a frame was read to its end. The reader keeps its
-	// first error in f.Err, so errors need no check after each call.
 	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
 	s := New()
 	s.SetArchive(archive)
@@ -36,7 +29,6 @@ func Restore(r io.Reader, archive frame.Archive, endedFor int64) (*State, error)
 	return s, nil
 }
 
-// readSnapshotHeader reads the first frame. It sets f.Version and the state's time, and returns how many charts and events follow.
 func (s *State) readSnapshotHeader(f *frame.Reader) (chartCount, eventCount uint32) {
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
 		f.Fail("this is not a snapshot")
@@ -56,8 +48,8 @@ func (s *State) readSnapshotHeader(f *frame.Reader) (chartCount, eventCount uint
 	return chartCount, eventCount
 }
 
-// readGroupRecords reads the sections between the events and the last frame, the trailer. kind is the kind of the current frame. The
-// sections have a fixed order, most are optional, and the reader of each returns the kind of the frame that follows it.
+// readGroupRecords reads the sections between the events and the trailer, beginning at the current frame. They have a fixed
+// order, and most are optional. The reader of each begins at the current frame, and returns the kind of the next.
 func (s *State) readGroupRecords(f *frame.Reader, kind frame.Kind) {
 	if f.Err == nil && kind == frameBundles {
 		kind = s.readBundles(f)
@@ -85,8 +77,6 @@ func (s *State) readGroupRecords(f *frame.Reader, kind frame.Kind) {
 	}
 }
 
-// readFeedSections reads the feed of booking changes, and the sections that a snapshot has only together with a feed. It returns the
-// kind of the next frame.
 func (s *State) readFeedSections(f *frame.Reader, kind frame.Kind) frame.Kind {
 	kind = s.readFeed(f, kind)
 	if f.Err == nil {
@@ -98,19 +88,17 @@ func (s *State) readFeedSections(f *frame.Reader, kind frame.Kind) frame.Kind {
 	return kind
 }
 
-// verifyRestored reads the trailer, which is the current frame. It compares the restored state with the header and the trailer, and
-// checks the state's invariants.
 func (s *State) verifyRestored(f *frame.Reader, eventCount uint32, hasBlocks bool) {
 	storedDigest := f.U64()
 	f.Done()
-	neededVersion := versionFor(s.events, &s.feed, hasBlocks) // a snapshot is written in the oldest version that can hold its content
+	neededVersion := versionFor(s.events, &s.feed, hasBlocks)
 	switch {
-	case f.Err != nil: // the state is incomplete
+	case f.Err != nil:
 	case len(s.events) != int(eventCount):
 		f.Fail("%d events of %d", len(s.events), eventCount)
 	case f.Version > 2 && f.Version != neededVersion:
 		f.Fail("version %d, but its content needs version %d", f.Version, neededVersion)
-	case hasBlocks && !s.CopiesHistory(): // the cluster version is too old for blocks
+	case hasBlocks && !s.CopiesHistory():
 		f.Fail("it has blocks in cluster version %d", s.version)
 	case s.Digest() != storedDigest:
 		f.Fail("the digest is %016x, recomputed %016x", storedDigest, s.Digest())
@@ -121,7 +109,6 @@ func (s *State) verifyRestored(f *frame.Reader, eventCount uint32, hasBlocks boo
 	}
 }
 
-// readCharts reads n charts, each from a frame of its own.
 func (s *State) readCharts(f *frame.Reader, n uint32) {
 	var list []*Chart
 	for ; n > 0 && f.Err == nil; n-- {
@@ -144,8 +131,7 @@ func (s *State) readCharts(f *frame.Reader, n uint32) {
 	}
 }
 
-// readEvents reads all events, and archives the events whose sales ended at least endedFor ms ago. It returns the kind of the frame
-// after them, and whether any event was stored as blocks.
+// readEvents returns the kind of the frame after the events.
 func (s *State) readEvents(f *frame.Reader, endedFor int64) (kind frame.Kind, hasBlocks bool) {
 	endedBefore := s.now - endedFor
 	if endedFor < 0 || s.archive.to == nil {
@@ -168,8 +154,7 @@ func (s *State) readEvents(f *frame.Reader, endedFor int64) (kind frame.Kind, ha
 	return 0, hasBlocks
 }
 
-// readEvent reads an event whose first frame has already been read, and returns the kind of the frame after
-// it.
+// readEvent begins at the current frame, and returns the kind of the next.
 func (s *State) readEvent(f *frame.Reader, endedBefore int64) frame.Kind {
 	e, kind := inventory.Read(f, uint32(len(s.events)), s.gen, s.planFor)
 	if f.Err != nil {
@@ -182,8 +167,6 @@ func (s *State) readEvent(f *frame.Reader, endedBefore int64) frame.Kind {
 	return kind
 }
 
-// addRestored adds an event to the state. It fails the reader if another event has the same ID, which only a deleted event may
-// share.
 func (s *State) addRestored(f *frame.Reader, e *inventory.Event) {
 	if _, twice := s.byID[e.ID()]; twice && !e.Deleted() {
 		f.Fail("event %s twice", e.ID())
@@ -191,7 +174,7 @@ func (s *State) addRestored(f *frame.Reader, e *inventory.Event) {
 	s.addEvent(e)
 }
 
-// archiveRead archives an event that was just read. It checks the event first, because Restore checks only the events in memory.
+// archiveRead checks the event first, because Restore checks only the events in memory.
 func (s *State) archiveRead(f *frame.Reader, e *inventory.Event) {
 	if err := e.Check(); err != nil {
 		f.Fail("event %s: %v", e.ID(), err)

@@ -8,13 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file is the state machine of a checkout, the record of one attempt to pay for a hold. The leader calls the payment provider
-// or gets its webhooks, and logs each outcome as a Settle command. The table effects then picks a function by the checkout's state
-// and the provider's report; most of these functions are in settle_effects.go.
-//
-// A checkout is in the state CheckoutLapsed if its hold expired before the provider responded. It "unwinds" when its money is
-// unwanted, and must be voided or refunded.
-
 // Report is what a provider reports about a payment.
 type Report uint8
 
@@ -42,7 +35,7 @@ const (
 // The fields Word, Anew and Gone cannot be renamed, because users of internal/saga see them in Verdict.Settle.
 type Settle struct {
 	Checkout uint32
-	Word     Report  // what the provider reports
+	Word     Report
 	Payment  []byte  // the provider's id of the payment; required for ReportAuthorized and ReportCaptured
 	Amount   int64   // of ReportAuthorized and ReportCaptured
 	Currency [3]byte // of Amount; zero if there is no amount
@@ -75,16 +68,15 @@ func (c *Settle) Fields(f *fields.Fields) {
 	f.Require(ReportAuthorized <= c.Word && c.Word <= lastReport, "the provider's report is unknown")
 }
 
-// transition is the argument of the functions in the table effects: one report of a provider, and the checkout that it is about.
+// transition is a provider's report, and the checkout that it is about.
 type transition struct {
-	now      int64    // unix ms
-	number   uint32   // the checkout's number
+	now      int64
+	number   uint32
 	checkout checkout // a working copy; changes take effect when putCheckout stores it
-	settle   *Settle  // the report
+	settle   *Settle
 }
 
-// effects maps a checkout's state and a provider's report to the function that applies the report. Without a function, the report
-// changes nothing. docs/internals/architecture.md has a diagram.
+// effects is the state machine of a checkout. A report without a function changes nothing.
 var effects = [CheckoutUncollected + 1][lastReport + 1]func(*State, *transition){
 	CheckoutPaying: {
 		ReportAuthorized: (*State).sellPaid, ReportCaptured: (*State).sellPaid,
@@ -114,8 +106,8 @@ var effects = [CheckoutUncollected + 1][lastReport + 1]func(*State, *transition)
 	CheckoutUncollected: {ReportCaptured: (*State).returnUnwanted},
 }
 
-// apply applies a provider's report. out.Checkout is the checkout's new state, out.Number its booking if it
-// has one. The error is ErrOtherPayment if the report is about a payment that is not the checkout's.
+// apply sets out.Checkout to the checkout's new state, and out.Number to its booking, if any. The error is ErrOtherPayment if the
+// report is about another payment.
 func (c *Settle) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	r := s.checkouts.Get(c.Checkout)
@@ -128,7 +120,6 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// A webhook that is delivered again changes nothing, and neither does a report about another payment.
 	e := s.at(r.event)
 	out.Event = e.No()
 	out.Version = e.Version()
@@ -145,8 +136,7 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 	s.applyReport(now, c)
 	s.writeSettleResult(c.Checkout, out)
 
-	// Remember the webhook's key if the event's idempotency table has room. A report may safely arrive twice, so a full table is no
-	// reason to refuse it.
+	// A report may safely arrive twice, so a full idempotency table is no reason to refuse it.
 	e = s.at(e.No())
 	if !c.Key.IsZero() && e.RefuseKey(&c.Key) == nil {
 		s.own(e.No()).Remember(now, &c.Key, &out.Outcome)
@@ -166,7 +156,6 @@ func (c *Settle) valid() bool {
 	return validSizes && c.Amount >= 0 && c.Step >= 0
 }
 
-// isOtherPayment reports whether the checkout is already tied to a payment with another ID.
 func (r *checkout) isOtherPayment(payment []byte) bool {
 	switch r.state {
 	case CheckoutLapsed, CheckoutBooked, CheckoutCaptured, CheckoutUnwinding, CheckoutRefunding, CheckoutRefunded, CheckoutUncollected:
@@ -175,13 +164,11 @@ func (r *checkout) isOtherPayment(payment []byte) bool {
 	return false
 }
 
-// applyReport runs the function that the table effects has for the report. If the hold has expired during the payment, the hold
-// ends first, which moves the checkout to CheckoutLapsed.
 func (s *State) applyReport(now int64, c *Settle) {
 	if r := s.checkouts.Get(c.Checkout); r.state == CheckoutPaying && r.until <= now {
 		e := s.own(r.event)
 		e.EndHold(now, r.hold, inventory.HoldExpired)
-		s.endDependents(now, e) // updates the checkout, and any holds that were reserved together with this one
+		s.endDependents(now, e)
 	}
 	t := &s.checkouts.transition
 	*t = transition{now: now, number: c.Checkout, checkout: *s.checkouts.Get(c.Checkout), settle: c}
@@ -191,7 +178,6 @@ func (s *State) applyReport(now int64, c *Settle) {
 	*t = transition{} // keep no reference to the command, which points into its log entry
 }
 
-// writeSettleResult writes the state, the event and the booking of checkout n to out.
 func (s *State) writeSettleResult(n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e := s.at(r.event)
@@ -201,20 +187,16 @@ func (s *State) writeSettleResult(n uint32, out *Result) {
 	out.Checkout = r.state
 }
 
-// matches reports whether the provider's amount and currency are those asked for. An amount of 0 needs no
-// currency.
 func (t *transition) matches() bool {
 	currencyFits := t.checkout.amount == 0 || t.settle.Currency == t.checkout.currency
 	return t.settle.Amount == t.checkout.amount && currencyFits
 }
 
-// notePayment records the payment's id, and whether its money was captured.
 func (t *transition) notePayment() {
 	t.checkout.payment = string(t.settle.Payment)
 	t.checkout.taken = t.settle.Word == ReportCaptured
 }
 
-// mismatch returns the reason that a checkout records when the wrong amount or currency was paid.
 func (t *transition) mismatch() string {
 	return fmt.Sprintf("%d %s were asked for, %d %s paid", t.checkout.amount, currencyText(t.checkout.currency), t.settle.Amount, currencyText(t.settle.Currency))
 }

@@ -6,20 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the functions that apply a payment provider's report to a checkout, the record of one attempt to pay for a hold.
-// The table effects, in settle.go, picks the function by the checkout's state and the report. Each function gets a transition t:
-// t.settle is the report, and t.checkout is a working copy of the checkout, which putCheckout stores.
-//
-// A checkout "unwinds" when its money is unwanted, and must be voided or refunded. It makes its refunds one at a time: refunding is
-// the amount of the current refund, next is the amount that waits behind it, and returned is the total of the completed refunds. A
-// report names its refund by Step, the value that returned had when the refund was requested.
-//
-// A bundle ties together the holds or bookings of one reservation over several events, and one checkout pays for all of them. The
-// feed is the list of changed bookings that webhooks read.
-
-// sellPaid books the seats of a hold that was paid, or refunds the payment if the amount is wrong.
 func (s *State) sellPaid(t *transition) {
-	if !t.matches() { // the amount or the currency is not the one that was asked for
+	if !t.matches() {
 		t.notePayment()
 		t.checkout.unwind(t.mismatch())
 		s.putCheckout(t.number, t.checkout)
@@ -29,12 +17,10 @@ func (s *State) sellPaid(t *transition) {
 	s.bookPaid(t, t.checkout.hold)
 }
 
-// bookPaid turns a hold into the checkout's booking.
 func (s *State) bookPaid(t *transition, hold uint32) {
 	paid := &t.checkout
 	t.notePayment()
 
-	// Sell the hold and the rest of its bundle. The booking stores its payment as "provider:id".
 	payment := append(make([]byte, 0, 96), paid.method...)
 	payment = append(payment, ':')
 	payment = append(payment, paid.payment...)
@@ -50,7 +36,6 @@ func (s *State) bookPaid(t *transition, hold uint32) {
 		b.Checkout = t.number
 	})
 
-	// Advance the checkout.
 	if paid.taken {
 		paid.finish(t.now, CheckoutCaptured)
 	} else {
@@ -60,14 +45,12 @@ func (s *State) bookPaid(t *transition, hold uint32) {
 	}
 	s.putCheckout(t.number, *paid)
 
-	// Remember the booking as the result of the buyer's request.
 	var answer inventory.Outcome
 	e.AnswerBooking(paid.booking, &answer)
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
 }
 
-// bookingFees returns the fees for the booking as a whole, or 0. c.Parts lists the price of each hold of a bundle, and the fees, if
-// any, follow as one more element. For example, three nights with fees have four elements.
+// bookingFees returns the fees of the whole booking, or 0. They follow the prices of a bundle's holds in c.Parts.
 func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
 	if last := len(c.Parts) - 1; last > 1 {
 		h, _ := e.Hold(c.Hold)
@@ -78,7 +61,6 @@ func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
 	return 0
 }
 
-// requestKey returns the idempotency key of the buyer's request to pay, or the zero key if p is nil.
 func (p *pendingPayment) requestKey() inventory.Key {
 	if p == nil {
 		return inventory.Key{}
@@ -86,7 +68,7 @@ func (p *pendingPayment) requestKey() inventory.Key {
 	return p.key
 }
 
-// book returns the Book command for the sale. For holds of several events, its Amount is the price of the first hold.
+// book returns the sale. For a bundle, its Amount is the price of the first hold.
 func (r *checkout) book(hold uint32, payment []byte) *Book {
 	b := &Book{Event: r.event, Hold: hold, Amount: r.amount, Currency: r.currency, Payment: payment}
 	if r.pending != nil && len(r.pending.parts) > 0 {
@@ -103,10 +85,8 @@ func (s *State) endHold(t *transition, end inventory.HoldState) {
 	s.endDependents(t.now, e)
 }
 
-// releaseDeclined releases the hold after the provider has declined the payment.
 func (s *State) releaseDeclined(t *transition) {
-	// A renewal keeps a season subscriber's seats, which a declined card must not cost them. The payment then counts as failed, and
-	// the prefix KeptDecline in its reason records that it was declined.
+	// A declined card must not cost a subscriber their renewal, so the payment counts as failed.
 	if h, _ := s.at(t.checkout.event).Hold(t.checkout.hold); h.Renewal() {
 		kept := *t.settle
 		shortened := kept.Reason[:min(len(kept.Reason), inventory.MaxReasonLen-len(KeptDecline))]
@@ -116,7 +96,7 @@ func (s *State) releaseDeclined(t *transition) {
 		return
 	}
 
-	// Finish the checkout. It keeps the price of each of a bundle's holds, because the payment may still succeed late.
+	// Keep the prices of a bundle's holds, because the payment may still succeed late.
 	key := t.checkout.pending.key
 	ends := t.checkout.pending.ends
 	parts := t.checkout.pending.parts
@@ -128,19 +108,17 @@ func (s *State) releaseDeclined(t *transition) {
 	s.putCheckout(t.number, t.checkout)
 	s.endHold(t, inventory.HoldReleased)
 
-	// Remember the decline as the result of the buyer's request.
 	var answer inventory.Outcome
 	e := s.own(t.checkout.event)
 	e.AnswerHold(t.checkout.hold, 0, &answer)
-	answer.Count = 1 // makes Result.Declined true
+	answer.Count = 1
 	if key.Mark() != 0 && e.RefuseKey(&key) != nil {
-		// The key is a guest's, and the guest's network may store only a limited number of keys. A retry then finds the hold released.
+		// A guest's network may store only a limited number of keys. A retry then finds the hold released.
 		return
 	}
 	e.Remember(t.now, &key, &answer)
 }
 
-// noteRefusal records the provider's reason and payment id.
 func (t *transition) noteRefusal() {
 	t.checkout.reason = string(t.settle.Reason)
 	if len(t.settle.Payment) > 0 {
@@ -148,7 +126,6 @@ func (t *transition) noteRefusal() {
 	}
 }
 
-// keepHold restores the hold's old expiry after a payment has failed.
 func (s *State) keepHold(t *transition) {
 	key, ends := t.checkout.pending.key, t.checkout.pending.ends
 	t.noteRefusal()
@@ -160,7 +137,6 @@ func (s *State) keepHold(t *transition) {
 	s.restoreExpiry(t.now, s.own(t.checkout.event), t.checkout.hold, ends)
 }
 
-// noteCaptured records that the money was captured, and starts the refund that was waiting for this, if any.
 func (s *State) noteCaptured(t *transition) {
 	r := &t.checkout
 	money := inventory.MoneyTaken
@@ -176,7 +152,6 @@ func (s *State) noteCaptured(t *transition) {
 	s.setMoney(t, inventory.ChangeCaptured, func(b *inventory.Booking) { b.Money = money })
 }
 
-// cancelUncollected cancels the booking because its money cannot be captured.
 func (s *State) cancelUncollected(t *transition) {
 	t.noteRefusal()
 	t.checkout.finish(t.now, CheckoutUncollected)
@@ -192,7 +167,6 @@ func (s *State) cancelUncollected(t *transition) {
 	s.cancelWithBundle(t.now, e, t.checkout.booking, inventory.ChangeUncollected)
 }
 
-// finishVoided ends a checkout that has no money left to return.
 func (s *State) finishVoided(t *transition) {
 	if t.checkout.taken {
 		return // captured money must be refunded, not voided
@@ -207,15 +181,14 @@ func (s *State) finishVoided(t *transition) {
 	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money = inventory.MoneyReturned })
 }
 
-// finishUnpaid ends a checkout whose hold has expired, after the provider has reported a decline or a failure. If the checkout has a
-// payment ID, money has arrived and the leader is trying to reserve the seats again. The report is then outdated, and is ignored.
+// finishUnpaid ignores the report as outdated if the checkout has a payment ID: money has arrived, and the leader is trying to
+// reserve the seats again.
 func (s *State) finishUnpaid(t *transition) {
 	if t.checkout.payment == "" {
 		s.finishVoided(t)
 	}
 }
 
-// noteOwed records that money which must be returned was reserved or captured.
 func (s *State) noteOwed(t *transition) {
 	taken := t.checkout.taken || t.settle.Word == ReportCaptured
 	if t.checkout.taken == taken && t.checkout.payment == string(t.settle.Payment) {
@@ -226,7 +199,6 @@ func (s *State) noteOwed(t *transition) {
 	s.putCheckout(t.number, t.checkout)
 }
 
-// returnUnwanted starts to return money that arrived after the checkout had ended.
 func (s *State) returnUnwanted(t *transition) {
 	t.notePayment()
 	t.checkout.unwind("paid after it was given up")
@@ -234,8 +206,7 @@ func (s *State) returnUnwanted(t *transition) {
 	s.setMoney(t, inventory.ChangeCancelled, func(b *inventory.Booking) { b.Money = inventory.MoneyReturning })
 }
 
-// finishRefunded ends a checkout whose money was refunded completely. The amount that chargebacks have already returned to the buyer
-// (Covered) does not count as refunded.
+// finishRefunded does not count covered money as refunded.
 func (s *State) finishRefunded(t *transition) {
 	t.checkout.returned = max(t.checkout.returned, t.checkout.amount-s.disputes.Totals(t.checkout.disputeKey()).Covered)
 	t.checkout.finish(t.now, CheckoutRefunded)
@@ -243,9 +214,8 @@ func (s *State) finishRefunded(t *transition) {
 	s.setRefunded(t, inventory.MoneyReturned)
 }
 
-// noteRefund records a finished refund and starts the next one, if any. It ignores reports about earlier refunds. After the last
-// refund, the checkout ends as CheckoutRefunded if its booking is cancelled and the organizer keeps nothing. Otherwise it returns to
-// CheckoutCaptured, from which further refunds can start.
+// noteRefund records a finished refund and starts the next. The checkout ends as CheckoutRefunded only if its booking is
+// cancelled and nothing is kept. Otherwise it returns to CheckoutCaptured, from which further refunds can start.
 func (s *State) noteRefund(t *transition) {
 	r := &t.checkout
 	if t.settle.Step != r.returned {
@@ -274,8 +244,6 @@ func (s *State) noteRefund(t *transition) {
 	s.setRefunded(t, money)
 }
 
-// markRefund records whether the provider refuses the current refund, and publishes a refusal in the feed. It ignores reports
-// about earlier refunds.
 func (s *State) markRefund(t *transition) {
 	refused := t.settle.Word == ReportRefundRefused
 	if t.settle.Step != t.checkout.returned || t.checkout.refused == refused {
@@ -288,13 +256,11 @@ func (s *State) markRefund(t *transition) {
 	}
 }
 
-// isStillBooked reports whether the checkout's booking has not been cancelled.
 func (s *State) isStillBooked(r *checkout) bool {
 	return s.at(r.event).Booking(r.booking).State == inventory.BookingBooked
 }
 
-// setMoney applies change to the booking records that the checkout has paid for, if there are any, and publishes them in the feed.
-// If the checkout paid for a change of another booking, a refund is published for that booking too.
+// setMoney changes and publishes the booking records that the checkout has paid for, if any.
 func (s *State) setMoney(t *transition, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	if t.checkout.booking == 0 {
 		return

@@ -11,14 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file writes snapshots of a State. Freeze captures the state cheaply under the lock, and Frozen.WriteTo then writes it while
-// commands go on. A snapshot is a sequence of checksummed records called frames, whose kinds are listed at the end of the file.
-// Restore, in restore.go, reads a snapshot.
-//
-// Besides its events, a state has bundles (reservations over several events), checkouts (payments) and a feed of booking changes,
-// whose subscribers may have dead letters (changes that they rejected). An archived event has been evicted to disk as compressed
-// blocks, which a snapshot can copy as they are.
-
 // snapshotVersion is the newest version. A state is written in the oldest version that can hold it; versionFor chooses.
 // What each version can hold:
 //
@@ -31,22 +23,21 @@ import (
 //	8  also evicted events as blocks, see archive_snapshot.go
 const snapshotVersion = 8
 
-// versionHasDeadLetters reports whether a version can hold dead letters.
 func versionHasDeadLetters(version uint16) bool { return version > 4 && version != 6 }
 
 // Frozen is a state at one moment. One goroutine may read it and write it out while the original changes.
 type Frozen struct {
 	now      int64  // unix ms
 	version  uint32 // the cluster version, which is not the snapshot's version
-	removals uint64 // how many commands have removed personal data
+	removals uint64
 	charts   []*Chart
 	events   []*inventory.Event // nil for an event that is in archived
 
-	archived  []*archivedEvent // by event number
-	archive   frame.Archive    // nil if the snapshot has no blocks
+	archived  []*archivedEvent
+	archive   frame.Archive // nil if the snapshot has no blocks
 	bundles   bundleTable
 	checkouts checkoutTable
-	endings   endingTable // the payments that operators have ended by hand
+	endings   endingTable
 	disputes  dispute.Table
 	feed      feed
 }
@@ -76,7 +67,6 @@ func (s *State) Freeze() *Frozen {
 
 // WriteTo writes the snapshot. Equal states produce the same bytes, unless they have evicted different events.
 func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
-	// Write the header, the charts and the events.
 	f := frame.NewWriter(w)
 	f.Begin(frameHeader)
 	f.Raw([]byte("USHERSNP"))
@@ -99,7 +89,6 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		z.writeEvent(f, no)
 	}
 
-	// Write the group's own records. A section that the state does not use is left out.
 	if z.bundles.Last > 0 {
 		f.Begin(frameBundles)
 		f.U32(z.bundles.Last) // written first, because the newest pages may have been dropped
@@ -121,7 +110,6 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	writeRemovals(f, z.removals)
 	z.disputes.Write(f, frameDisputes)
 
-	// End with the digest, a hash of the state, which Restore recomputes and compares.
 	f.Begin(frameTrailer)
 	h := digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed)
 	h = mixVersion(h, z.version, z.removals)
@@ -130,7 +118,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	return f.Written(), f.Err
 }
 
-// versionFor returns the version in which a snapshot of these events and this feed is written. nil stands for an archived event.
+// versionFor takes nil for an archived event.
 func versionFor(events []*inventory.Event, f *feed, hasBlocks bool) uint16 {
 	anySaleEnds := slices.ContainsFunc(events, func(e *inventory.Event) bool { return e == nil || e.OffsaleAt() != 0 })
 	switch {
@@ -158,8 +146,8 @@ const (
 	frameTrailer       frame.Kind = 8
 	frameBundles       frame.Kind = 9
 	frameFeed          frame.Kind = 10 // since version 4
-	frameCheckouts     frame.Kind = 11 // since version 4: checkouts
-	frameEndings       frame.Kind = 12 // since version 4: payments that operators ended
+	frameCheckouts     frame.Kind = 11 // since version 4
+	frameEndings       frame.Kind = 12 // since version 4
 	frameNotifications frame.Kind = 13 // only if there are notifications, which releases without the box office cannot read
 	frameVersion       frame.Kind = 14 // only after an Upgrade
 	frameFeedKey       frame.Kind = 25 // only after a KeyFeed
@@ -170,7 +158,7 @@ const (
 	frameEvicted       frame.Kind = 72 // since version 8: the summary of an event, whose blocks follow
 )
 
-// maxFrame is the largest size of a frame in bytes: a chart, and room for its other fields.
+// maxFrame has room for a chart and its other fields.
 const maxFrame = MaxChartBytes + 1024
 
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.

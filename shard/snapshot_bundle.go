@@ -6,20 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file writes bundles to a snapshot, and reads them back. A bundle ties together the holds of one reservation over several
-// events, its "parts". Its home is the Raft group that decides it, where 0 means this group. A booked bundle is "split" if its
-// parts can change independently.
-//
-// A snapshot is a sequence of checksummed records called frames. A frame.Reader keeps its first error in Err, and f.Done checks
-// that the current frame was read to its end.
-
 // Flags in the state byte of a stored bundle (see bundle.go).
 const (
 	bundleHasLife = 0x80 // its maximum lifetime follows
 	bundleIsSplit = 0x40 // the record ends with its Split and the End of each part
 )
 
-// Write encodes the bundle, for package table.
 func (r *bundle) Write(f *frame.Writer) {
 	state := uint8(r.state)
 	if r.split.Sold > 0 {
@@ -60,8 +52,6 @@ func (r *bundle) Write(f *frame.Writer) {
 	}
 }
 
-// readBundles reads the bundles (reservations over several events), whose first frame has already been read. It returns the kind
-// of the frame after them.
 func (s *State) readBundles(f *frame.Reader) frame.Kind {
 	b := &s.bundles
 	b.Last = f.U32()
@@ -76,7 +66,6 @@ func (s *State) readBundles(f *frame.Reader) frame.Kind {
 	})
 }
 
-// readBundle decodes a bundle that Write has encoded into r, and checks that its values are in range.
 func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	flags := f.U8()
 	r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit))
@@ -89,7 +78,6 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	copy(r.key.Hash[:], f.Take(16))
 	copy(r.key.Print[:], f.Take(32))
 
-	// Read the parts, and then the groups that have yet to acknowledge the bundle's state.
 	n := f.U32()
 	validState := BundleOpen <= r.state && r.state <= BundleCancelled
 	if n > MaxItems || !validState || r.home > MaxGroups {
@@ -113,14 +101,13 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	}
 }
 
-// readSplit decodes the further fields of a split bundle, and checks that the bundle was booked and is entirely in this group.
 func (r *bundle) readSplit(f *frame.Reader) {
 	r.split = Split{Sold: f.U8(), Fees: f.I64(), Refunded: f.I64()}
 	for i := range r.parts {
 		r.parts[i].End = NightEnd(f.U8())
 	}
-	validCount := r.split.Sold > 0 && int(r.split.Sold) <= len(r.parts) // Sold counts the parts of the original sale
-	wasBooked := r.state >= BundleBooked                                // it may have been cancelled since
+	validCount := r.split.Sold > 0 && int(r.split.Sold) <= len(r.parts)
+	wasBooked := r.state >= BundleBooked // it may have been cancelled since
 	isAllHere := r.home == 0 && len(otherGroups(r.parts)) == 0
 	if !validCount || !wasBooked || !isAllHere {
 		f.Fail("a split bundle in state %d that was sold with %d of %d parts", r.state, r.split.Sold, len(r.parts))

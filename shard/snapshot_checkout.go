@@ -6,19 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file writes checkouts to a snapshot, and reads them back. A checkout is the record of one attempt to pay for a hold;
-// checkout.Write and checkout.read list its fields in the same order.
-//
-// A snapshot is a sequence of checksummed records called frames. A frame.Reader keeps its first error in Err, and f.Done checks
-// that the current frame was read to its end.
-
 // These flags are set in the state of a checkout in a snapshot.
 const (
 	checkoutHasSeller = 0x80 // its seller follows
-	checkoutIsRefused = 0x40 // the provider refuses its current refund
+	checkoutIsRefused = 0x40
 )
 
-// Write encodes the checkout, for package table.
 func (r *checkout) Write(f *frame.Writer) {
 	state := r.state
 	if r.refused {
@@ -56,7 +49,6 @@ func (r *checkout) Write(f *frame.Writer) {
 	}
 }
 
-// readCheckouts reads the checkouts, and returns the kind of the frame after them.
 func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
 	return table.Read(&s.checkouts.checkoutTable, f, frameCheckouts, s.gen, func(n uint32, r *checkout) {
 		r.read(f)
@@ -67,7 +59,6 @@ func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
 	})
 }
 
-// read decodes a checkout that Write has encoded.
 func (r *checkout) read(f *frame.Reader) {
 	state := CheckoutState(f.U8())
 	r.state = state &^ (checkoutHasSeller | checkoutIsRefused)
@@ -89,7 +80,6 @@ func (r *checkout) read(f *frame.Reader) {
 	r.payment = string(f.Str(inventory.MaxPaymentLen))
 	r.reason = string(f.Str(inventory.MaxReasonLen))
 
-	// The fields of a payment that has no result yet are optional.
 	if !f.Flag() {
 		return
 	}
@@ -115,7 +105,7 @@ func (s *State) wantCheckout(f *frame.Reader, r *checkout) {
 		return
 	}
 	if s.Archived(r.event) {
-		return // the event is on disk, so only State.Check verifies the record
+		return // only State.Check verifies the record
 	}
 	if what := r.problem(s.at(r.event)); what != "" {
 		f.Fail("a checkout of hold %d of event %d: %s", r.hold, r.event, what)

@@ -2,16 +2,8 @@ package shard
 
 import "github.com/usherhq/usher/shard/frame"
 
-// This file writes the feed to a snapshot, and reads it back. The feed lists a group's bookings in the order of their last change,
-// and seq is a position in that list. Each booking stores its own position, so only the feed's counters and its subscribers (such
-// as webhooks) are written here. A dead letter is a change that a subscriber has rejected. Snapshots have a feed since version 4.
-//
-// A snapshot is a sequence of checksummed records called frames. A frame.Reader keeps its first error in Err, and f.Done checks
-// that the current frame was read to its end.
-
-// write writes the feed's frame. The frame has room only for the first MaxSubscribers subscribers; writeKey writes any others. It
-// also holds the number of checkouts (payments) ever created. That number cannot be derived from the stored checkouts, because the
-// newest may have been forgotten.
+// write leaves the positions to the bookings, and the subscribers beyond MaxSubscribers to writeKey. It stores the number of
+// checkouts ever created, because the newest may have been forgotten.
 func (s *feed) write(f *frame.Writer, checkouts uint32) {
 	f.Begin(frameFeed)
 	f.U64(s.seq)
@@ -24,8 +16,6 @@ func (s *feed) write(f *frame.Writer, checkouts uint32) {
 	f.End()
 }
 
-// readFeed reads the feed, whose frame has already been read, and the checkouts. It returns the kind of the
-// next frame.
 func (s *State) readFeed(f *frame.Reader, kind frame.Kind) frame.Kind {
 	if kind != frameFeed {
 		f.Fail("a frame of kind %d where the feed was expected", kind)

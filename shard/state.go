@@ -6,61 +6,52 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// State is the replicated state of one Raft group: its events, its bundles (reservations over several events), its checkouts
-// (payments) and its feed of booking changes. Events are known by their numbers, which are their indexes in events.
-//
-// A snapshot, called a Frozen, shares its data with the State. Whatever was created before the snapshot has a lower generation than
-// gen, and is copied before it is written. Fields marked "derived" are not in snapshots. The zero value is not usable; see [New].
+// State is the replicated state of one group. The zero value is not usable: see [New]. Fields marked "derived" are not in snapshots.
 type State struct {
 	gen uint64 // the copy-on-write generation, which each snapshot raises
 	now int64  // unix milliseconds; never goes back
 
-	// These fields hold the events and their seat maps.
 	Charts Charts
-	events []*inventory.Event // by number; nil for an event that was evicted to disk
-	byID   map[string]uint32  // the number of each event that is not deleted
-	dirty  []uint32           // numbers of the events that were written since TakeDirty, each once
-	writes *Writes            // counts this replica's writes to events, so that the leader can cache when they are next due
+	events []*inventory.Event // by number; nil if archived
+	byID   map[string]uint32  // without deleted events
+	dirty  []uint32           // the events written since TakeDirty, each once
+	writes *Writes
 
-	deleted map[incarnation]uint32 // the numbers of deleted events, by which retries are recognized; derived
+	deleted map[incarnation]uint32 // derived
 
 	version  uint32 // the cluster version whose rules the group follows
-	removals uint64 // how many commands have removed personal data
+	removals uint64
 
-	archive archive // keeps track of the evicted events
+	archive archive
 
-	indexes indexes // find holds and bookings by their holders; derived
+	indexes indexes // derived
 
-	// These fields connect the seats to the group's waiting rooms and box office.
-	allowances Allowances                  // the limits of single holders; nil if there are none
-	tours      Tours                       // says which events share one limit per holder; nil if none do
+	allowances Allowances                  // may be nil
+	tours      Tours                       // may be nil
 	office     Office                      // never nil
-	amended    func(event, booking uint32) // is called after each change of a booking; may be nil
-	watchSales bool                        // the box office wants to know of sales
-	sales      []Sale                      // the sales since TakeSales
-	freed      []uint32                    // watched events with seats that have come back on sale since TakeFreed
+	amended    func(event, booking uint32) // may be nil
+	watchSales bool
+	sales      []Sale   // the sales since TakeSales
+	freed      []uint32 // watched events with seats that have come back on sale since TakeFreed
 
-	// These records belong to the group, and not to one event.
 	bundles   bundles
 	checkouts checkouts
-	extra     extraPayments // follows the checkouts that pay for changes of bookings
-	endings   endingTable   // audit records of the payments that operators have ended by hand
-	disputes  dispute.Table // chargebacks
+	extra     extraPayments
+	endings   endingTable
+	disputes  dispute.Table
 	feed      feed
-	changes   changeLog // tells this replica's jobs what has changed; in no snapshot and no digest
+	changes   changeLog
 
-	// These caches speed up the search for the best seats. They are derived.
-	plans   map[[32]byte]*seating.Plan // the decoded geometry of seat maps, by checksum
-	scratch inventory.Scratch          // what searches keep for later searches
+	plans   map[[32]byte]*seating.Plan // by checksum; derived
+	scratch inventory.Scratch          // what searches keep for later searches; derived
 
 	// These buffers are used only while a command runs, and are kept to avoid allocations.
 	search     seating.Buffers
-	freeOnOne  seating.SeatSet              // seats that are free on one event
-	freeBeside [maxAdjacent]seating.SeatSet // seats that are free on the events just before and after those of a claim
-	nights     seating.Nights               // the input of a search for the same seats on all events of a claim
-	picks      []pick                       // the seats that were chosen for each event of a claim
+	freeOnOne  seating.SeatSet
+	freeBeside [maxAdjacent]seating.SeatSet
+	nights     seating.Nights
+	picks      []pick
 
-	// The slices in the results of claims are cut from these slabs.
 	grants       slab[inventory.Granted]
 	grantedSeats slab[uint32]
 }
@@ -89,11 +80,10 @@ type Allowances interface {
 	SeatsAllowed(event uint32, holder []byte) uint32
 }
 
-// SetAllowances sets the source of per-holder limits. It is consulted only for events that are gated (require an admission from a
-// waiting room) and have Rules.PerHolder.
+// SetAllowances sets the source of per-holder limits. It is consulted only for events that are gated and have Rules.PerHolder.
 func (s *State) SetAllowances(a Allowances) { s.allowances = a }
 
-// allowed returns a holder's own limit on seats in an event, for inventory.Terms.MaxSeats. It returns 0 if there is none.
+// allowed returns a holder's own limit on seats, or 0 if there is none.
 func (s *State) allowed(e *inventory.Event, holder []byte) uint32 {
 	if r := e.Rules(); r.PerHolder == 0 || !r.Gated || s.allowances == nil {
 		return 0
@@ -129,8 +119,7 @@ func (s *State) Find(id string) (uint32, bool) {
 	return no, ok
 }
 
-// own returns event no for writing, and records that it was written. It brings an evicted event back into memory, and copies an
-// event that a snapshot may still read. Pointers to the event from before the call may therefore be stale.
+// own returns event no for writing. It may reload or copy the event, so pointers from before the call may be stale.
 func (s *State) own(no uint32) *inventory.Event {
 	e := s.events[no]
 	if e == nil {

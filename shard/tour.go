@@ -7,8 +7,8 @@ import (
 )
 
 // A tour is a set of events, its "nights", that share a waiting room with one limit per holder for all of them. A tour keeps no
-// counts of its own: each check adds up the holder's held and booked places at the nights. So it does not matter when the room was
-// added, or whether a night was evicted to disk. A "place" is room for one person: a seat, or one unit of a standing area.
+// counts of its own: each check adds up the holder's held and booked places at the nights. So it does not matter when the room
+// was added, or whether a night was evicted to disk.
 
 // Tour describes the limit that some events share. The zero value means that there is none.
 type Tour struct {
@@ -74,13 +74,11 @@ func (s *State) CountInTour(tour Tour, placesAt func(night *inventory.Event) uin
 	return places
 }
 
-// refuseSeatsInTour checks the tour's limit for a new hold of one event.
 func (s *State) refuseSeatsInTour(event uint32, holder []byte, seats []uint32, out *inventory.Outcome) error {
 	return s.RefuseTour(event, holder, out, Gain{event, int(inventory.People(seats))})
 }
 
-// refuseItemInTour checks the tour's limit for item i of a claim. A claim has one item for each event, and the earlier items count
-// too, unless the items are alternatives (Claim.Any).
+// refuseItemInTour checks item i. The earlier items count too, unless they are alternatives.
 func (s *State) refuseItemInTour(c *Claim, i int, out *inventory.Outcome) error {
 	items := c.Items[:i+1]
 	if c.Any {
@@ -94,21 +92,18 @@ func (s *State) refuseItemInTour(c *Claim, i int, out *inventory.Outcome) error 
 	return s.RefuseTour(c.Items[i].Event, c.Holder, out, gains...)
 }
 
-// endExpiredInTour ends the expired holds of all nights of an event's tour, so that they no longer count.
 func (s *State) endExpiredInTour(now int64, event uint32) {
 	for _, no := range s.TourOf(event).Nights {
 		s.Sweep(now, no, noSweepLimit)
 	}
 }
 
-// tourIsDue reports whether any night of an event's tour may have expired holds. Evicted nights, which are nil in s.events, have
-// none. Read-only.
 func (s *State) tourIsDue(now int64, event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && s.events[no].Due() <= now })
 }
 
-// tourIsOnSale reports whether any night of an event's tour is still on sale. The event must then stay in memory, even if its own
-// sale is over. Every claim for the other night counts the holder's places at this event too, and would have to load it from disk.
+// tourIsOnSale reports whether any night of an event's tour is on sale. The event must then stay in memory, because every claim
+// for that night counts the holder's places here too.
 func (s *State) tourIsOnSale(event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && !s.events[no].SaleOver(s.now) })
 }

@@ -6,12 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A cluster version numbers a set of rules and encodings. Nodes of two releases can share a log during an upgrade, so each group
-// records the version that it follows, and new behavior waits for it. This file defines the Upgrade command, which raises a group's
-// version, and names the versions.
-//
-// One version brings many features, and each feature has a constant of its own, so that a check says what it is waiting for. The
-// list is an index: a feature is explained where its constant is used.
+// Each feature has a version constant of its own, so that a check says what it is waiting for. A feature is explained where its
+// constant is used.
 
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
@@ -31,8 +27,7 @@ func (c *Upgrade) MinVersion() uint32 { return c.Version }
 
 func (c *Upgrade) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
-	// Before RecoveryVersion, removals of personal data were not counted. A group whose feed of booking changes is not empty
-	// must therefore assume that there was a removal.
+	// Before RecoveryVersion, removals of personal data were not counted, so a group with a non-empty feed must assume one.
 	uncounted := s.version < RecoveryVersion && s.feed.seq > 0
 	s.version = max(s.version, c.Version)
 	if uncounted {
@@ -43,7 +38,6 @@ func (c *Upgrade) apply(s *State, now int64, out *Result) {
 // Version returns the cluster version whose rules the group follows; 0 stands for all before IsolationVersion.
 func (s *State) Version() uint32 { return s.version }
 
-// writeVersion writes the group's version to a snapshot. It writes nothing for a group that was never upgraded.
 func writeVersion(f *frame.Writer, version uint32) {
 	if version > 0 {
 		f.Begin(frameVersion)
@@ -52,7 +46,6 @@ func writeVersion(f *frame.Writer, version uint32) {
 	}
 }
 
-// readVersion reads the group's version, whose frame has already been read, and returns the kind of the next frame.
 func (s *State) readVersion(f *frame.Reader) frame.Kind {
 	s.version = f.U32()
 	f.Done()
@@ -62,7 +55,6 @@ func (s *State) readVersion(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
-// mixVersion adds the group's version and its count of removals to the digest h.
 func mixVersion(h uint64, version uint32, removals uint64) uint64 {
 	if version == 0 {
 		return h
@@ -114,8 +106,8 @@ const GuaranteeVersion = 18
 // HistoryVersion is the cluster version in which snapshots store evicted events as compressed blocks.
 const HistoryVersion = 18
 
-// PartialSearchVersion is the cluster version in which a waiting room's search for seats to offer a buyer can stop partway. It stops
-// between two nights, once its log entry has used up its budget of work.
+// PartialSearchVersion is the cluster version in which a waiting room's search for seats can stop between two nights, once its
+// log entry has used up its budget of work.
 const PartialSearchVersion = 18
 
 // LiveVouchersVersion is the cluster version in which only the live counts decide whether a voucher of a series is used up.
@@ -125,11 +117,11 @@ const LiveVouchersVersion = 18
 // outlasts its session. Mailed links depend on both.
 const EndedLinksVersion = 18
 
-// OriginsVersion is the cluster version with two additions. An exchange records which sale its tickets came from. And the
-// cancellation of a whole booking says how much the organizer keeps for each night (CancelSeats.KeepByNight).
+// OriginsVersion is the cluster version with CancelSeats.KeepByNight, and in which an exchange records the sale that its tickets
+// came from.
 const OriginsVersion = 18
 
-// SpansVersion is the cluster version with spans: consecutive events of a series that are sold together, such as a stay.
+// SpansVersion is the cluster version with spans.
 const SpansVersion = 18
 
 // GuardedChangesVersion is the cluster version in which places that await the payment of a change count for their holder, a booking
