@@ -51,16 +51,16 @@ type Result struct {
 	Checkout CheckoutState
 }
 
-// Changed returns how many things a command changed: seats and places for Block, Allot and Restrict, holds for Expire, and
-// invitations for waitroom.Invite. For SetAside it counts dead letters. It is 1 or 0 for EndPayment, and for the commands of the
-// directory that can be retried.
+// Changed returns how many things a command changed: seats and places for Block, Allot and Restrict, holds for Expire,
+// invitations for waitroom.Invite, and dead letters for SetAside. It is 1 or 0 for EndPayment, and for the directory's commands
+// that can be retried.
 func (r *Result) Changed() int { return int(r.Count) }
 
 // GrantedItem returns the index of the item that a Claim with Any was granted.
 func (r *Result) GrantedItem() int { return int(r.Count) }
 
-// PricedAtSettings returns the version that the event's settings had when a claim was granted. The engine compares it with the
-// version of the prices that it has cached. It is valid only for a claim on a single event.
+// PricedAtSettings returns the version of the event's settings when a claim on a single event was granted. The engine compares it
+// with that of its cached prices.
 func (r *Result) PricedAtSettings() uint32 { return r.Count + 1 }
 
 // HolderSeats returns how many seats the holder already has, if the error is inventory.ErrLimitExceeded.
@@ -115,8 +115,7 @@ const (
 	MaxSubscribers  = 16    // subscribers of a group's feed
 	MaxAside        = 1_000 // dead letters of one subscriber of a group's feed
 
-	// MaxVenueSubscribers is how many webhooks of venues may subscribe to the feed of booking changes, besides MaxSubscribers. It
-	// applies once the feed has a FeedKey.
+	// MaxVenueSubscribers is how many webhooks of venues may subscribe besides MaxSubscribers, once the feed has a FeedKey.
 	MaxVenueSubscribers = 5_000
 
 	// never is the time of something that is not scheduled.

@@ -149,7 +149,7 @@ func (s *State) amendDeadLetters(subscriberIndex int, c *SetAside) (n uint32) {
 	return n
 }
 
-// dropDeadLetter removes the change seq from all lists, because its booking has a newer one.
+// dropDeadLetter removes a superseded change from all lists.
 func (f *feed) dropDeadLetter(seq uint64) {
 	if seq == 0 {
 		return // a new booking

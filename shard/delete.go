@@ -33,7 +33,7 @@ type incarnation struct {
 
 func markOf(secret [32]byte) [16]byte { return [16]byte(secret[:]) }
 
-// Deleted reports whether event no was deleted. It does not load an event that was evicted to disk.
+// Deleted reports whether event no was deleted, without loading it.
 func (s *State) Deleted(no uint32) bool {
 	if a := s.archive.get(no); a != nil {
 		return a.Deleted

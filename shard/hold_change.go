@@ -80,8 +80,8 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// Repeated corrects the result of an Extend that may have been applied twice. Without an idempotency key, the second attempt gets
-// ErrNotExtendable if the first one reached the hold's limit. The hold was extended, so that counts as success.
+// Repeated corrects the result of an Extend without a key that may have been applied twice. If the first attempt reached the
+// hold's limit, the second gets ErrNotExtendable, which counts as success.
 func (c *Extend) Repeated(out *Result) {
 	if c.Key.IsZero() && out.Err == inventory.ErrNotExtendable {
 		out.Err = nil

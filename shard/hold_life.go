@@ -2,8 +2,8 @@ package shard
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// ExtendableUntil returns the latest expiry to which a hold, which must exist, can be extended, in unix milliseconds. A buyer has
-// another limit than other callers. The result is math.MaxInt64 if there is no limit. A hold may already last longer. Read-only.
+// ExtendableUntil returns the latest expiry, in unix ms, to which an existing hold can be extended, or math.MaxInt64 if there is
+// no limit. A hold may already last longer. Read-only.
 func (s *State) ExtendableUntil(event, hold uint32, buyer bool) int64 {
 	e := s.at(event)
 	h, _ := e.Hold(hold)

@@ -13,7 +13,6 @@ import (
 
 // Keyed is a command with an idempotency key.
 type Keyed interface {
-	// RequestKey returns the idempotency key, and the event that remembers the result.
 	RequestKey() (event uint32, key *inventory.Key)
 }
 

@@ -50,7 +50,7 @@ func (c *Import) Valid(first uint32) bool {
 func (s *State) HoldImport(now int64, first uint32, c *Import, ttl int64, out *Result) ([]inventory.Granted, error) {
 	parts := c.Parts(first)
 	for _, part := range parts {
-		if e := s.at(part.Event); e.Guarantees(now) { // expired holds affect what a waiting room has promised
+		if e := s.at(part.Event); e.Guarantees(now) {
 			s.endAllExpired(now, e)
 		}
 	}

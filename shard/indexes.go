@@ -10,8 +10,8 @@ import (
 
 // indexes find holds and bookings in all events of a state. They are derived, and only look-ups fill them.
 type indexes struct {
-	holds      *lookup.Index         // the active holds, by holder
-	bookings   *lookup.Index         // all booking records, by holder
+	holds      *lookup.Index // the active holds, by holder
+	bookings   *lookup.Index
 	ofBookings []*lookup.Index       // bookings, and the indexes of the box office
 	sales      map[uint32]*saleIndex // by event
 }

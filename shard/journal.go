@@ -54,8 +54,8 @@ type JournalEntry struct {
 	Night   uint8        // in a split booking, the index of the night whose money it is
 	Amount  int64        // minor units, above 0; 0 for JournalTax
 	At      int64        // unix ms
-	// From is set for JournalPayout and JournalCovered, and says which of the payment's refunded money the entry is about. For
-	// example, if 30 had been refunded before and staff now pay out 20 more, From is 30 and Amount is 20.
+	// From, for JournalPayout and JournalCovered, locates the entry within the payment's refunded money: after refunds of 30, a
+	// payout of 20 more has From 30 and Amount 20.
 	From int64
 	By   string // who paid it out, or corrected it; may be empty
 }

@@ -43,7 +43,7 @@ func (s *State) SplitBooking(event, booking uint32) {
 	}
 }
 
-// Split holds what a split bundle stores besides its parts. It is zero for other bundles. Amounts are in minor units of the currency.
+// Split holds what a split bundle stores besides its parts, and is zero for other bundles. Amounts are in minor units.
 type Split struct {
 	Sold     uint8 // how many parts the original sale had; exchanges have added the others
 	Fees     int64 // how much of the first night's amount is refunded only with the whole booking
@@ -67,8 +67,8 @@ const (
 	NightExchanged NightEnd = 3 // its tickets were exchanged for another night
 )
 
-// NightOf returns where a booking record is within its booking. A record counts as its own first record if it has no bundle, or if
-// another group decides about its bundle. Read-only.
+// NightOf returns where a record is within its booking. A record is its own first record if it has no bundle, or another group
+// decides the bundle. Read-only.
 func (s *State) NightOf(event, booking uint32) Night {
 	b := s.bundles.Get(s.at(event).Booking(booking).Bundle)
 	if b == nil || b.home != 0 {
@@ -80,8 +80,7 @@ func (s *State) NightOf(event, booking uint32) Night {
 	return Night{Event: first.Event, Booking: first.Booking, Index: uint8(index), End: b.parts[index].End}
 }
 
-// AddNight gives a split booking a further night, in preparation for an exchange. It creates a booking record without seats in the
-// event, and returns the record's number.
+// AddNight adds a night without seats to a split booking, in preparation for an exchange, and returns its record's number.
 func (s *State) AddNight(now int64, first Night, event uint32, currency [3]byte) uint32 {
 	firstEvent := s.at(first.Event)
 	newEvent := s.own(event)
@@ -112,8 +111,7 @@ func (s *State) SetNightEnd(event, booking uint32, end NightEnd) {
 	}
 }
 
-// AddSplitFees declares that more of the first night's money is fees, which are refunded only with the whole booking. The booking
-// must be split.
+// AddSplitFees adds to Split.Fees of a booking, which must be split.
 func (s *State) AddSplitFees(event, booking uint32, fees int64) {
 	if fees > 0 {
 		s.changeBundle(s.at(event).Booking(booking).Bundle, func(b *bundle) { b.split.Fees += fees })
@@ -129,8 +127,8 @@ func (s *State) Shrink(now int64, event, booking uint32, remaining []uint32, kin
 	s.NoteSeats(now, event, booking, kind)
 }
 
-// NoteSeats puts a change of a record's seats or tickets into the feed of changes. A later night of a split booking also gets a
-// position of its own in the feed, for readers who follow only that night's event.
+// NoteSeats publishes a change of a record's seats or tickets. A later night of a split booking also gets a feed position of its
+// own, for readers who follow only its event.
 func (s *State) NoteSeats(now int64, event, booking uint32, kind inventory.ChangeKind) {
 	isSplit := s.splitOf(s.at(event).Booking(booking)) != nil
 	if isSplit && s.NightOf(event, booking).Index > 0 {

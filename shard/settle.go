@@ -76,7 +76,8 @@ type transition struct {
 	settle   *Settle
 }
 
-// effects is the state machine of a checkout. A report without a function changes nothing.
+// effects is the state machine of a checkout. A report without a function changes nothing. docs/internals/architecture.md has a
+// diagram.
 var effects = [CheckoutUncollected + 1][lastReport + 1]func(*State, *transition){
 	CheckoutPaying: {
 		ReportAuthorized: (*State).sellPaid, ReportCaptured: (*State).sellPaid,

@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Each feature has a version constant of its own, so that a check says what it is waiting for. A feature is explained where its
-// constant is used.
+// Each feature has a cluster version constant of its own, so that a check says what it is waiting for. A feature is explained
+// where its constant is used.
 
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
@@ -75,65 +75,64 @@ const (
 	DesignerVersion  = 15 // drafts, and conditional uploads of charts
 )
 
-// LineageVersion is the cluster version from which a restored cluster records its origin, and an erasure records what it has found.
+// LineageVersion makes a restored cluster record its origin, and an erasure what it has found.
 const LineageVersion = 17
 
-// GuestVersion is the cluster version that has guests, mail, the profiles of venues and the staff list.
+// GuestVersion adds guests, mail, the profiles of venues and the staff list.
 const GuestVersion = 17
 
-// TaxVersion is the cluster version with taxes, fees that depend on the sale, and ticket types with dates and caps.
+// TaxVersion adds taxes, fees that depend on the sale, and ticket types with dates and caps.
 const TaxVersion = 17
 
-// RequestsVersion is the cluster version with requests in waiting rooms, and presales.
+// RequestsVersion adds requests in waiting rooms, and presales.
 const RequestsVersion = 17
 
-// SeasonsVersion is the cluster version with packages and renewals, in which each night of a booking can be changed independently.
+// SeasonsVersion adds packages, renewals, and bookings whose nights change independently.
 const SeasonsVersion = 17
 
-// CapturedResaleVersion is the cluster version in which a resale awaits the capture of its buyer's payment.
+// CapturedResaleVersion makes a resale await the capture of its buyer's payment.
 const CapturedResaleVersion = 18
 
-// AcrossGroupsVersion is the cluster version in which a claim for any of several groups' events logs its refused items, and the feed
-// reports tickets that another group has reissued.
+// AcrossGroupsVersion makes a claim for any of several groups' events log its refused items, and the feed report tickets that
+// another group has reissued.
 const AcrossGroupsVersion = 18
 
-// KeptDeclineVersion is the cluster version in which a decline that keeps its hold is replayed to a retry.
+// KeptDeclineVersion replays a decline that keeps its hold to a retry.
 const KeptDeclineVersion = 18
 
-// GuaranteeVersion is the cluster version in which commands can override the guarantee of a waiting room.
+// GuaranteeVersion lets commands override the guarantee of a waiting room.
 const GuaranteeVersion = 18
 
-// HistoryVersion is the cluster version in which snapshots store evicted events as compressed blocks.
+// HistoryVersion lets snapshots store evicted events as compressed blocks.
 const HistoryVersion = 18
 
-// PartialSearchVersion is the cluster version in which a waiting room's search for seats can stop between two nights, once its
-// log entry has used up its budget of work.
+// PartialSearchVersion lets a waiting room's search for seats stop between two nights, once its log entry has used up its budget
+// of work.
 const PartialSearchVersion = 18
 
-// LiveVouchersVersion is the cluster version in which only the live counts decide whether a voucher of a series is used up.
+// LiveVouchersVersion lets only the live counts decide whether a voucher of a series is used up.
 const LiveVouchersVersion = 18
 
-// EndedLinksVersion is the cluster version in which a booking counts its reissues, and a queue ticket keeps its contact if a hold
-// outlasts its session. Mailed links depend on both.
+// EndedLinksVersion makes a booking count its reissues, and a queue ticket keep its contact if a hold outlasts its session.
+// Mailed links depend on both.
 const EndedLinksVersion = 18
 
-// OriginsVersion is the cluster version with CancelSeats.KeepByNight, and in which an exchange records the sale that its tickets
-// came from.
+// OriginsVersion adds CancelSeats.KeepByNight, and makes an exchange record the sale that its tickets came from.
 const OriginsVersion = 18
 
-// SpansVersion is the cluster version with spans.
+// SpansVersion adds spans.
 const SpansVersion = 18
 
-// GuardedChangesVersion is the cluster version in which places that await the payment of a change count for their holder, a booking
-// cannot take its own listing, and new tickets can take the indexes of ended ones.
+// GuardedChangesVersion has three rules: places that await the payment of a change count for their holder, a booking cannot take
+// its own listing, and new tickets can take the indexes of ended ones.
 const GuardedChangesVersion = 19
 
-// ProductsVersion is the cluster version with limits per holder for single products.
+// ProductsVersion adds limits per holder for single products.
 const ProductsVersion = 19
 
-// PlainSpanVersion is the cluster version with Claim.Settings.
+// PlainSpanVersion adds Claim.Settings.
 const PlainSpanVersion = 19
 
-// RefundMailVersion is the cluster version in which a mail log records what was said about money and which calendar entries were sent,
-// and in which the feed reports that a provider refuses a refund.
+// RefundMailVersion makes a mail log record what was said about money and which calendar entries were sent, and the feed report
+// that a provider refuses a refund.
 const RefundMailVersion = 19
