@@ -10,7 +10,6 @@ import (
 	"time"
 )
 
-// reply is the response to one call, from a request of its own or from a batch.
 type reply struct {
 	status                int
 	body                  string
@@ -18,8 +17,7 @@ type reply struct {
 	stream                *http.Response // in place of body, for a streamed call that has succeeded
 }
 
-// sendAlone makes one attempt, as an HTTP request of its own. Unless the call is streamed, it reads the whole response, so that a truncated
-// one counts as lost.
+// sendAlone reads the whole response unless the call is streamed, so that a truncated one counts as lost.
 func (s *server) sendAlone(ctx context.Context, k *call) (reply, *Error) {
 	x := s.begin(ctx, s.cluster.config.Timeout+k.wait(), k.repeatable())
 	defer x.stopTimers()
@@ -47,7 +45,7 @@ func (s *server) sendAlone(ctx context.Context, k *call) (reply, *Error) {
 	return r, nil
 }
 
-// isSuccess reports whether a status means that the call has succeeded. A download may be conditional, so it also succeeds with 304.
+// isSuccess accepts 304 for a download, which may be conditional.
 func isSuccess(k *call, status int) bool {
 	if status == http.StatusNotModified {
 		return k.streamed
@@ -55,7 +53,7 @@ func isSuccess(k *call, status int) bool {
 	return status/100 == 2
 }
 
-// readReply reads a whole response. After an error, the reply has what has arrived.
+// readReply returns what has arrived, even after an error.
 func readReply(response *http.Response) (reply, error) {
 	body := responseBuffers.Get().(*bytes.Buffer)
 	defer recycle(body)
@@ -64,7 +62,7 @@ func readReply(response *http.Response) (reply, error) {
 	return reply{status: response.StatusCode, body: body.String(), requestID: h.Get("X-Request-Id"), retryAfter: h.Get("Retry-After")}, err
 }
 
-// newRequest returns a request with the client's credentials. target must be an escaped path, with or without a query.
+// newRequest requires an escaped target.
 func (s *server) newRequest(ctx context.Context, method, target string, body []byte) *http.Request {
 	request, _ := http.NewRequestWithContext(ctx, method, s.url+target, bytes.NewReader(body)) // cannot fail: New has checked the URL
 	if key := s.cluster.config.Key; key != "" {
@@ -108,10 +106,8 @@ func (x *exchange) stopTimers() {
 	x.stopWatching()
 }
 
-// unsent reports whether it is certain that no server has seen the request.
 func (x *exchange) unsent() bool { return x.connecting.Load() && x.connections.Load() == 0 }
 
-// failure returns the error for a request whose response has not arrived, or only in part.
 func (x *exchange) failure(err error) *Error {
 	if x.unsent() {
 		return noAnswerError(x.ctx, err, ProblemOutcomeNotApplied)
@@ -119,7 +115,6 @@ func (x *exchange) failure(err error) *Error {
 	return noAnswerError(x.ctx, err, ProblemOutcomeUnknown)
 }
 
-// closesContext is a body that ends the context of its request when it is closed.
 type closesContext struct {
 	io.ReadCloser
 	cancel context.CancelCauseFunc

@@ -7,10 +7,9 @@ import (
 	"time"
 )
 
-// longestWait is the longest Retry-After that the client waits for. A longer one returns the error to the caller.
+// A Retry-After beyond longestWait returns the error to the caller.
 const longestWait = 30 * time.Second
 
-// send retries a call until it succeeds, or until another attempt would be unsafe or pointless.
 func (c *cluster) send(ctx context.Context, k *call, options []Option) (reply, error) {
 	if err := k.prepare(options); err != nil {
 		return reply{}, err
@@ -49,8 +48,7 @@ func (c *cluster) send(ctx context.Context, k *call, options []Option) (reply, e
 	}
 }
 
-// backoff returns a random time, so that backends do not all retry at the same moment. Its upper bound doubles with each attempt, from
-// 250 ms to 8 s.
+// backoff is random, so that backends do not all retry at once. Its upper bound doubles from 250 ms to 8 s.
 func backoff(tries int, failure *Error) time.Duration {
 	return max(failure.RetryAfter, rand.N(125*time.Millisecond<<min(tries, 6)))
 }
@@ -64,8 +62,7 @@ func (c *call) account(failure *Error) {
 	failure.of(c)
 }
 
-// mayRetry reports whether another attempt after this failure is safe, and may have another result. attempted is the outcome of the last
-// attempt alone.
+// mayRetry reports whether another attempt is safe and could help. attempted is the outcome of the last attempt alone.
 func mayRetry(k *call, failure *Error, attempted ProblemOutcome) bool {
 	safe := k.repeatable() || failure.Outcome == ProblemOutcomeNotApplied
 	switch {

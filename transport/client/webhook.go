@@ -15,7 +15,6 @@ import (
 // ErrBadWebhook is wrapped by the errors for a message with an invalid or outdated signature.
 var ErrBadWebhook = errors.New("usher: the webhook was rejected")
 
-// tolerance is how far a message's timestamp may be from now.
 const tolerance = 5 * time.Minute
 
 // VerifyWebhook returns the change in a webhook, provided that Usher signed the message within 5 minutes of now. The
@@ -29,7 +28,6 @@ func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, err
 		return nil, err
 	}
 
-	// Check the message's ID and age.
 	id, timestamp := header.Get("Webhook-Id"), header.Get("Webhook-Timestamp")
 	seconds, err := strconv.ParseInt(timestamp, 10, 64)
 	// Full stops separate the signed parts, so one in the id would let two messages share a signature.
@@ -40,7 +38,7 @@ func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, err
 		return nil, fmt.Errorf("%w: its timestamp is more than 5 minutes from now", ErrBadWebhook)
 	}
 
-	// Compare each signature with that of each key. All are compared, in constant time.
+	// All signatures are compared, in constant time.
 	good := false
 	for _, key := range keys {
 		want := "v1," + base64.StdEncoding.EncodeToString(sign(key, id+"."+timestamp+"."+string(body)))

@@ -19,11 +19,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// root is where the console is served, below the base path if there is one.
 const root = "/console/"
 
-// policy is the console's Content-Security-Policy. Beyond the server's usual policy, it allows the QR decoder, which is
-// WebAssembly, and images that a script has made or read from a file.
+// policy also allows the QR decoder, which is WebAssembly, and images that a script has made or read from a file.
 var policy = strings.NewReplacer(
 	"script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'",
 	"img-src 'self'", "img-src 'self' blob:",
@@ -60,7 +58,6 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// page returns the page that all screens share.
 func (h handler) page(r *http.Request) *content.File {
 	f := loaded()[root+"index.html"].Below(proxy.BasePath(r))
 	if h.banner == nil {
@@ -69,8 +66,7 @@ func (h handler) page(r *http.Request) *content.File {
 	return content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+h.banner(r)), 1))
 }
 
-// namesFile reports whether a path names a file instead of a screen. Files are only in the root and in texts/. Further down, a dot
-// can belong to an ID: /console/charts/hall.seated.
+// namesFile tells files from screens. Further down than texts/, a dot can belong to an ID: /console/charts/hall.seated.
 func namesFile(urlPath string) bool {
 	dir, name := path.Split(urlPath)
 	dirHasFiles := dir == root || dir == root+"texts/"
@@ -80,8 +76,7 @@ func namesFile(urlPath string) bool {
 // shared matches the files that pages of other origins may load: those of <usher-chart-designer>.
 var shared = regexp.MustCompile(`^(designer\.js|designer\.d\.ts|texts/.+)$`)
 
-// loaded returns the console's files by their URL paths. It reads them at the first request, so that they do not delay a server's
-// start. It panics only if the build is broken.
+// loaded reads the files at the first request, so that they do not delay a server's start. It panics only if the build is broken.
 var loaded = sync.OnceValue(func() map[string]*content.File {
 	all := map[string]*content.File{root + "icon.svg": content.NewFile("icon.svg", content.Icon)}
 	tree := built()
@@ -98,7 +93,6 @@ var loaded = sync.OnceValue(func() map[string]*content.File {
 		panic("console: " + err.Error())
 	}
 
-	// Add each file's version to its address in the page.
 	all[root+"index.html"] = content.NewFile("index.html", content.Versioned(all[root+"index.html"].Plain, all))
 	return all
 })

@@ -34,7 +34,6 @@ type List struct {
 	Warnings []chart.Problem
 }
 
-// The fields of a list.
 const (
 	colItem = iota
 	colSuffix
@@ -112,7 +111,6 @@ func Read(ctx context.Context, file []byte, o Options) (*List, error) {
 	return &r.list, nil
 }
 
-// open returns the file's sheet, if that has a header.
 func open(ctx context.Context, file []byte, o Options) (*spreadsheet.Sheet, error) {
 	data, err := spreadsheet.Decode(file, o.Charset)
 	if err != nil {
@@ -133,7 +131,6 @@ func open(ctx context.Context, file []byte, o Options) (*spreadsheet.Sheet, erro
 	return sheet, nil
 }
 
-// reader adds the lines of a sheet to a list.
 type reader struct {
 	*spreadsheet.Sheet
 	stocktake bool
@@ -164,7 +161,6 @@ func (r *reader) add(row spreadsheet.Row) error {
 	return err
 }
 
-// itemOf returns the name of a line's item: its cell, and its suffixes after dots.
 func (r *reader) itemOf(row spreadsheet.Row) (string, error) {
 	name := r.Text(row, colItem)
 	switch {

@@ -51,7 +51,6 @@ func (c Config) Validate() error {
 	return c.server().Validate()
 }
 
-// nodeOnlyField returns the name of a field that is set although it belongs to nodes, or "".
 func nodeOnlyField(c *transport.Config) string {
 	switch {
 	case c.Engine != transport.Engine{}:

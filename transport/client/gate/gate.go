@@ -1,26 +1,11 @@
 // Package gate puts Usher's waiting room in front of a website. It is the code of `usher protect`, as net/http middleware.
 //
-// A visitor without a permit is redirected to /.usher/enter, where the gate joins the queue for them. If the room has space, they return
-// at once. Otherwise they wait on Usher's queue page. An admitted visitor gets a permit: a signed cookie that the gate checks by itself.
+// A visitor without a permit is redirected to /.usher/enter, where the gate joins the queue for them. If the room has space, they
+// return at once. Otherwise they wait on Usher's queue page. An admitted visitor gets a permit: a signed cookie that the gate
+// checks by itself. Start reading at gate.go.
 //
-//	gate       decides whether a request passes; start reading here
-//	paths      which URLs are guarded
-//	query      matches the routes in a query
-//	clients    tells pages from scripts, images and crawlers
-//	enter      takes a visitor through the queue
-//	target     carries the visitor's URL on that way
-//	returns    lets a visitor back in from a payment or a sign-in
-//	cookies    the visitor's id, and the permit
-//	domains    one place for all host names
-//	sessions   who is inside, and whose lease must be renewed
-//	recent     remembers those who have left
-//	room       whether the room has space
-//	health     measures the site for the room's pace
-//	auth       forward auth for nginx, Caddy and Traefik
-//	diagnosis  serves `usher protect check`
-//
-// The package must import only the standard library, because the usher binary is built from a generated copy of it. The binary cannot
-// import the original, which is in another module: that would need a replace directive, and `go install` refuses those.
+// The package must import only the standard library, because the usher binary is built from a generated copy of it. The binary
+// cannot import the original, which is in another module: that would need a replace directive, and `go install` refuses those.
 package gate
 
 import (
@@ -149,7 +134,6 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 
-		// Both the timing and the end of a turn need to know when the site begins its response, and with which status.
 		observed := &observedResponse{ResponseWriter: w}
 		if endsTurn {
 			observed.onSuccess = func() { g.Done(w, r) }
@@ -161,10 +145,8 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 	})
 }
 
-// originalKey is the context key for the request that has the gate's cookies.
 type originalKey struct{}
 
-// withoutCookies returns a copy of a request without the gate's cookies.
 func withoutCookies(r *http.Request) *http.Request {
 	stripped := r.WithContext(context.WithValue(r.Context(), originalKey{}, r))
 	cookies, changed := siteCookies(r)
@@ -197,7 +179,7 @@ func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 }
 
-// letPass decides whether a request may reach the site, and notes what it means for the visitor's turn. The permit may be nil.
+// letPass decides whether a request may reach the site, and notes what it means for the visitor's turn. p may be nil.
 func (g *Gate) letPass(r *http.Request, kind pathKind, p *permit) bool {
 	if kind.guarded && g.admits(r, p) {
 		return true
@@ -242,8 +224,7 @@ func discardUpload(r *http.Request) {
 	}
 }
 
-// admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active. A provisional permit was
-// given during an outage of Usher. It is valid for a short time, its Lease, and then only while the outage lasts.
+// admits reports whether p, which may be nil, is valid, and notes that its visitor is active.
 func (g *Gate) admits(r *http.Request, p *permit) bool {
 	now := time.Now()
 	switch {
@@ -263,7 +244,6 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 	}
 }
 
-// serveOwn serves the paths below Prefix.
 func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case isBelow(r.URL.Path, enterPath):

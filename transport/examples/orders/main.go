@@ -63,7 +63,6 @@ func check(err error) {
 	}
 }
 
-// open connects to the database, and creates the tables.
 func open(database string) (*sql.DB, error) {
 	driver := "pgx"
 	if !strings.HasPrefix(database, "postgres://") {

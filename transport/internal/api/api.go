@@ -1,5 +1,5 @@
-// Package api defines the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define] explains
-// the steps of a route. routes.go lists the resources of the core and of the box office. To follow a claim, start in claims.go.
+// Package api defines the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define]
+// explains the steps of a route. To follow a claim, start in claims.go.
 //
 // To add a route, list it in its resource's file. A new error gets its status and code in package problem.
 package api
@@ -19,23 +19,22 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// The types in which routes are written.
 type (
 	Route    = dispatch.Route
 	Request  = dispatch.Request
 	Response = dispatch.Response
 )
 
-// API holds the routes for one engine, and the caches that they share. The routes may be served from many goroutines at once.
+// API holds the routes for one engine, and their caches. It is safe for concurrent use.
 type API struct {
 	Config
 	Engine *engine.Engine // the same as Backend.Engine
 	routes []Route
 
-	bodies *response.Cache    // rendered responses of public reads
-	asked  response.Requests  // decoded GET requests, so that equal requests are decoded once
-	heat   heatReports        // each event's latest report of its most contested seats
-	texts  response.SeatTexts // renders seat maps as JSON
+	bodies *response.Cache   // rendered responses of public reads
+	asked  response.Requests // decoded GET requests
+	heat   heatReports       // each event's latest report
+	texts  response.SeatTexts
 
 	alternatives *rate.Limiter // limits the searches for free seats to suggest
 }
@@ -45,18 +44,17 @@ type Config struct {
 	Backend *backend.Backend
 	Log     *slog.Logger
 	Limiter *limits.Limiter
-	People  *botcheck.Checker // bot protection
-	// Stopping is closed when the server stops. That ends the waits for the feed.
+	People  *botcheck.Checker
+	// Stopping is closed when the server stops, which ends waits for the feed.
 	Stopping <-chan struct{}
 	// Reauthenticate returns an error if the credentials of the caller in the context are no longer valid.
 	Reauthenticate func(context.Context) error
-	// Checkup returns the result of the go-live checks. It is nil if there are none.
+	// Checkup runs the go-live checks. It may be nil.
 	Checkup func(context.Context) any
 	// TrustsCallers says that callers without a key have full access even when keys exist.
 	TrustsCallers bool
 	// OwnAuth says that the application authenticates callers.
-	OwnAuth bool
-	// TrustsProxies says that some proxies are trusted to tell the addresses of callers.
+	OwnAuth       bool
 	TrustsProxies bool
 
 	CacheBytes  int           // the size of the cache of rendered seat maps, charts and heat reports

@@ -12,26 +12,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for places that are not on general sale. Staff can block places, or allot them to a channel, such as
-// a presale. A buyer who knows the channel's key can ask what the channel offers.
-
-// blockRoutes returns the routes for seats that are not on general sale.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. ForRenewalLinks also admits the limited token in the link for renewing a season
-// ticket.
 func (a *API) blockRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
 
-		// This route only reads, although it is a POST, so it is left out of the audit log.
+		// This POST only reads.
 		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().ForRenewalLinks(),
 	}
 }
 
-// readBlock reads which seats and places to block, to unblock, or to give to a channel.
 func readBlock(c *Request) engine.BlockRequest {
 	body := c.BodyOf(request.MaxList)
 	action := body.Text("action")
@@ -50,7 +40,6 @@ func readBlock(c *Request) engine.BlockRequest {
 		block.SeatIDs = body.Texts("seat_ids")
 	}
 
-	// The action decides whether the request may name a channel and its key.
 	switch {
 	case action == "allot":
 		block.Channel = body.Text("channel")
@@ -63,18 +52,16 @@ func readBlock(c *Request) engine.BlockRequest {
 	default:
 		body.Refuse("action", `must be "block", "unblock" or "allot"`)
 	}
-	c.Because(block.Reason) // for the audit log
+	c.Because(block.Reason)
 	return block
 }
 
-// blockList responds with the seats that are not on general sale, grouped by reason.
 func blockList(list engine.BlockList) Response {
 	list.Items = response.NeverNull(list.Items)
 	return dispatch.OK(list)
 }
 
-// readChannel decodes a buyer's question of what a channel offers. The channel's key is in the body, because URLs are logged. The
-// buyer's token may grant further channels, which need no key.
+// readChannel takes the channel's key from the body, because URLs are logged.
 func readChannel(c *Request) engine.ChannelRequest {
 	r := engine.ChannelRequest{EventID: c.Path("event_id"), ChannelKey: c.Body().OptionalText("channel_key")}
 	if identity := c.Caller.Identity; identity != nil {
@@ -83,7 +70,6 @@ func readChannel(c *Request) engine.ChannelRequest {
 	return r
 }
 
-// channelAccess returns what the buyer's channels offer.
 func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found engine.ChannelAccess, err error) {
 	err = a.tryChannelKey(ctx, r.EventID, r.ChannelKey, func() (err error) {
 		found, err = a.Engine.ChannelAccess(ctx, r)
@@ -92,10 +78,9 @@ func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found
 	return found, err
 }
 
-// tryChannelKey runs a read that takes a channel key. It applies the same bot check and limit on wrong keys as joins and claims do,
-// so that the read is not a cheaper way to guess keys.
+// tryChannelKey applies the bot check and the limit on wrong keys of joins and claims, so that a read is not a cheaper way to
+// guess keys.
 func (a *API) tryChannelKey(ctx context.Context, eventID, key string, read func() error) error {
-	// a.People is the bot protection. anyBotCheck makes it challenge the caller if either holds or joins require a challenge.
 	if key != "" {
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, eventID); err != nil {
 			return err

@@ -15,14 +15,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes that turn a hold into a booking, and that read, cancel and refund bookings. Each route names, in
-// order: the permission it needs, the check that its subject is in the caller's scope, the function that decodes the request, the
-// call to make, and the function that builds the response.
-//
-// ForOrderLinks and ForRenewalLinks also open a route to the limited tokens in the links that buyers get to their order, or to the
-// renewal of their season ticket.
-
-// BookingPath is where holds are booked.
 const BookingPath = "/v1/bookings"
 
 func (a *API) bookingRoutes() []Route {
@@ -47,8 +39,7 @@ func renderBooking(status int, location string, b engine.Booking) Response {
 	return dispatch.Rendered(status, location, func(to []byte) []byte { return response.AppendBooking(to, &b) })
 }
 
-// revisionReply responds with the booking and its revision, which a client can send back as if_revision to make a change
-// conditional.
+// revisionReply adds the revision that a client can send back as if_revision.
 func revisionReply(b engine.Booking) Response {
 	return dispatch.OK(struct {
 		engine.Booking
@@ -56,7 +47,6 @@ func revisionReply(b engine.Booking) Response {
 	}{response.Booking(b), b.Revision()})
 }
 
-// bookRequest is the decoded form of POST /v1/bookings.
 type bookRequest struct {
 	engine.BookRequest
 	holderID string                                                                      // if not empty, the hold must belong to this holder
@@ -64,8 +54,8 @@ type bookRequest struct {
 	with     serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking] // nil for a booking that is decided alone
 }
 
-// mayBook is the scope check of POST /v1/bookings. The route is open to buyers, and the engine does not check who uses the options that
-// are for staff. Every other route that takes a payment or a seller needs access.Run itself.
+// mayBook guards the options for staff: the route is open to buyers, and the engine does not check who uses them. Every other
+// route that takes a payment or a seller needs access.Run itself.
 func mayBook(c *Request, r bookRequest) error {
 	if err := holdToBook(c, r); err != nil || c.Caller.Identity.May(access.Run) {
 		return err
@@ -79,7 +69,6 @@ func mayBook(c *Request, r bookRequest) error {
 	return nil
 }
 
-// holdToBook returns an error unless the hold is in the caller's scope.
 func holdToBook(c *Request, r bookRequest) error {
 	if r.holderID != "" {
 		if err := scope.CheckHolder(c.Caller.Identity, r.holderID); err != nil {
@@ -89,7 +78,6 @@ func holdToBook(c *Request, r bookRequest) error {
 	return holdOrItsBooking(c, r.HoldID)
 }
 
-// holdOrItsBooking returns an error unless a hold is in the caller's scope, even if it has been forgotten.
 func holdOrItsBooking(c *Request, holdID string) error {
 	err := scope.HoldByID(c, holdID)
 	if !errors.Is(err, engine.ErrUnknownHold) {
@@ -104,7 +92,6 @@ func holdOrItsBooking(c *Request, holdID string) error {
 	return err
 }
 
-// readBook decodes the hold to book, the details of the order, and the payment.
 func readBook(c *Request) bookRequest {
 	body := c.Body()
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
@@ -114,10 +101,9 @@ func readBook(c *Request) bookRequest {
 	r.Seller = body.OptionalText("seller")
 	r.Language = guestLanguage(c, r.Language)
 	r.PaymentOptions = body.Raw("payment")
-	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
+	// The payment provider reads all fields but the method, and refuses unknown ones.
 	r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
 
-	// With some methods, Usher collects no money itself, and believes the caller that the buyer has paid. The audit log records that.
 	prepaid := c.Backend.Node.TrustsCaller(r.PaymentMethod)
 	if prepaid {
 		c.Uses(dispatch.ExternalPayment)
@@ -125,15 +111,13 @@ func readBook(c *Request) bookRequest {
 	return bookRequest{BookRequest: r, holderID: body.OptionalText("holder_id"), prepaid: prepaid, with: c.Bookings}
 }
 
-// booked is the result of POST /v1/bookings: the booking, or the hold while its payment is pending. The payment then
-// continues, and the hold shows how it ends.
+// booked is the booking, or the hold while its payment is pending.
 type booked struct {
 	booking engine.Booking
-	holdID  string // set only while the payment is pending
-	hold    any    // the hold; only its id if the hold could not be read
+	holdID  string
+	hold    any // the hold; only its id if the hold could not be read
 }
 
-// book pays for a hold and books it. A payment that is still pending is not an error: the result then contains the hold.
 func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 	if r.holderID != "" {
 		if err := a.acceptFor(ctx, r.holderID, r.HoldID); err != nil {
@@ -151,7 +135,6 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 	})
 }
 
-// afterBook converts the results of Engine.Book.
 func (a *API) afterBook(ctx context.Context, r *bookRequest, b engine.Booking, err error) (booked, error) {
 	if errors.Is(err, engine.ErrPaymentPending) {
 		return booked{holdID: r.HoldID, hold: a.payingHold(ctx, r.HoldID, err)}, nil
@@ -161,23 +144,22 @@ func (a *API) afterBook(ctx context.Context, r *bookRequest, b engine.Booking, e
 	}
 	a.Limiter.Booked(r.HoldID) // the hold no longer counts against the caller's limit
 
-	// A caller that sends a fencing token for each event expects an item for each event. The engine returns no items for a booking
-	// of one event, so make that item here.
+	// A caller that sends a fencing token for each event expects items, but the engine returns none for one event.
 	if r.FencingTokens != nil && len(b.Items) == 0 {
 		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
 	return booked{booking: response.Booking(b)}, nil
 }
 
-// acceptFor makes sure that a hold belongs to holderID before it is booked. If it already does, nothing is written. If it is an offer from
-// a waiting room, acceptFor accepts the offer for holderID. If it belongs to another holder, the error is ErrUnknownHold.
+// acceptFor checks that a hold belongs to holderID, or accepts it for them if it is a waiting room's offer. Another holder's hold
+// gives ErrUnknownHold.
 func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	holderID, err := engine.CanonicalHolderID(holderID)
 	if err != nil {
 		return err
 	}
 
-	// If the hold has been forgotten, the request may be a late retry. The booking then says who the holder was.
+	// A late retry may come after the hold has been forgotten.
 	h, err := a.Backend.HoldByID(ctx, holdID)
 	if errors.Is(err, engine.ErrUnknownHold) {
 		b, err := a.Engine.BookingOfHold(ctx, holdID)
@@ -193,8 +175,7 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	return err
 }
 
-// payingHold returns the response body for a hold whose payment is pending. It adds the next step that the payment provider wants
-// from the buyer's page, which it takes from cause, the error of Book. No other response contains that step.
+// payingHold adds the payment provider's next step from cause, the error of Book. No other response contains that step.
 func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	h, err := a.holdByID(ctx, holdID)
 	if err != nil { // the hold's id is enough for the client to ask again
@@ -208,7 +189,6 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	return shown
 }
 
-// bookReply responds 201 with the booking, or 202 with the hold that is being paid.
 func bookReply(b booked) Response {
 	if b.holdID == "" {
 		return renderBooking(http.StatusCreated, BookingPath+"/"+b.booking.BookingID, b.booking)
@@ -221,8 +201,6 @@ func bookReply(b booked) Response {
 	}
 }
 
-// readBookingID decodes a read of one booking. If the request names a holder, the buyer who owns a hold or a booking, ActFor restricts
-// the read to that holder's bookings. Consistency applies the query's ?consistency= to the read.
 func readBookingID(c *Request) string {
 	c.ActFor(c.Query().Text("holder_id"))
 	c.Consistency()

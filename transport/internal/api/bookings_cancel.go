@@ -8,18 +8,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file decodes the requests that cancel a booking or correct its money afterwards. Their routes are in bookings.go. A decoder
-// returns no error: the Request remembers the first invalid input, and the route then stops. ActFor limits a request to the
-// bookings of the holder that it names.
-
-// readCancelAll decodes the cancellation of a whole booking.
 func readCancelAll(c *Request) engine.CancelRequest {
 	c.ActFor(c.Query().Text("holder_id"))
 	return engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-// readCancel decodes the cancellation of some tickets of a booking, and how much of their price the venue keeps instead of
-// refunding it.
 func readCancel(c *Request) engine.CancelRequest {
 	selection, body := readSelection(c)
 	r := engine.CancelRequest{BookingID: selection.BookingID, SeatIDs: selection.SeatIDs, Areas: selection.Areas, TicketIDs: selection.TicketIDs, Tickets: selection.Tickets, Override: selection.Override, IdempotencyKey: selection.IdempotencyKey}
@@ -35,9 +28,7 @@ func readCancel(c *Request) engine.CancelRequest {
 	return r
 }
 
-// readSelection decodes which tickets of a booking a cancellation or a resale is about. A request that names no tickets is about
-// the whole booking. The selection is returned as a ResaleRequest, which has just these fields, together with the body, from which
-// the caller can read further fields.
+// readSelection decodes the tickets of a cancellation or a resale. A request that names none is about the whole booking.
 func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
@@ -47,8 +38,7 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.EventIDs = readNights(body)
 
-	// Places in a standing area are selected by their ticket types, or else only by their number. The callback sorts each area
-	// into one of the two lists, so the list that OptionalObjects returns is not needed.
+	// The callback sorts each area into one of two lists, so the result is not needed.
 	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
 		a := request.Area(o)
 		if o.Has("ticket_types") {
@@ -59,7 +49,6 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 		return a
 	})
 
-	// The holder may be named in the query or in the body, but the two must not disagree.
 	inBody := body.OptionalText("holder_id")
 	if holder == "" {
 		holder = inBody
@@ -71,14 +60,13 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	return r, body
 }
 
-// readNights returns the events to which a request limits its change of a booking for several events (its nights). It returns nil
-// if the request is about all of them.
+// readNights returns nil if the request is about all events of the booking.
 func readNights(body *request.Fields) []string {
 	body.AtMost("event_ids", engine.MaxItems)
 	return nonEmptyTexts(body, "event_ids")
 }
 
-// nonEmptyTexts reads an optional list of ids. It rejects an empty list, which would select the whole booking.
+// nonEmptyTexts rejects an empty list, which would select the whole booking.
 func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
 	if body.Has(name) {
 		ids = body.Texts(name)
@@ -89,7 +77,7 @@ func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
 	return ids
 }
 
-// readOverride marks the request for the audit log if it overrides the event's rules. It returns override unchanged.
+// readOverride marks an override for the audit log.
 func readOverride(c *Request, override bool) bool {
 	if override {
 		c.Uses(dispatch.Override)
@@ -97,7 +85,6 @@ func readOverride(c *Request, override bool) bool {
 	return override
 }
 
-// readPayout decodes the record that staff have paid out the refunds that a booking is owed.
 func readPayout(c *Request) boxoffice.PayoutRequest {
 	body := c.Body()
 	return boxoffice.PayoutRequest{
@@ -106,13 +93,11 @@ func readPayout(c *Request) boxoffice.PayoutRequest {
 	}
 }
 
-// readTender decodes a correction that says how a payment at the counter was really made.
 func readTender(c *Request) ledger.TenderCorrection {
 	body := c.Body()
 	return ledger.TenderCorrection{BookingID: c.Path("booking_id"), Method: body.Text("method"), PaymentID: body.OptionalText("payment_id"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-// readKeptRefund decodes a refund of money that an earlier cancellation has kept.
 func readKeptRefund(c *Request) ledger.KeptRefund {
 	body := c.Body()
 	return ledger.KeptRefund{BookingID: c.Path("booking_id"), Amount: optionalMoney(body, "amount"), IfRevision: body.OptionalText("if_revision"), IdempotencyKey: c.IdempotencyKey()}

@@ -16,35 +16,29 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves a booking's history, which joins two sources. The engine returns items, which say what has happened. The audit
-// log has an entry for each request by staff, which says who asked and why. Entries are matched to items by type and time.
-
-// maxActions is how many audit entries about one booking are read, from the newest.
 const maxActions = 1000
 
-// historyRoutes returns the route for a booking's history. It needs the staff's permission Read, because buyers are not told the
-// names of staff.
+// historyRoutes needs access.Read, because buyers are not told the names of staff.
 func (a *API) historyRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readStaffID("booking_id"), a.bookingHistory, dispatch.OK).Costly(),
 	}
 }
 
-// bookingHistory returns the engine's history of a booking, with the names and reasons from the audit log.
+// bookingHistory joins the engine's history with the names and reasons in the audit log, by type and time.
 func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.History, error) {
 	h, err := a.Backend.Office.BookingHistory(ctx, bookingID)
 	if err != nil || len(h.Items) == 0 {
 		return h, err
 	}
 
-	// Backend.Keys holds the audit log, which returns the newest entries first.
+	// The audit log returns the newest entries first.
 	log, err := a.Backend.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
 	slices.Reverse(log.Items)
 	h.Items = attribute(h.Items, actionsOn(h.BookingID, log.Items))
 	return h, err
 }
 
-// readStaffID returns a decoder for an ID in the path of a call that only staff may make.
 func readStaffID(name string) func(*Request) string {
 	return func(c *Request) string {
 		rejectBuyer(c)
@@ -52,26 +46,23 @@ func readStaffID(name string) func(*Request) string {
 	}
 }
 
-// rejectBuyer rejects a request in which a proxy names a buyer, because a server that trusts its callers would otherwise take that buyer
-// for staff. ActFor("") sets c.Caller.Holder to the buyer whom the request's header or token names, if there is one.
+// rejectBuyer rejects a request in which a proxy names a buyer, whom a server that trusts its callers would otherwise take for staff.
 func rejectBuyer(c *Request) {
 	if c.ActFor("") && c.Caller.Holder != "" {
 		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "this call is for staff, but " + dispatch.HolderHeader + " names a buyer"})
 	}
 }
 
-// auditedCall says what a route does to a booking.
 type auditedCall struct {
 	itemTypes []history.Type // the history items that the call can produce
-	// fallbackType is the type of the item to add if a successful call matches no item of the engine's history. That happens if the call
-	// has moved no money, or if a later change has replaced its item. If fallbackType is empty, an unmatched call is known to have
-	// changed nothing, and gets no item.
+	// fallbackType is the item to add if a successful call matches none, because it moved no money or a later change replaced its
+	// item. If it is empty, an unmatched call has changed nothing.
 	fallbackType history.Type
 }
 
 var cancellations = []history.Type{history.Cancelled, history.TicketsCancelled}
 
-// auditedCalls lists the routes that change a booking. The key is the HTTP method, a space, and the path after the booking's ID.
+// auditedCalls is keyed by the method and the path after the booking's ID.
 var auditedCalls = map[string]auditedCall{
 	"PATCH ":         {fallbackType: history.Changed},
 	"DELETE ":        {itemTypes: cancellations},
@@ -87,14 +78,13 @@ var auditedCalls = map[string]auditedCall{
 	"POST /disputes": {itemTypes: []history.Type{history.Disputed, history.DisputeWon, history.DisputeLost}},
 }
 
-// auditedAction is an audit entry for one of the auditedCalls.
 type auditedAction struct {
 	access.AuditEntry
 	auditedCall
 	auditlog.Effect
 }
 
-// actionsOn returns the requests that may have changed a booking. All attempts of a request are one action.
+// actionsOn merges all attempts of a request into one action.
 func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedAction) {
 	for _, e := range entries {
 		method, target, _ := strings.Cut(e.Action, " ")
@@ -115,10 +105,8 @@ func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedActi
 	return all
 }
 
-// keyLife is how long an idempotency key is remembered.
 const keyLife = 24 * time.Hour
 
-// retries reports whether an action is another attempt of an earlier one.
 func (a *auditedAction) retries(first auditedAction) bool {
 	if a.Request == "" || a.Action != first.Action || a.Name != first.Name {
 		return false
@@ -144,7 +132,6 @@ func (a *auditedAction) addRetry(retry *auditedAction) {
 
 func (a *auditedAction) isDescribed() bool { return len(a.From)+len(a.To) > 0 }
 
-// explain adds to an item what only its action knows.
 func (a *auditedAction) explain(item *history.Item) {
 	item.By = cmp.Or(item.By, a.Name)
 	item.Reason = cmp.Or(item.Reason, a.Reason)
@@ -168,15 +155,13 @@ const (
 	// An audit entry is begun just before its change, but has the time of the directory, whose clock may differ by clockSkew.
 	clockSkew = 2 * time.Second
 	// longestCall is how long after its entry a change can be made.
-	longestCall = time.Minute
-	// longestPayment is how long a buyer may take to pay for a move.
+	longestCall    = time.Minute
 	longestPayment = time.Hour
 )
 
-// attribute adds to each item who caused it and why, from the closest action that can have caused it. It appends an item for each
-// successful action that explains no existing item. Both lists are oldest first, and so is the result.
+// attribute explains each item by its closest action, using each action once, and adds items for successful actions that are left
+// over. Both lists are oldest first, and so is the result.
 func attribute(items []history.Item, actions []auditedAction) []history.Item {
-	// Match each item with an action. An action that has been matched is removed, so that it explains only one item.
 	for i := range items {
 		item := &items[i]
 		closest := closestCause(item, actions)
@@ -187,7 +172,6 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 		actions = slices.Delete(actions, closest, closest+1)
 	}
 
-	// Add an item for each successful action that is left over.
 	cancelledIndex := slices.IndexFunc(items, func(it history.Item) bool { return it.Type == history.Cancelled })
 	for _, a := range actions {
 		// A cancelled booking can be cancelled again, to no effect.
@@ -202,13 +186,12 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 	return items
 }
 
-// awaitsPayment reports whether an action has begun a move that may have become an item much later, once the buyer had paid.
+// awaitsPayment reports whether a move may have become the item much later, once the buyer had paid.
 func (a *auditedAction) awaitsPayment(item *history.Item) bool {
 	return item.Paid != nil && a.isDescribed() && !a.Free && item.At.Sub(a.At) <= longestPayment
 }
 
-// closestCause returns the index of the action that most likely caused the item, or -1 if no action can have caused it. An action
-// that was logged before the item is preferred to any that was logged after it.
+// closestCause returns the index of the action that most likely caused the item, or -1.
 func closestCause(item *history.Item, actions []auditedAction) int {
 	closest := -1
 	var shortest time.Duration
@@ -220,7 +203,7 @@ func closestCause(item *history.Item, actions []auditedAction) int {
 			continue
 		}
 
-		// Only clocks that differ put an entry after its change. Such an entry ranks behind even the longest delay.
+		// Only clocks that differ put an entry after its change, so it ranks behind a delay of longestCall.
 		distance := delay
 		if delay < 0 {
 			distance = longestCall + delay.Abs()

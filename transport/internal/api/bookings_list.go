@@ -15,16 +15,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves GET /v1/bookings, which searches bookings. In JSON it returns one page. In any other format it is an export: it
-// streams all matching bookings as a file. Either way, it returns only bookings in the caller's scope.
-
 var bookingStates = []engine.BookingStatus{engine.BookingBooked, engine.BookingCancelled}
 
-// readBookingQuery decodes a search for bookings, and the format of its result.
 func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
-	// Read the filter, the order and the page.
 	q := c.Query()
-	holderValid := c.ActFor(q.Text("holder_id")) // sets c.Caller.Holder, the buyer; false if that has made the request invalid
+	holderValid := c.ActFor(q.Text("holder_id"))
 	query := engine.BookingQuery{
 		EventID:        q.Text("event_id"),
 		HolderID:       c.Caller.Holder,
@@ -48,13 +43,11 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 		q.Refuse("status", fmt.Sprintf("%q is not one of %s", query.Status, request.Joined(bookingStates)))
 	}
 
-	// The request must name something to search for, or ask for the newest bookings.
 	hasFilter := cmp.Or(query.Search, query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) != ""
 	if holderValid && !query.Newest && !hasFilter {
 		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name, metadata, q and sort: one of them is required")
 	}
 
-	// Read the format, and reject the options that do not apply to it.
 	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeXLSX)
 	media := format.Media
 	entries := q.Flag("ledger") // a row for each payment and refund, instead of each ticket
@@ -75,8 +68,8 @@ func bookingsInScope(c *Request, r exportRequest[engine.BookingQuery]) error {
 // exportPage is the most bookings of an export that are in memory at once.
 const exportPage = 100
 
-// listBookings responds with a page of bookings as JSON, or with all of them as NDJSON, CSV or XLSX. Bookings that are made during
-// an export may or may not be in it.
+// listBookings responds with one page as JSON, or streams all bookings in another format. Bookings that are made during an export
+// may or may not be in it.
 func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQuery]) (Response, error) {
 	if r.Media == response.TypeJSON {
 		page, err := a.bookingPage(ctx, r.query)
@@ -90,7 +83,6 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	name, open := a.bookingLayout(ctx, r)
 	r.query.Scan = new(engine.BookingScan) // shared by all pages of the export
 
-	// Stream the bookings page by page.
 	return a.download("bookings", contentType, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After = cmp.Or(after, r.query.After)
@@ -104,8 +96,7 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	}), nil
 }
 
-// bookingLayout chooses the layout of an export. It returns the file's name, and the function that writes its header and returns
-// the writer for its rows. A readable file is laid out for people, with names instead of IDs.
+// bookingLayout returns an export's file name, and the function that begins the file.
 func (a *API) bookingLayout(ctx context.Context, r exportRequest[engine.BookingQuery]) (name string, open func(io.Writer) (exports.Writer[engine.Booking], error)) {
 	if r.Readable {
 		name = "orders"
@@ -129,7 +120,6 @@ func (a *API) bookingLayout(ctx context.Context, r exportRequest[engine.BookingQ
 	return name, func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
 }
 
-// bookingPage returns one page of the bookings that match q and are in the caller's scope.
 func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (engine.BookingPage, error) {
 	q.Scope = scope.Of(ctx)
 	page, err := a.Backend.Bookings(ctx, q)

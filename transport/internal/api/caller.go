@@ -9,14 +9,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// This file serves GET /v1/caller, which tells callers who the server takes them for and what they may do. A caller without an
-// identity is trusted with everything.
-
 func callerRoutes() []Route {
 	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return dispatch.OK(CallerShown(c.Context())), c.Decoded() })}
 }
 
-// CallerShown returns the response to GET /v1/caller for the caller in the context.
+// CallerShown returns the response to GET /v1/caller.
 func CallerShown(ctx context.Context) any {
 	caller := engine.CallerFrom(ctx)
 	identity := caller.Identity
@@ -28,8 +25,6 @@ func CallerShown(ctx context.Context) any {
 		ExpiresAt: utcOrZero(identity.Expires), SessionID: identity.SessionID(), Permissions: identity.Permissions(),
 	}
 
-	// The token in a link for renewing a season ticket does not show its booking ID. A caller who has signed in, and so has a session, is
-	// shown the session's ID instead of an API key's.
 	if identity.IsRenewalLink() {
 		shown.BookingID = ""
 	}
@@ -39,9 +34,7 @@ func CallerShown(ctx context.Context) any {
 	return shown
 }
 
-// callerShown is the response to GET /v1/caller.
 type callerShown struct {
-	// Trusted callers may do everything, without a key.
 	Trusted   bool        `json:"trusted"`
 	Role      access.Role `json:"role,omitempty"` // absent for a trusted caller, and for one who only sees what everybody may
 	KeyID     string      `json:"key_id,omitempty"`
@@ -57,7 +50,7 @@ type callerShown struct {
 	Permissions []access.Right `json:"permissions"`
 }
 
-// utcOrZero returns t in UTC. JSON leaves a zero time out only if it is the very zero value.
+// utcOrZero returns the very zero value for a zero time, because JSON omits no other.
 func utcOrZero(t time.Time) time.Time {
 	if t.IsZero() {
 		return time.Time{}

@@ -12,14 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for charts, the seat maps of venues, and serves their reads. A stored chart is identified by the
-// SHA-256 of its canonical bytes. Uploads are served in charts_upload.go.
-
-// chartRoutes returns the routes for charts.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. Long allows a long upload or download.
 func (a *API) chartRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Engine.DeleteChart)
 	return []Route{
@@ -49,10 +41,7 @@ func readChartDeletion(c *Request) engine.ChartDeletion {
 	return engine.ChartDeletion{ChartID: c.Path("chart_id"), OldVersions: c.Query().Flag("old_versions"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-// wantChart describes a stored chart to the response cache: Now finds the chart's hash, Read returns the body if the cache has
-// none for that hash, and Head sets the ETag. The body is the chart's canonical bytes or, with ?format=compact, a form that is
-// quicker to send. The ETag is the chart's sha256, whether the response is compressed or not. Compressed and plain bytes may share
-// it because ranges are not served.
+// wantChart uses the chart's sha256 as the ETag. Compressed and plain bytes may share it because ranges are not served.
 func (a *API) wantChart(c *Request) *response.Wanted {
 	q := c.Query()
 	sum, format := q.Text("sha256"), q.Text("format")

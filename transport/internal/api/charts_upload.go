@@ -21,27 +21,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves the upload of a chart, a venue's seat map. The file may be in any format that package charts can import.
-// readChartUpload imports it, putChart stores it, and chartReply responds with a report on it. A dry run returns that report
-// without storing anything, and can also preview what would happen to events that moved to the new chart.
-
-// chartUpload is the decoded form of an upload: its options, and the chart that was imported from its file.
 type chartUpload struct {
 	chartID   string
 	dryRun    bool
-	withChart bool          // the report includes the chart itself
-	drawings  *bool         // whether to keep drawings and display names; if nil, storeChart decides
-	ifSHA256  string        // the condition on the stored chart; see putChartIf
-	eventIDs  []string      // the events for which a dry run previews the move to this chart
-	readAs    charts.ReadAs // how a spreadsheet was read
+	withChart bool
+	drawings  *bool // keep drawings and display names; if nil, storeChart decides
+	ifSHA256  string
+	eventIDs  []string
+	readAs    charts.ReadAs
 	*charts.Reading
 }
 
 var errFormUpload = &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"}
 
-// readChartUpload decodes an upload, and imports its file. It returns no error: c remembers the first invalid input.
 func readChartUpload(c *Request) chartUpload {
-	// Read the options in the query.
 	options := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
 	options.AllowDuplicateSeats = c.Query().Flag("allow_duplicate_seats")
 	upload := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
@@ -66,7 +59,6 @@ func readChartUpload(c *Request) chartUpload {
 		c.Reject(errFormUpload)
 	}
 
-	// Read the file, and convert it to a chart.
 	if data, file, ok := readUpload(c); ok {
 		var err error
 		options.ContentType = contentType
@@ -78,7 +70,6 @@ func readChartUpload(c *Request) chartUpload {
 	return upload
 }
 
-// flagIfGiven returns a boolean query parameter, or nil if the request does not have it.
 func flagIfGiven(c *Request, name string) *bool {
 	if !c.Query().Has(name) {
 		return nil
@@ -86,7 +77,7 @@ func flagIfGiven(c *Request, name string) *bool {
 	return new(c.Query().Flag(name))
 }
 
-// chartError converts an error of charts.Inspect into the problem to respond with. It returns nil if err is nil.
+// chartError converts an error of charts.Inspect, which may be nil.
 func chartError(err error, data []byte, contentType string, readAs charts.ReadAs) error {
 	bad, isBad := errors.AsType[*chart.BadChart](err)
 	switch {
@@ -98,7 +89,6 @@ func chartError(err error, data []byte, contentType string, readAs charts.ReadAs
 		return err
 	}
 
-	// The chart is invalid. Report similar problems together, and say how the spreadsheet was read.
 	groups := charts.Group(bad.Problems)
 	p := problem.Of(&chart.BadChart{Problems: groups})
 	p.Detail = bad.Error()
@@ -114,7 +104,6 @@ func chartError(err error, data []byte, contentType string, readAs charts.ReadAs
 	return p
 }
 
-// looksFlattenedByCurl reports whether an upload seems to be a table that curl -d has sent without its line breaks.
 func looksFlattenedByCurl(data []byte, contentType string) bool {
 	isJSON := bytes.HasPrefix(data, []byte("{"))
 	return contentType == request.CurlType && !isJSON && !bytes.ContainsAny(data, "\r\n")
@@ -128,7 +117,7 @@ func uploadInScope(c *Request, r chartUpload) error {
 	return scope.Chart(c, r)
 }
 
-// putChart stores a chart. A dry run only reports what would be stored, which works without a leader unless it names events.
+// putChart needs no leader for a dry run, unless that names events.
 func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport, err error) {
 	var info engine.ChartInfo
 	var created bool
@@ -156,26 +145,23 @@ func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport,
 	return report, err
 }
 
-// storeChart stores an upload, and reports whether that has created a chart.
-//
-// A plain chart is one without drawings and display names. Earlier releases imported only plain charts, and an upload that worked with
-// them must still give the same result. So if the request does not say whether to keep drawings, and the ID already holds exactly this
-// chart in its plain form, storeChart drops them. The caller then gets a warning.
+// storeChart reports whether it has created a chart. Earlier releases imported charts without drawings and display names, and the
+// same upload must still give the same result. So by default they are dropped if the ID already holds this chart in its plain
+// form.
 func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartInfo, bool, error) {
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
 		return a.Engine.PutChart(engine.WithChartCondition(ctx, upload.ifSHA256), upload.chartID, c)
 	}
-	if upload.drawings != nil { // the caller has chosen, and putChart has applied that choice
+	if upload.drawings != nil {
 		return put(upload.Chart)
 	}
-	if upload.Format == "usher" { // Usher's own JSON is stored as it is
+	if upload.Format == "usher" {
 		return put(upload.Chart)
 	}
-	if !upload.Chart.HasPresentation() { // the chart is plain already
+	if !upload.Chart.HasPresentation() {
 		return put(upload.Chart)
 	}
 
-	// Find out whether the chart is already stored in its plain form.
 	plain := upload.Chart.Plain()
 	plainInfo, err := engine.CheckChart(upload.chartID, plain)
 	if err != nil {
@@ -189,14 +175,12 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 		return put(upload.Chart)
 	}
 
-	// Keep the plain form, and tell the caller why.
 	const why = "is already stored without its drawings and display names, and keeps its sha256. To add them, import it again and ask for its drawings"
 	upload.Chart = plain
 	upload.Warnings = slices.Insert(upload.Warnings, 0, chart.Problem{Where: "chart", Problem: why})
 	return put(plain)
 }
 
-// chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
 func chartReply(report *chartReport) Response {
 	res := dispatch.OK(report)
 	if report.created {
@@ -208,27 +192,24 @@ func chartReply(report *chartReport) Response {
 	return res
 }
 
-// chartReport is the JSON of transport.ChartReport: a summary of the imported chart, whether it was stored or only
-// validated.
+// chartReport is the JSON of transport.ChartReport.
 type chartReport struct {
 	engine.ChartInfo
 	Rows     int             `json:"rows"`
 	Format   string          `json:"format"`
 	Warnings []chart.Problem `json:"warnings"` // never null
 	Contents chart.Contents  `json:"contents"`
-	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
+	DryRun   bool            `json:"dry_run,omitempty"`
 	ReadAs   charts.ReadAs   `json:"read_as,omitzero"`
-	Chart    json.RawMessage `json:"chart,omitempty"` // if the caller has asked for it
-	Moves    []eventMove     `json:"moves,omitempty"` // only for a dry run that names events
+	Chart    json.RawMessage `json:"chart,omitempty"`
+	Moves    []eventMove     `json:"moves,omitempty"`
 
-	created bool // the response is 201 instead of 200
+	created bool
 }
 
-// maxListed bounds each list in a report. No venue has as many sections. Without the bound, the report on a chart with
-// a section for every seat would be longer than the chart.
+// maxListed bounds each list in a report, which could otherwise be longer than the chart. No venue has as many sections.
 const maxListed = 5_000
 
-// reportOn returns the report on an imported chart, with each list cut to maxListed entries.
 func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
 	r := &chartReport{ChartInfo: info, Format: read.Format, Warnings: read.Warnings, Contents: read.Chart.Contents()}
 	if r.Warnings == nil {
@@ -243,10 +224,9 @@ func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
 	return r
 }
 
-// firstListed returns at most the first maxListed entries of a list, and never nil.
+// firstListed never returns nil.
 func firstListed[T any](list []T) []T { return response.NeverNull(list[:min(len(list), maxListed)]) }
 
-// previewMoves reports, for each event that a dry run names, what moving the event to the uploaded chart would do.
 func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
 	previews, err := a.Engine.PreviewUpload(ctx, r.chartID, r.Chart, r.eventIDs)
 	moves := make([]eventMove, len(previews))

@@ -21,16 +21,13 @@ type Decoder struct {
 	failed bool
 }
 
-// NewDecoder returns a decoder at the start of text.
 func NewDecoder(text string) *Decoder { return &Decoder{text: text} }
 
-// Done reports whether the whole text has been read.
 func (d *Decoder) Done() bool {
 	d.peek()
 	return !d.failed && d.at == len(d.text)
 }
 
-// Failed reports whether the decoder has given up.
 func (d *Decoder) Failed() bool { return d.failed }
 
 func (d *Decoder) fail() {
@@ -38,7 +35,7 @@ func (d *Decoder) fail() {
 	d.at = len(d.text)
 }
 
-// peek skips white space, and returns the next byte, or 0 at the end.
+// peek skips white space. It returns 0 at the end.
 func (d *Decoder) peek() byte {
 	for ; d.at < len(d.text); d.at++ {
 		if c := d.text[d.at]; c > ' ' || c != ' ' && c != '\n' && c != '\t' && c != '\r' {
@@ -48,7 +45,6 @@ func (d *Decoder) peek() byte {
 	return 0
 }
 
-// take reads c if it comes next.
 func (d *Decoder) take(c byte) bool {
 	if d.peek() != c {
 		return false
@@ -57,7 +53,6 @@ func (d *Decoder) take(c byte) bool {
 	return true
 }
 
-// expect reads c, which must come next.
 func (d *Decoder) expect(c byte) bool {
 	if !d.take(c) {
 		d.fail()
@@ -65,7 +60,6 @@ func (d *Decoder) expect(c byte) bool {
 	return !d.failed
 }
 
-// literal reads word if it comes next.
 func (d *Decoder) literal(word string) bool {
 	if d.peek() != word[0] || !strings.HasPrefix(d.text[d.at:], word) {
 		return false
@@ -74,7 +68,7 @@ func (d *Decoder) literal(word string) bool {
 	return true
 }
 
-// Fields reads an object, and yields the name of each field. The caller must read the field's value.
+// Fields yields the name of each field of an object. The caller must read the value.
 func (d *Decoder) Fields() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for more := d.open('{', '}'); more; more = d.next('}') {
@@ -85,7 +79,7 @@ func (d *Decoder) Fields() iter.Seq[string] {
 	}
 }
 
-// Elements reads a list, and yields once for each element. The caller must read the element.
+// Elements yields once for each element of a list, which the caller must read.
 func (d *Decoder) Elements() func(func() bool) {
 	return func(yield func() bool) {
 		for more := d.open('[', ']'); more; more = d.next(']') {
@@ -96,10 +90,8 @@ func (d *Decoder) Elements() func(func() bool) {
 	}
 }
 
-// open reads the start of an object or a list, and reports whether it has a member.
 func (d *Decoder) open(start, end byte) bool { return d.expect(start) && !d.take(end) }
 
-// next reads what follows a member, and reports whether another member comes.
 func (d *Decoder) next(end byte) bool { return !d.take(end) && d.expect(',') }
 
 func (d *Decoder) name() string {
@@ -108,7 +100,6 @@ func (d *Decoder) name() string {
 	return name
 }
 
-// verbatim marks the ASCII characters that stand for themselves in a JSON string.
 var verbatim = func() (table [256]bool) {
 	for c := ' '; c < utf8.RuneSelf; c++ {
 		table[c] = c != '"' && c != '\\'
@@ -133,7 +124,6 @@ func (d *Decoder) string() string {
 	return d.unusualString()
 }
 
-// unusualString reads a string that has escapes or characters beyond ASCII.
 func (d *Decoder) unusualString() string {
 	raw := d.Raw()
 	isSpecial := func(r rune) bool { return r < ' ' || r == '\\' || r == utf8.RuneError }
@@ -147,7 +137,7 @@ func (d *Decoder) unusualString() string {
 	return s
 }
 
-// Raw returns the text of the next value. It finds the value's end, but does not check its syntax.
+// Raw returns the text of the next value, without checking its syntax.
 func (d *Decoder) Raw() string {
 	first := d.peek()
 	rest := d.text[d.at:]
@@ -165,7 +155,6 @@ func (d *Decoder) Raw() string {
 	return rest[:n]
 }
 
-// enclosedLength returns the length of the string, object or list with which text begins, or 0 if it does not end.
 func enclosedLength(text string) int {
 	depth := 0
 	for i := 0; i < len(text); i++ {
@@ -196,10 +185,8 @@ func (d *Decoder) Unknown(name string) {
 	}
 }
 
-// ReadString reads a string.
 func ReadString[T ~string](v *T, d *Decoder) { *v = T(d.string()) }
 
-// ReadBool reads true or false.
 func ReadBool[T ~bool](v *T, d *Decoder) {
 	*v = T(d.literal("true"))
 	if !bool(*v) && !d.literal("false") {
@@ -207,7 +194,6 @@ func ReadBool[T ~bool](v *T, d *Decoder) {
 	}
 }
 
-// ReadInt reads an integer.
 func ReadInt[T ~int | ~int64](v *T, d *Decoder) {
 	d.peek()
 	start := d.at
@@ -224,21 +210,18 @@ func ReadInt[T ~int | ~int64](v *T, d *Decoder) {
 	*v = T(n)
 }
 
-// ReadTime reads a time in the format of RFC 3339.
 func ReadTime(v *time.Time, d *Decoder) {
 	if v.UnmarshalJSON([]byte(d.Raw())) != nil {
 		d.fail()
 	}
 }
 
-// ReadAny reads a value with encoding/json.
 func ReadAny[T any](v *T, d *Decoder) {
 	if json.Unmarshal([]byte(d.Raw()), v) != nil {
 		d.fail()
 	}
 }
 
-// ReadPointer reads null, or a value with read.
 func ReadPointer[T any](v **T, d *Decoder, read func(*T, *Decoder)) {
 	if d.literal("null") {
 		*v = nil
@@ -250,7 +233,6 @@ func ReadPointer[T any](v **T, d *Decoder, read func(*T, *Decoder)) {
 	read(*v, d)
 }
 
-// ReadList reads null, or a list whose elements are read with read.
 func ReadList[S ~[]T, T any](v *S, d *Decoder, read func(*T, *Decoder)) {
 	if *v != nil { // encoding/json would merge the elements of a repeated field
 		d.fail()
@@ -267,7 +249,6 @@ func ReadList[S ~[]T, T any](v *S, d *Decoder, read func(*T, *Decoder)) {
 	*v = list
 }
 
-// ReadMap reads null, or an object whose values are read with read.
 func ReadMap[M ~map[string]T, T any](v *M, d *Decoder, read func(*T, *Decoder)) {
 	if d.literal("null") {
 		*v = nil
