@@ -22,36 +22,32 @@ import (
 // ResponseHeaders lists the headers that a call's response includes. The others concern only HTTP.
 var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Areas", "Usher-Next", "Link", "Allow", botcheck.Header, observe.IDHeader}
 
-// exchange carries one call, a request that arrived as JSON in a websocket frame or a batch, through the request pipeline. It
-// implements [dispatch.Conn], the pipeline's view of a connection. The body is already in memory, and Send encodes the response into
-// frame.
 type exchange struct {
 	dispatch.Request
 	server *Server
-	ctx    context.Context // has the caller
+	ctx    context.Context
 	id     ID
-	base   string // the path below which the server is mounted; may be ""
+	base   string
 	frame  Frame
 	echo   http.ResponseWriter // gets the response too, for the middleware of a Mount; may be nil
 }
 
-// begin resets the exchange for a call. The path is preset to that of claims, whose fast path never parses it.
+// begin presets the path to that of claims, whose fast path never parses it.
 func (x *exchange) begin(c *Call) {
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, WellFormed: c.body != "", Nested: true, ID: c.requestID}
-	x.URL.Path = api.ClaimPath // Do sets the URL of other calls
+	x.URL.Path = api.ClaimPath
 	x.id = c.ID
 	x.base = c.Base
 }
 
 func (x *exchange) BaseContext() context.Context { return x.ctx }
 
-// Authenticate returns the context of the websocket or batch, whose caller is already authenticated.
 func (x *exchange) Authenticate() (context.Context, error) {
 	x.server.Resumed(x.ctx)
 	return x.ctx, nil
 }
 
-// OpenBody, SetReadDeadline and Breaker have nothing to do, because a call has no connection of its own to read from.
+// A call has no connection of its own to read from.
 func (*exchange) OpenBody(int64) (io.Reader, int64) { return http.NoBody, 0 }
 
 func (*exchange) SetReadDeadline(time.Time) {}
@@ -67,14 +63,14 @@ func (x *exchange) CanStream() error {
 //	{"id":7,"status":201,"headers":{"Location":"…","X-Request-Id":"…"},"body":{…}}
 func (x *exchange) Send() error {
 	res := &x.Response
-	res.MoveBelow(x.base) // puts the base path before the response's links
+	res.MoveBelow(x.base)
 	media, _, _ := strings.Cut(cmp.Or(res.Type, x.header("Content-Type")), ";")
 	isJSON := media == response.TypeJSON || media == problem.Type
 	if media != "" && !isJSON {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}
 	}
 
-	// Copy a short body into the frame's text. Refer to a long body instead, unless it is a problem or its buffer will be reused.
+	// A long body is shared instead of copied, unless it is a problem or its buffer will be reused.
 	body := bytes.TrimRight(res.Body, "\n")
 	if x.Method == http.MethodHead {
 		body = nil
@@ -102,7 +98,6 @@ func (x *exchange) Send() error {
 	return nil
 }
 
-// header returns the values of one of the response's headers, joined by commas.
 func (x *exchange) header(name string) (value string) {
 	for _, h := range x.Headers() { // the later one prevails
 		if len(h) == 0 {
@@ -115,10 +110,8 @@ func (x *exchange) header(name string) (value string) {
 	return value
 }
 
-// shownHeaders is ResponseHeaders in the order of a response.
 var shownHeaders = slices.Sorted(slices.Values(ResponseHeaders))
 
-// appendHeaders appends the field headers.
 func (x *exchange) appendHeaders(to []byte) []byte {
 	to = append(to, `,"headers":{`...)
 	for _, name := range shownHeaders {
@@ -138,7 +131,6 @@ func (x *exchange) appendHeaders(to []byte) []byte {
 	return to
 }
 
-// appendHead begins a response.
 func appendHead(to []byte, id ID, status int) []byte {
 	if id.Given {
 		return response.AppendInt(response.AppendUint(to, `{"id":`, id.N), `,"status":`, status)

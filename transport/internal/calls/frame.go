@@ -14,9 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file decodes a call: an API request that is written as JSON, in a websocket frame or in a batch.
-
-// ID is the number that a client gave a call. Its response echoes it.
 type ID struct {
 	N     uint64
 	Given bool
@@ -29,7 +26,7 @@ type Call struct {
 	ID     ID
 	Method string
 	Base   string // the path below which the server is mounted, as seen by the websocket or batch; may be ""
-	Mount  *Mount // the way that the call must take to the API; may be nil
+	Mount  *Mount
 
 	requestID string
 	target    string // path and query
@@ -39,23 +36,21 @@ type Call struct {
 	relayed   bool   // its batch has come through a gateway
 }
 
-// ReadCall decodes a call from the JSON object f, and frees f. If the call is invalid, it keeps the error, which becomes its
-// response. inherited is the holder header of the request that opened the websocket or batch, as an authenticating proxy sets it. The
-// call acts for that holder (buyer).
+// ReadCall decodes a call, and frees f. An invalid call keeps its error, which becomes its response. inherited is the result of
+// [Inherited].
 func ReadCall(f *request.Fields, inherited []string) *Call { return readCall(f, inherited, "") }
 
-// readCall decodes a call, and frees f. A call that brings no request ID gets requestID, or a random ID if that is "".
+// readCall gives a call without a request ID requestID, or a random ID if that is "".
 func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	defer f.Free()
-	f.Share() // strings may point into the JSON text, which saves allocations
+	f.Share()
 	c := &Call{Method: http.MethodPost}
 	if f.Has("id") {
-		n := f.Integer("id", 0, request.MaxExact) // an ID is at most the largest integer that JSON keeps exact
+		n := f.Integer("id", 0, request.MaxExact)
 		c.ID = ID{uint64(n), f.Failed() == nil}
 	}
 	c.readRoute(f)
 
-	// Take the body, and build the headers that the same HTTP request would have.
 	c.body = f.AnyText("body")
 	if c.body != "" {
 		c.header.Add("Content-Type", "application/json")
@@ -78,7 +73,6 @@ func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	return c
 }
 
-// inherit makes the call act for the holder that the opening request names.
 func (c *Call) inherit(named []string) error {
 	if len(named) == 0 {
 		return nil
@@ -89,7 +83,6 @@ func (c *Call) inherit(named []string) error {
 		return problem.BadField(dispatch.HolderHeader, "is not the holder that this connection or batch acts for")
 	}
 
-	// Add the values that the call does not already have.
 	for _, holder := range named[len(own):] {
 		c.header.Add(dispatch.HolderHeader, holder)
 	}
@@ -98,8 +91,7 @@ func (c *Call) inherit(named []string) error {
 
 const badRoute = `must be a method and a path, such as "GET /v1/events"`
 
-// readRoute reads the method and the target from a text such as "GET /v1/events". It checks only their syntax. A method that no route
-// supports is refused later, when the call is routed.
+// readRoute checks only syntax. The router refuses unsupported methods.
 func (c *Call) readRoute(f *request.Fields) {
 	text := f.Text("call")
 	method, target, ok := strings.Cut(text, " ")
@@ -116,7 +108,7 @@ func (c *Call) readRoute(f *request.Fields) {
 	c.target = target
 }
 
-// readHeaders reads the call's headers. It drops Accept-Encoding, because a body inside a frame cannot be compressed.
+// readHeaders drops Accept-Encoding, because a body inside a frame cannot be compressed.
 func (c *Call) readHeaders(f *request.Fields) {
 	for _, name := range f.Names() {
 		value := f.TextOrEmpty(name)

@@ -14,9 +14,9 @@ const (
 	minSteps  = 4
 )
 
-// inTurn calls step for 0…n-1, and returns when all calls have. The steps are short, but any may block. So a few goroutines take one
-// after another, and their number doubles whenever they stall. Unlike with dispatch.Workers, a brief wait for a lock that all steps
-// need does not give each its own goroutine.
+// inTurn calls step for 0…n-1, and waits. The steps are short, but any may block, so a few goroutines take them in turn, and
+// double whenever they stall. Unlike with dispatch.Workers, a brief wait for a common lock does not give each step its own
+// goroutine.
 func inTurn(n int, step func(i int)) {
 	var taken atomic.Int64
 	var workers sync.WaitGroup

@@ -16,21 +16,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// Mount is the way from an application's HTTP server to the API's handler, as one websocket or batch has taken it. The application's
-// router and middleware may allow only some paths, and cannot see into frames. So each call takes that way too, as a request with the
-// headers of the one that opened the websocket or batch, and is served only if it arrives. It keeps the caller that it has.
+// Mount is the way that a websocket or batch has taken from an application's HTTP server to the API. The application's router and
+// middleware may allow only some paths, and cannot see into frames. So each call takes that way too, with the opening request's
+// headers, and is served only if it arrives. The call keeps its caller.
 //
 // A nil Mount means that nothing stands before the API.
 type Mount struct {
-	root    http.Handler  // the handler of the application's server
-	api     http.Handler  // where a call must arrive; comparable
-	opening *http.Request // has what all calls' requests have in common
+	root    http.Handler // the handler of the application's server
+	api     http.Handler // where a call must arrive; comparable
+	opening *http.Request
 	base    string
 	// directClaims means that root is a plain router that gives claims straight to api, so they can stay on their fast path.
 	directClaims bool
 }
 
-// MountOf returns the way by which a request has reached the handler to.
 func MountOf(r *http.Request, to http.Handler) *Mount {
 	root := rootOf(r, to)
 	if root == to {
@@ -59,8 +58,8 @@ func rootOf(r *http.Request, to http.Handler) http.Handler {
 	return to
 }
 
-// commonPart returns a request with the sender and the headers of r, except those about its body and its connection. Its context is
-// new, because routers keep state there that they reuse once r has been served.
+// commonPart returns what all calls share of r. Its context is new, because routers keep state there that they reuse once r has
+// been served.
 func commonPart(r *http.Request) *http.Request {
 	header := r.Header.Clone()
 	maps.DeleteFunc(header, func(name string, _ []string) bool {
@@ -111,7 +110,6 @@ func (m *Mount) pass(ctx context.Context, method, target, body string, serve fun
 	return cmp.Or(err, notPassedOn(method, status))
 }
 
-// statusOf serves a request, and returns the status of the response, or the error for a panic.
 func statusOf(h http.Handler, r *http.Request) (status int, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -179,7 +177,6 @@ func (p *passage) end() (served bool) {
 	return p.served
 }
 
-// statusRecorder keeps only the status of a response.
 type statusRecorder struct {
 	header http.Header
 	status int

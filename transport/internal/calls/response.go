@@ -8,10 +8,8 @@ type Frame struct {
 	Body []byte // a long body, which must not be changed; may be nil
 }
 
-// FrameEnd follows a frame's Body.
 const FrameEnd = "}"
 
-// Len returns the response's size in bytes.
 func (f Frame) Len() int {
 	if f.Body == nil {
 		return len(f.Text)

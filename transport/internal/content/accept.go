@@ -1,8 +1,5 @@
-// Package content negotiates the representation of a response, and serves static files. accept.go reads the headers that say
-// which media types and encodings a client accepts, and which version it already has. A [File] is embedded in the binary. It is
-// hashed and compressed once, so a request only copies bytes.
-//
-// The package must not import the engine, because packages web, console and apidocs use it.
+// Package content negotiates the representation of a response, and serves static files, which are hashed and compressed once. It
+// must not import the engine, because packages web, console and apidocs use it.
 package content
 
 import (
@@ -11,15 +8,13 @@ import (
 	"strings"
 )
 
-// weighted is one element of an Accept or Accept-Encoding header.
 type weighted struct {
 	name string // lower case, parameters other than q dropped
 	q    float64
 }
 
-// AcceptedType picks one of the offers, which are media types without parameters, by an Accept header (RFC 9110, 12.5.1).
-// For each offer the most specific range counts. The offer with the highest q wins, then the one with the more specific
-// range, then the one named first in the header, then the first offer. It returns false if the client accepts none.
+// AcceptedType picks one of the offers, which are media types without parameters, by an Accept header (RFC 9110, 12.5.1). It
+// returns false if the client accepts none.
 func AcceptedType(header []string, offers ...string) (string, bool) {
 	ranges := parseWeighted(header)
 	if len(ranges) == 0 {
@@ -38,11 +33,10 @@ func AcceptedType(header []string, offers ...string) (string, bool) {
 	return best, best != ""
 }
 
-// rank is how well an offer fits. It is compared by q, then specific, then index.
 type rank struct {
 	q        float64
 	specific int // 3 type/subtype, 2 type/*, 1 */*
-	index    int // index of the range in the header
+	index    int
 }
 
 func (r rank) before(other rank) bool {
@@ -75,8 +69,7 @@ func rankOf(offer string, ranges []weighted) rank {
 	return found
 }
 
-// AcceptedEncoding picks one of the offered codings by an Accept-Encoding header: the one with the highest q, then the first. It
-// returns "" if the client accepts none.
+// AcceptedEncoding picks one of the offers by an Accept-Encoding header. It returns "" if the client accepts none.
 func AcceptedEncoding(header []string, offers ...string) string {
 	best := ""
 	bestQ := 0.0
@@ -103,14 +96,11 @@ func AcceptedEncoding(header []string, offers ...string) string {
 	return best
 }
 
-// acceptsGzip reports whether an Accept-Encoding header accepts gzip.
 func acceptsGzip(header []string) bool { return AcceptedEncoding(header, "gzip") != "" }
 
 // maxRanges bounds how many elements of a header are read; a header may have 16 KiB.
 const maxRanges = 64
 
-// parseWeighted reads the elements of a header, which may have several lines. An element whose q is not a number from 0
-// to 1 is ignored.
 func parseWeighted(header []string) []weighted {
 	var list []weighted
 	for _, line := range header {
@@ -141,7 +131,6 @@ func parseElement(element string) (weighted, bool) {
 	return w, w.name != ""
 }
 
-// notModified sets the ETag, and responds with 304 if the client already has the representation that etag names.
 func notModified(w http.ResponseWriter, r *http.Request, etag string) bool {
 	w.Header().Set("ETag", etag)
 	if !HasETag(r.Header.Values("If-None-Match"), etag) {
@@ -151,7 +140,7 @@ func notModified(w http.ResponseWriter, r *http.Request, etag string) bool {
 	return true
 }
 
-// HasETag reports whether an If-None-Match header, which may have several lines, has this ETag. Nothing has the ETag "".
+// HasETag reports whether an If-None-Match header has this ETag. Nothing has the ETag "".
 func HasETag(header []string, etag string) bool {
 	for _, line := range header {
 		if etag != "" && hasTag(line, etag) {
@@ -161,8 +150,7 @@ func HasETag(header []string, etag string) bool {
 	return false
 }
 
-// hasTag reports whether an If-None-Match list has our strong tag. It compares weakly (RFC 9110, 8.8.3.2), because
-// proxies that compress a response mark its tag as weak.
+// hasTag compares weakly (RFC 9110, 8.8.3.2), because proxies that compress a response mark its tag as weak.
 func hasTag(header, etag string) bool {
 	for i := 0; i < len(header); {
 		switch c := header[i]; {

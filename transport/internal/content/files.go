@@ -13,9 +13,6 @@ import (
 	"sync"
 )
 
-// This file serves a static file from memory, with an ETag and gzip, and sets the security headers of HTML pages. A base path is the
-// prefix, such as /tickets, below which an application or a proxy has mounted the server.
-
 // SecurityPolicy allows a page to run only its own files: no inline script or style, and no other origin. No page may show it
 // in a frame, because clicks can be stolen that way. 'self' includes the websocket of the same host.
 const SecurityPolicy = "default-src 'self'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; object-src 'none'; " +
@@ -26,16 +23,14 @@ const SecurityPolicy = "default-src 'self'; script-src 'self'; style-src 'self';
 //go:embed icon.svg
 var Icon []byte
 
-// A browser may cache a file but must revalidate it, which costs a 304 of a few bytes. Pages refer to their own files
-// with a version (/app.js?v=…), and browsers cache those indefinitely. The version is not part of the path, so any node
-// can serve it during a rolling upgrade.
+// Files are revalidated, unless their URL has a version (/app.js?v=…). The version is not part of the path, so that any node can
+// serve it during a rolling upgrade.
 const (
 	caching   = "no-cache, max-age=0" // Fastly ignores no-cache
 	immutable = "public, max-age=31536000, immutable"
 )
 
-// fileTypes are the content types by extension. They are set here because the table of package mime depends on what the
-// host has installed, and on Windows on its registry.
+// fileTypes replaces the table of package mime, which depends on the host.
 var fileTypes = map[string]string{
 	".html": "text/html; charset=utf-8",
 	".css":  "text/css; charset=utf-8",
@@ -50,24 +45,21 @@ var fileTypes = map[string]string{
 
 // File is a file ready to send. Each encoding has its own ETag, because a strong tag names bytes, not content.
 type File struct {
-	Version  string // a hash of the content, for the file's URL
-	Shared   bool   // pages of other origins may load it too
-	Plain    []byte // the uncompressed content
-	kind     string // the content type
+	Version  string
+	Shared   bool // pages of other origins may load it too
+	Plain    []byte
+	kind     string
 	plainTag string
 
-	// These fields hold the compressed form, which is made at the first request.
 	packing   sync.Once
 	packed    []byte // gzip; nil if that would not be smaller
 	packedTag string
 
-	// These fields cache the HTML page as it is served below one base path.
 	mounting sync.Once
-	base     string // the first base path that Below was called with
-	mounted  *File  // the page with that base path in its links
+	base     string
+	mounted  *File
 }
 
-// NewFile returns the file with this name, whose extension decides its type.
 func NewFile(name string, content []byte) *File {
 	f := &File{kind: typeOf(name), Plain: content, plainTag: tagOf(content)}
 	f.Version = strings.Trim(f.plainTag, `"`)
@@ -104,11 +96,8 @@ func LinksBelow(base string, page []byte) []byte {
 	return page
 }
 
-// Below returns the file as it is served below a base path. For an HTML page, that puts the base path before its links. Other files are
-// returned unchanged.
-//
-// An application may let clients choose the base path, so there can be any number of them. To bound memory, the page is cached and
-// compressed only for the first base path that is asked for.
+// Below returns an HTML page with a base path before its links, and other files unchanged. An application may let clients choose
+// the base path, so only the page for the first one is cached and compressed.
 func (f *File) Below(base string) *File {
 	if base == "" || f.kind != fileTypes[".html"] {
 		return f
@@ -121,7 +110,7 @@ func (f *File) Below(base string) *File {
 		return f.mounted
 	}
 	other := NewFile(".html", LinksBelow(base, f.Plain))
-	other.packing.Do(func() {}) // so that it is never compressed
+	other.packing.Do(func() {})
 	return other
 }
 
@@ -140,7 +129,6 @@ func Secure(h http.Header, policy, opener string) {
 	h.Set("Cross-Origin-Opener-Policy", opener)
 }
 
-// ServeHTTP sends the file. Methods other than GET and HEAD get a 405.
 func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
@@ -149,7 +137,6 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	// A URL with the current version can be cached indefinitely.
 	h.Set("Cache-Control", caching)
 	if r.URL.RawQuery == "v="+f.Version {
 		h.Set("Cache-Control", immutable)
@@ -159,7 +146,6 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	}
 
-	// Choose between the plain and the compressed form, and send it unless the client already has it.
 	f.packing.Do(f.pack)
 	body, tag := f.Plain, f.plainTag
 	if f.packed != nil {
@@ -199,7 +185,7 @@ func tagOf(content []byte) string {
 var packers = sync.Pool{New: func() any {
 	w, err := gzip.NewWriterLevel(nil, gzip.BestCompression)
 	if err != nil {
-		panic("content: " + err.Error()) // the level is a constant
+		panic("content: " + err.Error())
 	}
 	return w
 }}
@@ -214,7 +200,7 @@ func compress(content []byte) []byte {
 		err = w.Close()
 	}
 	if err != nil {
-		panic("content: " + err.Error()) // a bytes.Buffer does not fail
+		panic("content: " + err.Error())
 	}
 	return out.Bytes()
 }

@@ -15,16 +15,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// The audit log records what operators change: who did it, from where, and why. An entry is begun before the engine is called, and
-// completed with the response's status. This file decides what a request's entry says.
-
-// auditNote collects what a request's entry in the audit log will say.
 type auditNote struct {
-	enabled   bool   // the request gets an entry
+	enabled   bool
 	reason    string // from the body; if it is "", the header's reason is used
-	privilege string // set by Uses
+	privilege string
 	details   string // fields of the body, encoded as a query
-	mayCarry  bool   // see Route.CarriesAudit
+	mayCarry  bool
 
 	effect *auditlog.Effect // nil unless the request is about a booking
 
@@ -48,10 +44,8 @@ func (r *Request) Reason() string {
 	return reason
 }
 
-// SkipAudit leaves a request out of the audit log, because it changes nothing.
 func (r *Request) SkipAudit() { r.audit.enabled = false }
 
-// These are the privileges that [Request.Uses] can record.
 const (
 	ExternalPayment = "external_payment"
 	LongHold        = "long_hold"
@@ -61,9 +55,8 @@ const (
 	SignIn          = "sign_in"
 )
 
-// Uses records in the audit log that the request uses an operator's privilege. Some routes are open to buyers, but have options that need
-// an operator, such as a very long hold. The route calls Uses when a request has one of these options. For a buyer, Uses does nothing,
-// because the request is refused.
+// Uses records in the audit log that the request uses an operator's option of a route that is open to buyers, such as a very long
+// hold. It does nothing for a buyer, whose request is refused.
 func (r *Request) Uses(privilege string) {
 	if identity := r.Caller.Identity; identity == nil || identity.Role != access.Buyer {
 		r.audit.enabled = true
@@ -71,23 +64,17 @@ func (r *Request) Uses(privilege string) {
 	}
 }
 
-// AuditDetails adds fields of the body to the request's entry in the audit log. They are appended to the logged URL as query parameters, so
-// that a search of the log finds them.
-//
-// The log retains two kinds of entries separately: changes, and the routine uses of a privilege that [Request.Uses] records. That way the
-// many routine entries cannot push out the changes. An entry with details is always retained as a change.
+// AuditDetails appends fields of the body to the logged URL, so that a search of the audit log finds them. The entry is then
+// retained as a change, and not among the routine uses of a privilege, which are kept apart so that they cannot push out changes.
 func (r *Request) AuditDetails(fields url.Values) { r.audit.details = fields.Encode() }
 
-// Audited reports whether a decoded request must be recorded in the audit log.
 func (r *Request) Audited() bool { return r.audit.enabled }
 
-// needsOperator reports whether a write that needs this permission can be made only by operators. Signed is not such a permission: it is
-// for the webhooks of payment providers, which authenticate themselves by a signature.
+// needsOperator excludes Signed, which is for provider webhooks.
 func needsOperator(permission access.Right) bool {
 	return permission != Signed && !access.Buyer.May(permission)
 }
 
-// beginAudit begins the request's entry in the audit log, if it is audited.
 func (r *Request) beginAudit() error {
 	if !r.audit.enabled || r.Backend.Keys == nil {
 		return nil
@@ -111,7 +98,7 @@ func (r *Request) beginAudit() error {
 	return err
 }
 
-// keyHash returns a short hash of the request's idempotency key, or "" if it has none. The key itself may be personal data.
+// keyHash hashes the idempotency key, which may be personal data. It returns "" if there is none.
 func (r *Request) keyHash() string {
 	key := r.input.idempotencyKey
 	if key == "" {
@@ -124,20 +111,18 @@ func (r *Request) keyHash() string {
 	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 
-// auditEntry returns what the request's entry says.
 func (r *Request) auditEntry() (access.AuditEntry, error) {
 	target := r.URL
 	privilege := r.audit.privilege
 	if r.audit.details != "" {
 		// The details go before the caller's own parameters, because a long action is truncated.
 		target.RawQuery = strings.TrimSuffix(r.audit.details+"&"+target.RawQuery, "&")
-		privilege = "" // the entry is retained as a change, and not as a routine use
+		privilege = ""
 	}
 	entry := access.AuditEntry{Action: r.Method + " " + target.RequestURI(), Reason: r.audit.reason, Privilege: privilege}
 	return withCaller(r.Caller, r.Header, entry)
 }
 
-// endAudit completes the entry of a request that has succeeded.
 func (r *Request) endAudit(res *Response) {
 	if r.audit.carried == nil {
 		r.Backend.Keys.EndNote(r.audit.number, res.Status, res.Location, r.audit.effect.Note())
@@ -147,7 +132,6 @@ func (r *Request) endAudit(res *Response) {
 	r.awaitAudit()
 }
 
-// failAudit completes the entry of a request that has failed with err.
 func (r *Request) failAudit(err error) {
 	carried := r.audit.carried
 	if r.audit.number == 0 && carried == nil {
@@ -181,7 +165,7 @@ func (r *Request) awaitAudit() {
 
 // auditResult returns the status of a failed request, and whether it has certainly changed nothing.
 func auditResult(err error) (status int, rejected bool) {
-	const applied = false // the engine's method has not reported a success
+	const applied = false
 	doc, err := problemOf(err)
 	return doc.Status, Outcome(http.MethodPost, applied, doc.Status, err) == engine.OutcomeNotApplied
 }
@@ -199,7 +183,6 @@ func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e a
 	return audit.Begin(ctx, e)
 }
 
-// withCaller completes an entry with its caller and, unless it has a reason, with the reason in the header.
 func withCaller(caller engine.Caller, h request.Header, e access.AuditEntry) (_ access.AuditEntry, err error) {
 	if e.Reason == "" {
 		e.Reason, err = readReason(h)
@@ -214,7 +197,7 @@ func withCaller(caller engine.Caller, h request.Header, e access.AuditEntry) (_ 
 	return e, err
 }
 
-// readReason returns the reason in ReasonHeader. Characters outside ASCII are sent percent-encoded, as RFC 8187 text.
+// readReason decodes RFC 8187 text, in which characters outside ASCII are sent.
 func readReason(h request.Header) (string, error) {
 	const maxEncoded = len("%XX")*maxReason + len("UTF-8''")
 	text, err := request.HeaderText(h, ReasonHeader, maxEncoded)

@@ -6,10 +6,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// A server can be mounted below a base path, such as /tickets, by an application or a proxy. The routes and the audit log know only
-// the API's own paths, so the base path is added to a response's URLs just before it is sent.
+// Routes and the audit log know only the API's own paths. A base path, such as /tickets, is added to a response's URLs just
+// before it is sent.
 
-// BasePath returns the path below which an HTTP request has reached the server. It returns "" if there is none.
+// BasePath returns the path below which the server is mounted, or "".
 func (r *Request) BasePath() string {
 	if conn, ok := r.Conn.(interface{ Base() string }); ok {
 		return conn.Base()
@@ -17,7 +17,7 @@ func (r *Request) BasePath() string {
 	return ""
 }
 
-// MoveBelow puts a base path before the response's URLs: its location, its Link header, and an error's link to the documentation.
+// MoveBelow puts a base path before the response's URLs.
 func (res *Response) MoveBelow(base string) {
 	if base == "" {
 		return

@@ -14,24 +14,21 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file reads the bytes of a request's body. It reserves their memory in the budget, of which each caller has a share, so that
-// no caller can exhaust the server with large or slow bodies. A body that costs little reserves nothing.
-
-// readBody reads a body of at most limit bytes. The body must arrive within the timeout, and may not pause for longer than
-// [request.BodyTimeout]. A body whose declared length is too large is not read at all.
+// readBody reads at most limit bytes within the timeout, with no pause longer than [request.BodyTimeout]. It reserves their
+// memory in the caller's share of the budget.
 func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 	reader, declared := r.Conn.OpenBody(limit)
 	if max(declared, int64(len(r.Text))) > limit {
 		return nil, request.TooLarge(limit)
 	}
-	if r.Text != "" { // the body is already in memory, as for a call in a batch or on a websocket
+	if r.Text != "" {
 		return []byte(r.Text), r.reserve(r.bodyCost(len(r.Text)))
 	}
 
 	// Start with a small buffer, because declaring a large length costs the sender nothing. The length is only a hint anyway: an
 	// application's middleware may have decompressed the body.
 	capacity := int(min(declared, limits.SmallBody))
-	if capacity < 0 { // no length was declared
+	if capacity < 0 {
 		capacity = usualBody
 	}
 
@@ -41,12 +38,11 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 		defer stopCounting()
 	}
 	body := make([]byte, 0, capacity+1) // the extra byte shows whether the body goes on
-	reserved := 0                       // bytes of the budget
+	reserved := 0
 
 	deadline := time.Now().Add(timeout)
 	r.Conn.SetReadDeadline(deadline)
 	for {
-		// Read what has arrived. With a long timeout, each single read gets a shorter deadline, which limits a pause.
 		if timeout > request.BodyTimeout {
 			r.Conn.SetReadDeadline(time.Now().Add(min(request.BodyTimeout, time.Until(deadline))))
 		}
@@ -55,7 +51,7 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 		wait.End()
 		body = body[:len(body)+n]
 
-		// Stop at the end or at an error. The memory for parsing is reserved only when the whole body is here.
+		// The memory for parsing is reserved only when the whole body is here.
 		_, readerHitLimit := err.(*http.MaxBytesError)
 		switch {
 		case readerHitLimit || int64(len(body)) > limit:
@@ -72,7 +68,6 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 			continue
 		}
 
-		// The buffer is full, so enlarge it. A buffer that is no longer small needs memory from the budget.
 		capacity = min(max(4*capacity, usualBody), int(limit))
 		if declaredStillHolds := int(declared) >= len(body); declaredStillHolds {
 			capacity = min(capacity, int(declared))
@@ -87,7 +82,6 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 	}
 }
 
-// usualBody is the first size of the buffer for a body of unknown length, in bytes.
 const usualBody = 512
 
 func tooSlow(timeout time.Duration, cause error) error {
@@ -98,15 +92,14 @@ func tooSlow(timeout time.Duration, cause error) error {
 	return &problem.Problem{Kind: problem.BodyTooSlow, Detail: detail, Cause: cause}
 }
 
-// These constants estimate the memory of a body, including the values that are parsed from it.
+// The estimated memory of a body, including the values that are parsed from it.
 const (
-	bodyFactor  = 16                            // bytes of memory for each byte of a body
-	patchFactor = 100                           // the factor for a merge patch, which is decoded into maps
+	bodyFactor  = 16 // bytes of memory for each byte of a body
+	patchFactor = 100
 	maxBodyCost = 48 << 20                      // the highest estimate for any body, in bytes
 	freeCost    = bodyFactor * limits.SmallBody // up to this many bytes, nothing is reserved
 )
 
-// bodyCost returns how many bytes of memory to reserve for a body of the given length.
 func (r *Request) bodyCost(length int) int {
 	factor := bodyFactor
 	switch {
@@ -121,9 +114,9 @@ func (r *Request) bodyCost(length int) int {
 	return min(length, maxBodyCost/factor) * factor
 }
 
-// Upload reads a file that can take far more memory than its size to parse, such as a chart. Only a few uploads may be parsed at
-// once, so the request then waits for an upload slot, which it holds until the call has ended. Since the slot is taken after the
-// body has arrived, a slow upload blocks no other. Upload returns false if the request is rejected.
+// Upload reads a file that can take far more memory than its size to parse, such as a chart. It then waits for an upload slot,
+// which is held until the call ends. The slot is taken after the body has arrived, so that a slow upload blocks no other. ok is
+// false if the request is rejected.
 func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
 	r.upload = true
 	body, ok = r.RawBody(limit, timeout)
@@ -133,8 +126,8 @@ func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bo
 	return body, ok && r.input.err == nil
 }
 
-// UploadJSON reads an upload of JSON that is sent often, and is mostly small. Up to largeBody bytes, the body costs the same memory
-// as other JSON, and needs no upload slot. It returns false if the request is rejected.
+// UploadJSON is Upload for JSON that is sent often, and is mostly small. Up to largeBody bytes, it costs the same as other JSON,
+// and needs no slot.
 func (r *Request) UploadJSON(limit int64, timeout time.Duration) (body []byte, ok bool) {
 	r.upload = true
 	body, ok = r.RawBody(limit, timeout)
@@ -149,8 +142,6 @@ func (r *Request) UploadJSON(limit int64, timeout time.Duration) (body []byte, o
 	return body, r.input.err == nil
 }
 
-// takeUploadSlot waits for an upload slot, the permission to parse a large file. It then waits for a turn, the permission to use a CPU
-// for costly work. r.Party identifies the caller, whose share of the slots is limited.
 func (r *Request) takeUploadSlot() (err error) {
 	r.costlyWrite = true
 	wait := r.Times.Begin(timing.Queue)
@@ -162,5 +153,4 @@ func (r *Request) takeUploadSlot() (err error) {
 	return r.takeWriteTurn()
 }
 
-// IsUpload reports whether the body is read by Upload or UploadJSON.
 func (r *Request) IsUpload() bool { return r.upload }

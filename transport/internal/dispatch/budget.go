@@ -8,14 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// The budget (limits.Budget) keeps one caller from exhausting the server. It consists of pools: of memory, of turns on a CPU, and
-// of slots for long operations such as uploads. Each party, which is a caller or a group of callers, has a share of every pool.
-// A grant is an amount that has been taken from a pool, and must be released.
-//
-// This file tracks a request's grants, and counts its response while the client reads it. Bodies are counted in body.go, CPU time
-// in turn.go, and large results in result.go. A request with a small body and a small response takes nothing from the budget.
+// The budget (limits.Budget) keeps one caller from exhausting the server. Each party has a share of its pools of memory, CPU
+// turns and slots. A request with a small body and a small response takes nothing from it.
 
-// grants holds what one request has taken from the budget. Each field may be nil.
+// grants is what a request has taken from the budget, and must release. Each field may be nil.
 type grants struct {
 	memory *limits.Grant // for the body, and for what the call collects
 	slot   *limits.Grant // for an upload, a wait for the booking feed, or a streamed list
@@ -23,7 +19,6 @@ type grants struct {
 	turn   *turn         // for a costly call, or for a large body while it is parsed
 }
 
-// releaseGrants returns everything that the request has taken from the budget.
 func (r *Request) releaseGrants() {
 	r.held.turn.end()
 	r.held.memory.Release()
@@ -32,19 +27,17 @@ func (r *Request) releaseGrants() {
 	r.held = grants{}
 }
 
-// These are the longest times for which a request waits for a grant.
 const (
 	memoryTimeout = 5 * time.Second
 	turnTimeout   = 10 * time.Second
 	uploadTimeout = 20 * time.Second // for an upload slot, and for the turn of a write, which may be queued behind an upload
 )
 
-// Party returns the party whose shares the request uses.
 func (r *Request) Party() limits.Party {
 	switch {
 	case r.ctx == nil: // the request was rejected before it was authenticated
 		return limits.VisitorParty(r.Caller.Address)
-	case r.Resource.IsProviderWebhook && !r.Nested: // a payment provider's webhook
+	case r.Resource.IsProviderWebhook && !r.Nested:
 		return limits.ProviderParty()
 	}
 	return limits.PartyOf(r.Caller)
@@ -58,7 +51,6 @@ func (r *Request) Memory() *limits.Grant {
 	return r.held.memory
 }
 
-// reserve waits until the request is granted this much more memory. It does nothing unless bytes is positive.
 func (r *Request) reserve(bytes int) error {
 	if bytes <= 0 {
 		return nil
@@ -67,8 +59,7 @@ func (r *Request) reserve(bytes int) error {
 	return r.Memory().Wait(r.Context(), bytes, memoryTimeout)
 }
 
-// WaitsForFeed prepares a long poll of the booking feed. It takes a slot, and rejects the request if none is free. An invalid request
-// takes no slot.
+// WaitsForFeed takes a slot for a long poll of the feed, and rejects the request if none is free.
 func (r *Request) WaitsForFeed() {
 	if r.Err() == nil {
 		r.held.slot, r.input.err = r.pipeline.Budget.FeedWaits.Take(r.Party(), 1)
@@ -77,11 +68,8 @@ func (r *Request) WaitsForFeed() {
 	r.held.turn.Pause()
 }
 
-// send sends the response. A slow client can make that take long, so the request first releases all its grants, and then takes only what
-// the response needs.
-//
-// If a caller's unread responses exceed its share, the budget drops the earlier ones. It aborts each with the function that Conn.Breaker
-// returns.
+// send releases the request's grants first, and takes only what the response needs, because a slow client can make sending take
+// long. If a caller's unread responses exceed its share, the budget aborts the earlier ones through Conn.Breaker.
 func (r *Request) send() error {
 	res := &r.Response
 	if res.KeepsGrants {
@@ -94,11 +82,9 @@ func (r *Request) send() error {
 	isStreamedList := res.Stream != nil && res.Type != "" // the other streams, web pages and websockets, have no type
 	switch {
 	case r.Nested:
-		// The enclosing batch or websocket counts the response.
 
 	case isStreamedList:
-		// A streamed list takes a slot. The engine's whole result stays in memory until the client has read the list. If that result is
-		// larger than freeCost, Stalled charges it to the caller's share meanwhile.
+		// The engine's whole result stays in memory until the client has read the list.
 		err := r.Conn.CanStream()
 		if err != nil {
 			return err
@@ -112,20 +98,19 @@ func (r *Request) send() error {
 		}
 
 	case res.size() > limits.SmallBody && r.Method != http.MethodHead:
-		// A long body is counted until the client has read it. With WritesFirst, Conn.Send itself calls CountUnread if it has to wait.
+		// With WritesFirst, Conn.Send itself calls CountUnread if it has to wait.
 		defer r.Times.Begin(timing.Send).End()
 		if !r.WritesFirst {
 			r.CountUnread()
 		}
 
 	case r.Multiplexed:
-		// A short response over HTTP/2 is counted only if the client does not read it.
 		defer r.countIfStalled(min(res.size(), limits.SmallBody))()
 	}
 	return r.Conn.Send()
 }
 
-// CountUnread counts a long response against the budget until Conn.Send returns. It does nothing for a short response.
+// CountUnread counts a long response against the budget until Conn.Send returns.
 func (r *Request) CountUnread() {
 	if res := &r.Response; res.size() > limits.SmallBody {
 		r.held.unread = r.pipeline.Budget.Responses.Unread(r.Party(), r.Conn.Breaker(), append(res.Chunks, res.Body)...)
@@ -137,8 +122,8 @@ const (
 	streamCost = 16 << 10    // the bytes that such a request is counted as, besides its body
 )
 
-// countIfStalled counts an HTTP/2 request and its bodyBytes against the budget, from stallTime after this call until end is called.
-// The limit on connections does not bound stalled requests, since each connection can carry a hundred of them.
+// countIfStalled counts an HTTP/2 request against the budget from stallTime on, until end is called. The limit on connections
+// does not bound stalled requests, since each connection can carry a hundred.
 func (r *Request) countIfStalled(bodyBytes int) (end func()) {
 	party := r.Party()
 	breakOff := r.Conn.Breaker()

@@ -13,15 +13,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file has the methods with which a route's read function decodes a request. That function takes the query first, then the
-// body, then the headers. It does not check for errors: the request remembers the first one, which becomes the response, and the
-// engine is not called. A query parameter or a body field that the function does not read is rejected as unknown, but a body is
-// ignored if the function never asks for it.
+// A route's read function decodes the query first, then the body, then the headers. It does not check for errors: the first one
+// becomes the response, and the engine is not called. Parameters and fields that it does not read are rejected as unknown, but a
+// body that it never asks for is ignored.
 
-// input is the state of a request's decoding.
 type input struct {
 	query          request.Query
-	queryParsed    bool            // query is set
+	queryParsed    bool
 	body           *request.Fields // nil until Body or BodyOf is called, and again after Decoded
 	idempotencyKey string          // set when the JSON body is read
 	err            error           // the first error outside the query and the JSON body, which keep their own
@@ -42,14 +40,13 @@ func (r *Request) Consistency() {
 	r.ctx, _ = r.Query().Consistency(r.ctx)
 }
 
-// Line makes the engine use the waiting room's line that ?line= names, and returns its id. "" is the general line.
+// Line selects the waiting room's line that ?line= names, and returns its id. "" is the general line.
 func (r *Request) Line() string {
 	id := r.Query().TextOrEmpty("line")
 	r.ctx = engine.WithLine(r.ctx, id)
 	return id
 }
 
-// Body returns the body, one JSON object of at most [request.MaxBody] bytes.
 func (r *Request) Body() *request.Fields { return r.BodyOf(request.MaxBody) }
 
 // BodyOf returns the body, one JSON object of at most limit bytes. Only the first call reads it.
@@ -64,7 +61,6 @@ func (r *Request) BodyOf(limit int64) *request.Fields {
 	return r.input.body
 }
 
-// readJSON reads and parses a JSON body of at most limit bytes.
 func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	// First check everything that needs no body, so that the body of an invalid request is never read.
 	if err := r.Query().Done(); err != nil {
@@ -74,7 +70,7 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	if err != nil {
 		return nil, err
 	}
-	allowedTypes := request.JSONTypes[:1] // only the first type, plain JSON; PATCH may also send a merge patch
+	allowedTypes := request.JSONTypes[:1]
 	if r.Method == http.MethodPatch {
 		allowedTypes = request.JSONTypes
 	}
@@ -85,7 +81,6 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 		return nil, err
 	}
 
-	// If the body has already arrived as a string, parse it without a copy. Otherwise read it from the connection.
 	if r.Text != "" && int64(len(r.Text)) <= limit {
 		if err := r.reserve(r.bodyCost(len(r.Text))); err != nil {
 			return nil, err
@@ -99,7 +94,6 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	return parse(r, text)
 }
 
-// parse parses a JSON object. A large object first waits for a turn, the permission to use one of the CPUs for costly work.
 func parse[Text string | []byte](r *Request, text Text) (*request.Fields, error) {
 	if len(text) > largeBody {
 		if err := r.takeWriteTurn(); err != nil {
@@ -126,25 +120,22 @@ func (r *Request) OpaqueBody(limit int64) ([]byte, error) {
 	return r.readBody(limit, request.BodyTimeout)
 }
 
-// Deny rejects a request because its path names something outside the caller's scope. It does nothing if err is nil. The body is
-// then not read. Unlike invalid input, such an attempt is recorded in the audit log.
+// Deny, unless err is nil, rejects a request whose path names something outside the caller's scope. The body is not read. Unlike
+// invalid input, the attempt is audited.
 func (r *Request) Deny(err error) {
 	if r.input.denied == nil {
 		r.input.denied = err
 	}
 }
 
-// checkSubject returns an error if the request's subject, which is what its path names, does not exist for the caller. The body must
-// then not be read.
 func (r *Request) checkSubject() error {
-	hasUncheckedSubject := r.params[0] != "" && !r.SubjectFound // params[0] is the path's first wildcard
+	hasUncheckedSubject := r.params[0] != "" && !r.SubjectFound
 	if r.input.denied == nil && hasUncheckedSubject && r.pipeline.Subject != nil {
 		r.input.denied = r.pipeline.Subject(r)
 	}
 	return r.input.denied
 }
 
-// IdempotencyKey returns the key that makes a write safe to retry, "" if the request has none.
 func (r *Request) IdempotencyKey() string {
 	if r.input.body != nil {
 		return r.input.idempotencyKey
@@ -154,14 +145,12 @@ func (r *Request) IdempotencyKey() string {
 	return key
 }
 
-// formats maps each media type to its name in ?format=.
 var formats = map[string]string{
 	response.TypeJSON: "json", response.TypeNDJSON: "ndjson", response.TypeCSV: "csv", response.TypeHTML: "html",
 	response.TypeSVG: "svg", response.TypePNG: "png", response.TypeXLSX: "xlsx",
 }
 
-// Format chooses the response's media type among offers: by ?format= or, without that parameter, by the Accept header. If no offer
-// fits, it rejects the request and returns the first offer.
+// Format chooses among offers by ?format=, or else by the Accept header. If none fits, it rejects the request and returns the first.
 func (r *Request) Format(offers ...string) string {
 	format := r.Query().Text("format")
 	if format == "" {
@@ -179,8 +168,7 @@ func (r *Request) Format(offers ...string) string {
 	return offers[0]
 }
 
-// Accepted returns the offered media type that the Accept header prefers. If the header allows none, Accepted rejects the request
-// and returns the first offer.
+// Accepted is like Format, but uses only the Accept header.
 func (r *Request) Accepted(offers ...string) string {
 	media, ok := content.AcceptedType(r.Header.Values("Accept"), offers...)
 	if !ok {

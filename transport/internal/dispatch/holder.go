@@ -12,20 +12,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A holder is the buyer who owns a hold or a booking, under the ID that the shop has given them. Only that holder or an operator may
-// see or cancel a booking. This file alone decides which holder a request acts for. A holder can be named in three ways, which must agree:
-//
-//   - by a buyer's token
-//   - in the Usher-Holder header
-//   - as holder_id, in the query or the body
-//
-// A request that names no holder acts as an operator.
+// A request names the holder that it acts for by a buyer's token, by HolderHeader, or as holder_id in the query or the body.
+// These must agree, which is decided only here. A request that names no holder acts as an operator.
 
-// HolderHeader names the holder that a request acts for.
 const HolderHeader = "Usher-Holder"
 
-// ActFor makes the request act for the holder that it names. fromField is the request's holder_id, or "" if it has none. If the
-// token, the header and fromField disagree, ActFor rejects the request and returns false.
+// ActFor makes the request act for the holder that it names. fromField is its holder_id, or "". If the names disagree, ActFor
+// rejects the request and returns false.
 func (r *Request) ActFor(fromField string) bool {
 	holder, err := agreedHolder(r.Caller.Holder, r.Header, fromField)
 	if err != nil {
@@ -39,8 +32,8 @@ func (r *Request) ActFor(fromField string) bool {
 	return true
 }
 
-// Claimant returns the holder for whom a request takes seats or joins a queue. That is the body's holder_id, which may be left out if
-// the token or the header names the holder.
+// Claimant returns the holder for whom a request takes seats or joins a queue. If only the body names the holder, the request
+// acts as an operator.
 func (r *Request) Claimant() string {
 	body := r.Body()
 	holder := r.Caller.Holder
@@ -50,12 +43,10 @@ func (r *Request) Claimant() string {
 		r.Reject(err)
 	}
 
-	// If neither the token nor the header names a holder, the body must. The request then acts as an operator.
 	if holder == "" {
 		return body.Text("holder_id")
 	}
 
-	// Otherwise the request acts for the holder, and a holder_id in the body must agree.
 	if body.Has("holder_id") {
 		holder = body.Text("holder_id")
 	}
@@ -63,14 +54,12 @@ func (r *Request) Claimant() string {
 	return holder
 }
 
-// SocketHolder returns the holder that a websocket's subscription is for. It takes the holder of the caller's token, the values of
-// HolderHeader with which the websocket was opened, and the subscription's holder_id. It returns an error if they disagree.
+// SocketHolder returns the holder of a websocket's subscription, or an error if the token, the opening request's header and
+// holder_id disagree.
 func SocketHolder(fromToken string, headerValues []string, fromField string) (string, error) {
 	return agreedHolder(fromToken, http.Header{HolderHeader: headerValues}, fromField)
 }
 
-// agreedHolder returns the holder that the token, the header and the holder_id field name, or "" if none of them names one. It returns
-// an error if a name is invalid, or if two names differ.
 func agreedHolder(fromToken string, h request.Header, fromField string) (string, error) {
 	fromHeader, err := headerHolder(h)
 	if err == nil && fromField != "" {
@@ -87,13 +76,9 @@ func agreedHolder(fromToken string, h request.Header, fromField string) (string,
 	return cmp.Or(fromToken, fromHeader, fromField), nil
 }
 
-// disagree reports whether two holders are both given, and differ.
 func disagree(a, b string) bool { return a != "" && b != "" && a != b }
 
-// headerHolder returns the holder that the header names, "" if there is no header. Headers contain only ASCII, so a
-// name with other characters, or with spaces at its ends, is sent as RFC 8187 text:
-//
-//	UTF-8''%C3%85sa
+// headerHolder returns "" if there is no header. A name outside ASCII, or with spaces at its ends, is sent as RFC 8187 text.
 func headerHolder(h request.Header) (string, error) {
 	given := h.Values(HolderHeader)
 	if len(given) == 0 {
@@ -116,8 +101,7 @@ func headerHolder(h request.Header) (string, error) {
 	return holderID(HolderHeader, text)
 }
 
-// cutRFC8187 returns the encoded value of RFC 8187 text in UTF-8, without the charset and the language before it. It
-// returns false for other text.
+// cutRFC8187 returns the encoded value of RFC 8187 text in UTF-8.
 func cutRFC8187(text string) (string, bool) {
 	fields := strings.SplitN(text, "'", 3) // charset'language'value
 	if len(fields) < 3 || !strings.EqualFold(fields[0], "UTF-8") {
@@ -126,7 +110,6 @@ func cutRFC8187(text string) (string, bool) {
 	return fields[2], true
 }
 
-// holderID returns a holder's id in the form in which the engine compares ids. An error blames the given field.
 func holderID(field, text string) (string, error) {
 	id, err := engine.CanonicalHolderID(text)
 	var invalid *engine.InvalidError

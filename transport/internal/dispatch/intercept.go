@@ -134,7 +134,6 @@ func (i Interceptor) run(ctx context.Context, c Call, in, out any, do func(conte
 	return op.finish(result, err)
 }
 
-// operation is the state of one call of an interceptor.
 type operation struct {
 	name string
 	out  any
@@ -142,8 +141,8 @@ type operation struct {
 
 	mu       sync.Mutex // is held while do runs, which may be on any goroutine
 	ran      bool
-	finished bool  // the interceptor has returned
-	err      error // of do
+	finished bool // the interceptor has returned
+	err      error
 }
 
 type operationKey struct{}
@@ -192,7 +191,6 @@ func (op *operation) finish(result any, err error) error {
 	return &lateError{err, outcome}
 }
 
-// store makes the interceptor's result the operation's.
 func (op *operation) store(result any) error {
 	want := exposed(op.out)
 	got := reflect.ValueOf(result)

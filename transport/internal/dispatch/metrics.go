@@ -10,8 +10,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// This file records the latency of requests in a Prometheus histogram, by route, method and class of status.
-
 // NewLatency returns the histogram for Pipeline.Latency. Its labels have few values: none names an event, a seat or a holder.
 func NewLatency() *prometheus.HistogramVec {
 	return prometheus.NewHistogramVec(prometheus.HistogramOpts{
@@ -35,11 +33,9 @@ func methodIndex(method string) int {
 
 func methodName(method string) string { return methods[methodIndex(method)] }
 
-// latencies caches a resource's time series, by method and by the first digit of the status. That saves a lookup by labels for
-// each request.
+// latencies caches a resource's time series by method and class of status, which saves a lookup by labels for each request.
 type latencies [len(methods)][10]atomic.Pointer[prometheus.Observer]
 
-// Series returns the time series for a resource's responses with this method and class of status. It creates the series if necessary.
 func (p *Pipeline) Series(res *Resource, method string, status int) prometheus.Observer {
 	index := methodIndex(method)
 	class := status / 100
@@ -51,7 +47,6 @@ func (p *Pipeline) Series(res *Resource, method string, status int) prometheus.O
 	return *cached.Load()
 }
 
-// Measure records the latency of a response.
 func (p *Pipeline) Measure(res *Resource, method string, status int, took time.Duration) {
 	if status >= http.StatusOK { // the lifetime of a websocket is not a latency, and 100 Continue is not the response
 		p.Series(res, method, status).Observe(took.Seconds())

@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file reports requests to operators: as trace spans, in the latency metric and, if they were slow or have failed, in the log.
-
-// RequestID returns the request's ID, which it chooses if the adapter has not.
 func (r *Request) RequestID() string {
 	if r.ID == "" {
 		r.ID = observe.ID(r.Header)
@@ -27,17 +24,15 @@ func (r *Request) RequestID() string {
 	return r.ID
 }
 
-// StartSpan starts the request's trace span, unless tracing is off or the request already has a span. The request's Resource must be
-// set. StartSpan reports whether the span is sampled.
+// StartSpan starts the request's trace span, unless it has one. r.Resource must be set.
 func (p *Pipeline) StartSpan(r *Request) (sampled bool) {
-	// The opening of a websocket gets no span: the websocket can last for hours, and each of its calls has its own trace.
+	// A websocket gets no span: it can last for hours, and each of its calls has its own trace.
 	if r.Span == nil && p.Observer.Traces() && r.Header.Values("Upgrade") == nil {
 		r.Span = p.Observer.Start(r.Conn.BaseContext(), r.Header, methodName(r.Method), r.Resource.Pattern)
 	}
 	return r.Span != nil && r.Span.IsRecording()
 }
 
-// addTracingToContext puts the request's span into its context, and starts to measure where the request waits.
 func (r *Request) addTracingToContext() {
 	if r.Span != nil {
 		r.ctx = trace.ContextWithSpan(r.ctx, r.Span)
@@ -46,7 +41,6 @@ func (r *Request) addTracingToContext() {
 	r.ctx = r.Times
 }
 
-// End records a request whose response has been sent: in the metrics, in its span and, if it was slow or has failed, in the log.
 func (p *Pipeline) End(r *Request, took time.Duration) {
 	status := cmp.Or(r.Sent, http.StatusOK)
 	p.Measure(r.Resource, r.Method, status, took)
@@ -62,7 +56,6 @@ func (p *Pipeline) Refuse(r *Request, err error) {
 	p.LogRequest(r, 0)
 }
 
-// LogRequest logs a request whose response has been sent, if the request was slow or has failed.
 func (p *Pipeline) LogRequest(r *Request, took time.Duration) {
 	status := cmp.Or(r.Sent, http.StatusOK)
 	if !p.worthLogging(r, status, took) {
@@ -82,7 +75,6 @@ func (p *Pipeline) LogRequest(r *Request, took time.Duration) {
 	})
 }
 
-// worthLogging reports whether a request is passed to the log, given its status and its duration.
 func (p *Pipeline) worthLogging(r *Request, status int, took time.Duration) bool {
 	if r.cause != nil { // an internal error, or a response that was cut off
 		return true
@@ -99,8 +91,8 @@ func (r *Request) abandoned() bool {
 	return r.Times != nil && errors.Is(r.Times.Err(), context.Canceled) // Times wraps the request's context
 }
 
-// timeChosenByClient returns how much of a request's duration does not count as slowness: a download, the arrival of an upload, or a
-// long poll. It uses no decoded parameters, since a gateway does not decode requests.
+// timeChosenByClient returns how much of the duration does not count as slowness. It uses no decoded parameters, since a gateway
+// does not decode requests.
 func (r *Request) timeChosenByClient(took time.Duration) time.Duration {
 	switch {
 	case r.Response.Stream != nil:
@@ -117,7 +109,6 @@ func (r *Request) timeChosenByClient(took time.Duration) time.Duration {
 // loggedParams are the wildcards whose values are logged. Others can be secrets, such as a queue ticket or a voucher's code.
 var loggedParams = map[string]bool{"event_id": true, "hold_id": true, "booking_id": true}
 
-// logAttributes returns the details for the request's record in the log. Empty values are left out.
 func (r *Request) logAttributes() (attrs []slog.Attr) {
 	add := func(name, value string) {
 		if value != "" {
@@ -141,8 +132,7 @@ func (r *Request) logAttributes() (attrs []slog.Attr) {
 	return attrs
 }
 
-// problem parses the JSON body of an error response. It reads the body and not r.Failure, because a gateway has only the body that a
-// node has sent. The fields are empty if the response is not an error.
+// problem parses an error response's body instead of using r.Failure, because a gateway has only the body.
 func (r *Request) problem() (doc struct{ Code, Outcome string }) {
 	if r.Response.Type == problem.Type {
 		_ = json.Unmarshal(r.Response.Body, &doc)

@@ -10,11 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// A client can make a write conditional with an If-Match header (RFC 9110, 13.1.1). The write is then applied only if the header is "*", or
-// lists the ETag that a GET of the same path would return now. A route's handler, which Define builds, checks this just before it calls the
-// engine.
+// A write with If-Match (RFC 9110, 13.1.1) is applied only if the header is "*", or lists the ETag that a GET of the same path
+// would return now.
 
-// checkIfMatch returns an error if the request has an If-Match header that the resource does not satisfy.
 func (r *Request) checkIfMatch() error {
 	values := r.Header.Values("If-Match")
 	if len(values) == 0 {
@@ -24,7 +22,6 @@ func (r *Request) checkIfMatch() error {
 	tags := strings.FieldsFunc(strings.Join(values, ","), isSeparator)
 	acceptsAny := slices.Equal(tags, []string{"*"})
 
-	// A resource without ETags satisfies only "*". A resource with ETags must exist, even for "*".
 	satisfied := acceptsAny
 	if get := r.Resource.taggedRoute(); get != nil {
 		current, err := get.etag(r.asLeaderRead())
@@ -41,8 +38,7 @@ func (r *Request) checkIfMatch() error {
 	return nil
 }
 
-// asLeaderRead returns a GET request for the same path and caller. It reads from the leader, because a stale replica could still have
-// an old ETag.
+// asLeaderRead returns a GET for the same path and caller. It reads from the leader, because a stale replica could have an old ETag.
 func (r *Request) asLeaderRead() *Request {
 	return &Request{
 		Conn:     r.Conn,
@@ -58,7 +54,6 @@ func (r *Request) asLeaderRead() *Request {
 	}
 }
 
-// taggedRoute returns the resource's GET route if that route has ETags, and otherwise nil.
 func (res *Resource) taggedRoute() *Route {
 	if get := res.route(http.MethodGet); get != nil && get.etag != nil {
 		return get
@@ -66,8 +61,8 @@ func (res *Resource) taggedRoute() *Route {
 	return nil
 }
 
-// mayBeRetry reports whether a write whose If-Match has failed may be the retry of a write that was applied. The first attempt would
-// have changed the ETag, and If-Match is checked before the engine can recognize a retry.
+// mayBeRetry reports whether a failed If-Match may be due to an earlier attempt that was applied and changed the ETag. If-Match
+// is checked before the engine can recognize a retry.
 func (r *Request) mayBeRetry() bool {
 	if len(r.Header.Values("Idempotency-Key")) > 0 {
 		return true
@@ -76,15 +71,14 @@ func (r *Request) mayBeRetry() bool {
 	return needsNoKey && r.Resource.taggedRoute() != nil
 }
 
-// Tagged gives a GET route the function that returns its current ETag.
 func (t Route) Tagged(etag func(*Request) (string, error)) Route {
 	t.etag = etag
 	return t
 }
 
-// Precondition returns the check of If-Match, which the route must then run itself. It is for a route whose engine method can make
-// the check atomic with the write.
+// Precondition hands the check of If-Match over to a route whose engine method can make it atomic with the write. The route must
+// run it.
 func (r *Request) Precondition() func() error {
-	r.conditional = false // the pipeline then does not check If-Match
+	r.conditional = false
 	return r.checkIfMatch
 }

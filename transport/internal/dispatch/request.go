@@ -19,8 +19,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Request is one API call, from its arrival until its response has been sent. The call may have come over HTTP, in a batch of calls
-// or in a websocket frame. The adapter of that transport creates the Request, and the pipeline completes it.
+// Request is one API call, from its arrival until its response has been sent.
 type Request struct {
 	// The adapter sets these fields.
 
@@ -37,11 +36,10 @@ type Request struct {
 	Multiplexed bool
 	// WritesFirst says that Conn.Send writes what it can at once, and itself calls CountUnread before it waits for the client.
 	WritesFirst bool
-	// Counted exempts the request from the rate limit. It is set when the limit has already counted the request, as for a call that is
-	// taken out of a batch and served again. It is also set when a gateway reads for its cache, which serves many callers.
+	// Counted exempts the request from the rate limit. It is set if the request was counted elsewhere, or if a gateway reads for
+	// its cache, which serves many callers.
 	Counted bool
-	// SubjectFound says that what the path names is known to exist and to be in the caller's scope (the venues, events and bookings that
-	// the caller may touch). The pipeline then skips its own check, Config.Subject.
+	// SubjectFound skips Config.Subject, because what the path names is known to exist and to be in the caller's scope.
 	SubjectFound bool
 	// Backlog returns a channel while the client is behind with reading earlier responses, and otherwise nil. Reads wait until the
 	// channel is closed. Backlog itself may be nil.
@@ -57,10 +55,10 @@ type Request struct {
 
 	// The pipeline sets all other fields.
 
-	Resource *Resource // the routes at the request's path
+	Resource *Resource
 	Caller   engine.Caller
-	Backend  *backend.Backend // the engine, for scope checks
-	Limiter  *limits.Limiter  // for scope checks, which refund the rate limit of a hold that is booked
+	Backend  *backend.Backend
+	Limiter  *limits.Limiter // for scope checks, which refund the rate limit of a hold that is booked
 	Response Response
 	Failure  error // the error that Response describes; nil after a success
 	Sent     int   // the status that was sent; 0 until then
@@ -68,36 +66,35 @@ type Request struct {
 	pipeline      *Pipeline
 	began         time.Time
 	rest          func(*Request) (Response, error) // set while the request is suspended
-	until         <-chan struct{}                  // see SuspendedUntil
-	ctx           context.Context                  // read it with Context
-	callerChanged bool                             // Caller has changed, and ctx still carries the old caller
-	params        [maxParams]string                // the values of the path's wildcards, in the order of Resource.Params
-	redirect      string                           // the clean form of a path that contains "//" or ".."
-	header        http.Header                      // the response headers that are sent after a failure too; may be nil
-	held          grants                           // what the request has taken from the server's budget
+	until         <-chan struct{}
+	ctx           context.Context
+	callerChanged bool              // Caller has changed, and ctx still carries the old caller
+	params        [maxParams]string // the values of the path's wildcards, in the order of Resource.Params
+	redirect      string            // the clean form of a path that contains "//" or ".."
+	header        http.Header       // the response headers that are sent after a failure too; may be nil
+	held          grants
 
-	upload      bool // the body is read by Upload or UploadJSON
-	costlyWrite bool // the write can take milliseconds of CPU, and so must wait for its turn on a CPU
+	upload      bool
+	costlyWrite bool // the write must wait for a turn
 
-	input input     // the state of decoding the query and the body
-	cause error     // for the log: the cause of an internal error, or of a response that was cut off
-	audit auditNote // what the request's entry in the audit log will say
+	input input
+	cause error // for the log: the cause of an internal error, or of a response that was cut off
+	audit auditNote
 
 	peek *serving.Peek // lasts until the interceptor is called; nil without one
 
-	conditional bool // the handler has to check If-Match before it calls the engine
-	mayRepeat   bool // If-Match has failed, perhaps because an earlier attempt of this write was applied
+	conditional bool
+	mayRepeat   bool // see mayBeRetry
 	applied     bool // the engine's method has succeeded, whatever fails afterwards
 }
 
-// Conn is what differs between the transports. Each adapter implements it. One goroutine calls it, for one request.
+// Conn is what an adapter implements. One goroutine calls it, for one request.
 type Conn interface {
-	// BaseContext returns the context of the connection, without authenticating anybody.
 	BaseContext() context.Context
 	// Authenticate returns the connection's context with the caller added. After an error, only the caller's address is set.
 	Authenticate() (context.Context, error)
-	// OpenBody returns a reader for the body, and the body's declared length, or -1 if none was declared. It reads nothing yet. The
-	// reader is not used if Request.Text holds the body. It may end with an [http.MaxBytesError] after limit bytes.
+	// OpenBody returns a reader for the body, and its declared length or -1. The reader is not used if Request.Text is set. It
+	// may end with an [http.MaxBytesError] after limit bytes.
 	OpenBody(limit int64) (body io.Reader, length int64)
 	// SetReadDeadline limits how long reading the body may take. The zero time means no limit.
 	SetReadDeadline(time.Time)
@@ -112,7 +109,6 @@ type Conn interface {
 
 // SetTarget sets URL from a path and query. It returns false if they are malformed.
 func (r *Request) SetTarget(target string) bool {
-	// Nearly all targets need no unescaping, and can be split without an allocation.
 	isPlain := strings.HasPrefix(target, "/") && !strings.Contains(target, "%") && request.Printable(target)
 	if isPlain {
 		r.URL.Path, r.URL.RawQuery, _ = strings.Cut(target, "?")
@@ -135,8 +131,8 @@ func (r *Request) Context() context.Context {
 	return r.ctx
 }
 
-// Path returns the value of the wildcard {name} in the route's pattern. It panics if the pattern has no such wildcard, so that a
-// scope check cannot succeed by examining nothing.
+// Path returns the value of the wildcard {name}. It panics if the pattern has none, so that a scope check cannot succeed by
+// examining nothing.
 func (r *Request) Path(name string) string { return r.params[slices.Index(r.Resource.Params, name)] }
 
 // ResponseHeader returns the headers that are sent whether the call succeeds or fails.

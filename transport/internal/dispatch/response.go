@@ -12,16 +12,15 @@ import (
 // Response is what a route returns. Its content is in at most one of Value, Body and Stream.
 type Response struct {
 	Status   int
-	Type     string      // Content-Type. It implies Cache-Control: no-store, unless Header sets another value.
-	Location string      // "" for none
+	Type     string // Content-Type. It implies Cache-Control: no-store, unless Header sets another value.
+	Location string
 	Header   http.Header // further headers; may be nil, and is never modified
 
-	Value  any                    // is encoded as JSON
+	Value  any
 	Encode func() ([]byte, error) // encodes Value as Type instead; may be nil
 	Body   []byte                 // must not change afterwards
-	// Chunks are sent before Body, so that shared bodies need not be copied into one. Only the main listener supports them.
-	// Together with a Value, they are the opening brace and the first fields of a JSON object. Value must then encode to an object
-	// with at least one field, and supplies the remaining fields.
+	// Chunks are sent before Body, so that shared bodies need not be copied. Only the main listener supports them. With a Value,
+	// they begin a JSON object, and Value must encode to an object with at least one further field.
 	Chunks [][]byte
 	// Stream takes the connection over, for a download or a websocket. Only the main listener supports it. It sets its own
 	// headers. An error that it returns before it has written anything becomes the response.
@@ -32,19 +31,16 @@ type Response struct {
 	buffer *buffer // the pooled memory that Body was appended to; may be nil
 }
 
-// buffer is memory for a response, which is reused once that has been sent.
 type buffer struct {
 	bytes []byte
 	pool  *sync.Pool
 }
 
-// Longer buffers than maxPooled bytes are left to the garbage collector.
 const maxPooled = 2 << 20
 
 // Short and long responses have separate pools, so that a flood of short ones pins no long buffers.
 var shortBuffers, longBuffers sync.Pool
 
-// takeBuffer returns a pooled buffer with room for size bytes.
 func takeBuffer(size int) *buffer {
 	pool := &shortBuffers
 	if size > shortSize {
@@ -84,7 +80,6 @@ func WithBuffer(status, size int) (Response, []byte) {
 // Pooled reports whether Body is reused after Send returns.
 func (res *Response) Pooled() bool { return res.buffer != nil }
 
-// size returns the length of the encoded response body, in bytes.
 func (res *Response) size() int {
 	n := len(res.Body)
 	for _, chunk := range res.Chunks {
@@ -93,7 +88,6 @@ func (res *Response) size() int {
 	return n
 }
 
-// encode sets Body from Encode or Value, if the response has either.
 func (res *Response) encode() (err error) {
 	if res.Encode != nil {
 		res.Body, err = res.Encode()
@@ -125,11 +119,8 @@ func (r *Request) CopyHeaders(h http.Header) {
 	r.Response.setUsualHeaders(h)
 }
 
-// setUsualHeaders sets Location and, unless the response is a stream or has no type, Content-Type, Content-Length and a default for
-// Cache-Control.
 func (res *Response) setUsualHeaders(h http.Header) {
-	// The values of the four usual headers share one allocation. Each header gets a slice of it without spare capacity, so that
-	// appending to one header cannot overwrite the next.
+	// The values share one allocation. Their slices have no spare capacity, so that appending to one header cannot overwrite the next.
 	const location, contentType, contentLength, cacheControl = 0, 1, 2, 3
 	values := []string{location: res.Location, contentType: res.Type, cacheControl: "no-store"}
 	only := func(i int) []string { return values[i : i+1 : i+1] }

@@ -8,20 +8,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// A costly read, such as a report, can build a large result. The engine announces the bytes that it is about to allocate, and this
-// file takes them from the caller's share of the server's memory budget. The result's JSON is counted in the same way.
-//
-// A share is the amount of a pool that the caller's party (the caller, or its group) may hold. A result of up to freeCost bytes is
-// not counted.
-
-// resultMemory is the memory account of one costly read. It belongs to the read's turn (its permission to use a CPU), whose mutex
-// guards it.
+// resultMemory charges the result of a costly read, and its JSON, to the caller's share. The engine announces the bytes that it
+// is about to allocate. Up to freeCost bytes are not counted. The turn's mutex guards it.
 type resultMemory struct {
 	budget    *limits.Budget // nil for a write, whose result is not counted
-	announced int            // bytes that the read has announced so far
-	granted   int            // bytes that the grant in memory covers
-	memory    *limits.Grant  // nil while the result is small
-	oversized *limits.Grant  // a slot of Budget.Oversized; nil unless the memory budget had no room
+	announced int
+	granted   int
+	memory    *limits.Grant // nil while the result is small
+	oversized *limits.Grant // a slot of Budget.Oversized; nil unless the memory budget had no room
 }
 
 // growResult counts more bytes of the read's result. The caller holds t.mu.
@@ -33,8 +27,8 @@ func (t *turn) growResult(ctx context.Context, bytes int) (err error) {
 		return nil
 	}
 
-	// Ask for the missing memory, with room for the next items of a list. Results may take only half of a share: the other half is
-	// for what cannot wait, such as the finished responses of a batch.
+	// Leave room for the next items of a list. Results may take only half of a share: the rest is for what cannot wait, such as
+	// the finished responses of a batch.
 	if result.memory == nil {
 		result.memory = result.budget.Requests.Open(t.party)
 	}
@@ -44,9 +38,8 @@ func (t *turn) growResult(ctx context.Context, bytes int) (err error) {
 		return nil
 	}
 
-	// The memory is not available. Waiting for it could deadlock, since half-built results keep their memory and would wait for each other.
-	// Instead the read takes a slot of the Oversized pool, which lets it finish without being counted further. The slots make these reads
-	// run one after another, and even a result that is larger than the caller's share can be read.
+	// Waiting for memory could deadlock, since half-built results would wait for each other. Instead, a slot of the Oversized
+	// pool lets such reads finish uncounted, one after another, even if a result exceeds the caller's share.
 	result.oversized = result.budget.Oversized.TryTake(t.party, 1)
 	if result.oversized != nil {
 		return nil
@@ -60,7 +53,6 @@ func (t *turn) growResult(ctx context.Context, bytes int) (err error) {
 // encodingFactor is the bytes of memory for each byte of JSON: the encoder's buffer may be twice as large, and is then copied.
 const encodingFactor = 3
 
-// reserveForEncoding waits until a costly read has the memory and the turn to encode its response. Other requests do not wait.
 func (r *Request) reserveForEncoding() error {
 	t := r.held.turn
 	isCostlyRead := t != nil && !t.write

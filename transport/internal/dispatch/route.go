@@ -7,29 +7,26 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// A route is one call that clients can make: a method at a path. Define builds a route's handler from four small functions, so that
-// every route decodes, audits and checks its requests in the same order.
-
-// Define makes a route. Its handler runs after the caller has been authenticated and found to have the permission.
+// Define makes a route from four functions, so that all routes decode, audit and check requests in the same order. They run after
+// the caller has been authorized.
 //
-//   - read decodes everything that a request may contain. It gets no body if what the path names is unknown or out of scope.
-//   - scope checks that the caller may touch these particular events, holds or bookings; see package scope.
-//   - call is the engine's method, and knows nothing of HTTP. Config.Intercept runs around it.
-//   - reply turns the engine's result into the response.
+//   - read decodes the request. It gets no body if what the path names is unknown or out of scope.
+//   - scope checks that the caller may touch these events, holds or bookings; see package scope.
+//   - call is the engine's method. Config.Intercept runs around it.
+//   - reply turns the result into the response.
 //
-// A write that needs an operator's permission is recorded in the audit log. Define panics if permission or scope is missing.
+// A write that needs an operator's permission is audited. Define panics if permission or scope is missing.
 //
 //go:noinline
 func Define[In, Out any](method, pattern string, permission access.Right, scope func(*Request, In) error,
 	read func(*Request) In, call func(context.Context, In) (Out, error), reply func(Out) Response) Route {
 	// This function is compiled again for each route, so it contains only the steps that need In or Out. Inlining would add a copy.
 	return newRoute(method, pattern, permission, scope != nil, func(r *Request) (Response, error) {
-		// Decode the request. read may take over the check of If-Match.
+		// read may take over the check of If-Match.
 		r.conditional = method != http.MethodGet
 		r.beginPeek()
 		in := read(r)
 
-		// Run the checks, and then call the engine. The first error skips the remaining steps.
 		err := r.afterRead()
 		if err == nil {
 			err = scope(r, in)
@@ -54,7 +51,6 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 	})
 }
 
-// conclude builds the response to a call's result, and completes the entry in the audit log with its status.
 func conclude[Out any](r *Request, out Out, err error, reply func(Out) Response) (Response, error) {
 	if err != nil {
 		r.failAudit(err)
@@ -66,7 +62,6 @@ func conclude[Out any](r *Request, out Out, err error, reply func(Out) Response)
 	return res, nil
 }
 
-// newRoute checks the arguments of Define, and builds the route.
 func newRoute(method, pattern string, permission access.Right, hasScope bool, handle func(*Request) (Response, error)) Route {
 	isKnownPermission := permission == Signed || len(access.RolesWith(permission)) > 0
 	if !hasScope || !isKnownPermission {
@@ -81,14 +76,12 @@ func newRoute(method, pattern string, permission access.Right, hasScope bool, ha
 	return route
 }
 
-// afterRead returns an error if the decoded request is invalid or has been denied. It begins the request's entry in the audit log.
-// The entry precedes the scope check, so that the log shows rejected attempts too.
+// afterRead begins the audit entry before the scope check, so that the log shows rejected attempts too.
 func (r *Request) afterRead() error {
 	// Invalid input is not audited. A denied request is, although its unread body makes it invalid as well.
 	if err := r.Decoded(); err != nil && r.input.denied == nil {
 		return err
 	}
-	// If a large body has needed a turn on a CPU to be parsed, give that turn up, unless the write is costly too.
 	r.endParsingTurn()
 	if err := r.beginAudit(); err != nil {
 		return err
@@ -96,7 +89,6 @@ func (r *Request) afterRead() error {
 	return r.input.denied
 }
 
-// beforeCall checks the request's If-Match header, and makes a costly write wait for a turn on a CPU.
 func (r *Request) beforeCall() error {
 	if err := r.checkCondition(); err != nil {
 		return err
@@ -104,7 +96,6 @@ func (r *Request) beforeCall() error {
 	return r.takeTurnIfCostlyWrite()
 }
 
-// checkCondition checks If-Match, unless the route does that itself.
 func (r *Request) checkCondition() error {
 	if !r.conditional {
 		return nil
@@ -122,11 +113,11 @@ type Route struct {
 	// IsProviderWebhook marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
 	IsProviderWebhook bool
 
-	streams      bool                           // the request or the response can be a long stream
-	costly       bool                           // a call can take milliseconds of CPU
-	audited      bool                           // calls are recorded in the audit log
-	carriesAudit bool                           // see CarriesAudit
-	exemptions   exemptions                     // exceptions to the usual checks of the caller
+	streams      bool
+	costly       bool
+	audited      bool
+	carriesAudit bool
+	exemptions   exemptions
 	etag         func(*Request) (string, error) // returns the current ETag of a GET route; may be nil
 	handle       func(*Request) (Response, error)
 }
@@ -157,10 +148,7 @@ func Files(pattern string, permission access.Right, handle func(*Request) (Respo
 // Handle runs the route's handler. The request's caller must have been checked, as by [Pipeline.Admit].
 func (t Route) Handle(r *Request) (Response, error) { return t.handle(r) }
 
-// IsLong reports whether the route's request or response can be a long stream.
 func (t Route) IsLong() bool { return t.streams }
-
-// The remaining methods each return a modified copy of the route, so that they can be chained after Define.
 
 // Then lets amend change each successful response of the route.
 func (t Route) Then(amend func(*Request, Response) (Response, error)) Route {
@@ -186,32 +174,29 @@ func (t Route) Long() Route {
 	return t
 }
 
-// EvenIfClosed marks a public route that is served even while the server waits for its first API key.
+// EvenIfClosed marks a public route that is served even before the server has its first API key.
 func (t Route) EvenIfClosed() Route {
 	t.exemptions.evenIfClosed = true
 	return t
 }
 
-// ForOrderLinks opens the route to the token of an order link, although that token lacks the permission. An order link gives a buyer
-// access to one booking and its tickets. The path's {booking_id} must be the link's own booking. The route is also opened to renewal
-// links.
+// ForOrderLinks opens the route to renewal links, and to an order link whose booking is the path's {booking_id}, although their
+// tokens lack the permission.
 func (t Route) ForOrderLinks() Route {
 	t.exemptions.orderLinks = true
 	t.exemptions.renewalLinks = true
 	return t
 }
 
-// ForRenewalLinks opens the route to the token of a renewal link, although that token lacks the permission. A renewal is a hold that
-// offers a season's subscriber their seats again, and its link gives access to that hold. The engine hides the holder's other holds and
-// bookings from the token.
+// ForRenewalLinks opens the route to the token of a renewal link, although it lacks the permission. The engine hides the holder's
+// other holds and bookings from the token.
 func (t Route) ForRenewalLinks() Route {
 	t.exemptions.renewalLinks = true
 	return t
 }
 
-// Costly marks a call that can take milliseconds of CPU, such as a report. Only a few costly calls run at once, so that nobody can occupy
-// all CPUs. The cost may grow with the amount of data that the call's organizer has, but no faster. A call without this mark must have a
-// small, constant cost.
+// Costly marks a call that can take milliseconds of CPU, and so needs a turn. Its cost may grow with the organizer's data, but no
+// faster. A call without this mark must have a small, constant cost.
 func (t Route) Costly() Route {
 	t.costly = true
 	return t

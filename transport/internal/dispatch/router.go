@@ -11,12 +11,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// The router maps a path to a resource, which holds the routes of one pattern, such as /v1/events/{event_id}. The patterns form a tree
-// with one level for each segment. [http.ServeMux] is not used, because it routes only an http.Request, which three of the four
+// The router is a tree with a level for each path segment. [http.ServeMux] routes only an http.Request, which three of the four
 // transports would have to build for every call.
 
-// Match looks up the request's path, and sets r.Resource. It returns false if no pattern matches. Serve then responds with 404, or with
-// a redirect if the path is not in its clean form.
+// Match sets r.Resource, and returns false if no pattern matches. Serve then responds with 404, or redirects an unclean path.
 func (p *Pipeline) Match(r *Request) bool {
 	// If unescaping has made the path ambiguous, match it as it was sent: %2F does not end a segment.
 	target := r.URL.Path
@@ -45,11 +43,10 @@ func (p *Pipeline) Match(r *Request) bool {
 // Unmatch undoes Match, so that Serve responds as if no pattern had matched.
 func (p *Pipeline) Unmatch(r *Request) { r.Resource = &p.unknown }
 
-// node is one segment in the tree of all patterns.
 type node struct {
-	literals map[string]*node // the children for fixed segments
-	wildcard *node            // the child for a {name} segment; may be nil
-	resource *Resource        // nil unless a pattern ends here
+	literals map[string]*node
+	wildcard *node
+	resource *Resource // nil unless a pattern ends here
 }
 
 // Resource holds the routes of one pattern, one for each method.
@@ -67,7 +64,6 @@ func NewResource(route Route) *Resource {
 	return &Resource{Pattern: route.Pattern, routes: []Route{route}}
 }
 
-// maxParams is how many wildcards a pattern may have.
 const maxParams = 3
 
 // Add adds routes. It panics if two routes conflict.
@@ -78,7 +74,6 @@ func (p *Pipeline) Add(routes ...Route) {
 }
 
 func (p *Pipeline) add(route Route) {
-	// Walk down the tree to the pattern's last segment, and collect the names of the wildcards on the way.
 	leaf := &p.root
 	var params []string
 	for segment := range strings.SplitSeq(route.Pattern[1:], "/") {
@@ -120,7 +115,6 @@ func (n *node) appendRoutes(routes []Route) []Route {
 	return n.wildcard.appendRoutes(routes)
 }
 
-// child returns the node for a pattern's next segment, and adds it if necessary.
 func (n *node) child(segment string) *node {
 	if strings.HasPrefix(segment, "{") {
 		if n.wildcard == nil {
@@ -137,7 +131,6 @@ func (n *node) child(segment string) *node {
 	return n.literals[segment]
 }
 
-// cleanPath resolves "//", "." and "..". It keeps a final slash.
 func cleanPath(target string) string {
 	if !strings.HasPrefix(target, "/") {
 		target = "/" + target
@@ -152,8 +145,7 @@ func cleanPath(target string) string {
 	return clean
 }
 
-// match finds the resource for the rest of a path, which is empty or begins with a slash. It stores the wildcards' values in
-// params, and returns nil if nothing matches. escaped says that the segments have yet to be unescaped.
+// match finds the resource for rest, which is empty or begins with a slash, and stores the wildcards' values in params.
 func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	if rest == "" {
 		return n.resource
@@ -164,7 +156,6 @@ func (n *node) match(rest string, escaped bool, params []string) *Resource {
 		segment, _ = url.PathUnescape(segment) // cannot fail: the URL has been parsed
 	}
 
-	// Try the fixed segment first, and the wildcard only if that leads nowhere.
 	if next := n.literals[segment]; next != nil {
 		if found := next.match(rest, escaped, params); found != nil {
 			return found
@@ -177,7 +168,7 @@ func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	return n.wildcard.match(rest, escaped, params[1:])
 }
 
-// route returns the route for a method, nil if there is none. HEAD uses the route of GET, and the transport omits the body.
+// route returns nil if the method has no route. HEAD uses that of GET, and the transport omits the body.
 func (res *Resource) route(method string) *Route {
 	if method == http.MethodHead {
 		method = http.MethodGet
@@ -190,13 +181,11 @@ func (res *Resource) route(method string) *Route {
 	return nil
 }
 
-// IsLong reports whether the route for a method can stream a long request or response.
 func (res *Resource) IsLong(method string) bool {
 	route := res.route(method)
 	return route != nil && route.streams
 }
 
-// noRouteError returns the 404 or 405 for a request without a route.
 func (r *Request) noRouteError() error {
 	var allowed []string
 	for _, route := range r.Resource.routes {

@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file makes sure that every request gets a response, whatever its handler does. An error or a panic is sent as a problem
-// document: a JSON body with the error's status, code and explanation.
-
 // Run calls respond, and sends the response that it returns. An error or a panic becomes a problem document.
 func (p *Pipeline) Run(r *Request, respond func(*Request) (Response, error)) {
 	r.pipeline = p
@@ -21,12 +18,10 @@ func (p *Pipeline) Run(r *Request, respond func(*Request) (Response, error)) {
 	}
 }
 
-// respondAndSend calls respond, and then encodes and sends the response. It returns a panic as an error.
 func (r *Request) respondAndSend(respond func(*Request) (Response, error)) (err error) {
 	defer func() {
 		panicked := recover()
-		// A handler panics with ErrAbortHandler to make net/http drop the connection. Pass that panic on if net/http is there to catch it,
-		// which is so for every transport that can stream.
+		// Pass ErrAbortHandler on if net/http is there to catch it, as it is for every transport that can stream.
 		if panicked == http.ErrAbortHandler && r.Conn.CanStream() == nil {
 			panic(panicked)
 		}
@@ -48,7 +43,6 @@ func (r *Request) respondAndSend(respond func(*Request) (Response, error)) (err 
 	return r.send()
 }
 
-// release returns the request's share of the budget, and its response's buffer to the pool.
 func (r *Request) release() {
 	if r.rest != nil {
 		return
@@ -68,7 +62,7 @@ func (p *Pipeline) Fail(r *Request, err error) {
 	isInternal := doc.Status == http.StatusInternalServerError
 	alreadySent := r.Sent != 0
 
-	// The document contains only what clients may see. Keep the real cause for the log where the client cannot be told.
+	// Keep the real cause for the log where the client cannot be told.
 	if isInternal || alreadySent {
 		r.cause = cmp.Or(doc.Cause, err)
 	}
@@ -76,15 +70,13 @@ func (p *Pipeline) Fail(r *Request, err error) {
 		return
 	}
 
-	// Give the client the request's ID, under which an operator finds the cause in the log. The document is copied first, because
-	// requests that have failed together share it.
+	// The ID lets an operator find the cause in the log. Requests that have failed together share the document, so copy it.
 	if isInternal {
 		withID := *doc
 		withID.Extra = map[string]any{"id": r.RequestID()}
 		doc = &withID
 	}
 
-	// Tell the client whether its write has taken effect.
 	outcome := Outcome(r.Method, r.applied, doc.Status, err)
 	if r.mayRepeat {
 		outcome = engine.OutcomeUnknown
@@ -96,8 +88,8 @@ func (p *Pipeline) Fail(r *Request, err error) {
 	_ = r.send() // every transport can send a problem document
 }
 
-// Outcome tells whether a write that has failed with err and status was applied nevertheless. applied says whether the engine's
-// method had succeeded before the failure. For a read, Outcome returns "".
+// Outcome tells whether a failed write was applied nevertheless. applied says that the engine's method had succeeded before the
+// failure. For a read, it returns "".
 func Outcome(method string, applied bool, status int, err error) engine.Outcome {
 	switch {
 	case method == http.MethodGet || method == http.MethodHead:
@@ -117,8 +109,8 @@ func Outcome(method string, applied bool, status int, err error) engine.Outcome 
 	return outcome
 }
 
-// problemOf returns the problem document for err, and err itself. The methods of an error can panic, as when an interceptor
-// has returned a nil pointer. Both results then describe that panic instead.
+// problemOf returns the problem document for err, and err. If a method of err panics, as on an interceptor's nil pointer, both
+// results describe the panic.
 func problemOf(err error) (doc *problem.Problem, cause error) {
 	defer func() {
 		if panicked := recover(); panicked != nil {

@@ -1,6 +1,5 @@
 package dispatch
 
-// suspension is the error by which a route's call asks for Suspend.
 type suspension[Out any] struct {
 	until <-chan struct{}
 	rest  func() (Out, error)

@@ -11,18 +11,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// Go's scheduler has no priorities: while all CPUs are busy with reports or uploads, each step of a claim waits for a time slice of
-// 10 ms. So a costly call, which is one that can take milliseconds of CPU, runs only while it has a turn, and there are only a few
-// turns. This file is the life of one call's turn. request_turn.go decides which requests need one.
+// Go's scheduler has no priorities: while all CPUs are busy with reports or uploads, each step of a claim waits for a time slice
+// of 10 ms. So a costly call runs only while it has one of a few turns.
 
-// turn is a costly call's permission to use a CPU. It is an [serving.Meter], through which the engine gives the turn up while it
-// waits for replication, and takes it again afterwards. It is separate from the Request, because the context that carries it can
-// outlive the request.
+// turn is a costly call's permission to use a CPU. The engine pauses it while it waits for replication. It is separate from the
+// Request, because the context that carries it can outlive the request.
 type turn struct {
-	write   bool                   // the call is a write
-	pool    *limits.Pool           // the turns to choose from; nil for a caller who needs none
-	party   limits.Party           // whose share of the pool the call uses
-	backlog func() <-chan struct{} // Request.Backlog: whether the client is behind with reading responses; may be nil
+	write   bool
+	pool    *limits.Pool // nil for a caller who needs no turn
+	party   limits.Party
+	backlog func() <-chan struct{} // Request.Backlog; may be nil
 
 	mu      sync.Mutex
 	grant   *limits.Grant // the unit of the pool; nil before the turn and during a pause, but not after the turn has expired
@@ -40,7 +38,6 @@ const (
 	writeTurn = 10 * time.Second // an upload can take seconds
 )
 
-// afterPause says whether a call needs a turn again when it continues after a pause.
 type afterPause bool
 
 const (
@@ -82,7 +79,7 @@ func (t *turn) take(ctx context.Context, rank priority) error {
 		length = writeTurn
 	}
 
-	t.release() // the expired turn, if there is one
+	t.release()
 	for {
 		grant := t.pool.Open(t.party)
 		if err := t.await(ctx, grant, rank); err != nil {
@@ -98,7 +95,7 @@ func (t *turn) take(ctx context.Context, rank priority) error {
 			return nil
 		}
 
-		// The client has not read its earlier responses. Leave the turn to others until it has, and then queue again.
+		// Leave the turn to others until the client has read its earlier responses.
 		grant.Release()
 		if err := awaitBacklog(ctx, t.backlog); err != nil {
 			return err
@@ -106,7 +103,6 @@ func (t *turn) take(ctx context.Context, rank priority) error {
 	}
 }
 
-// await waits until grant holds one unit of the pool.
 func (t *turn) await(ctx context.Context, grant *limits.Grant, rank priority) error {
 	const noTimeout = math.MaxInt64
 	switch {
@@ -129,25 +125,23 @@ func (t *turn) release() {
 	}
 }
 
-// Pause gives the turn up while the call waits for something other than a CPU.
 func (t *turn) Pause() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.release()
 }
 
-// Resume waits for a new turn after a pause.
 func (t *turn) Resume(ctx context.Context) error { return t.Use(ctx, 0) }
 
-// Use counts more bytes of the call's result, and waits for a new turn if the call has paused or its turn has expired. It does nothing
-// for a call that has ended, or that needs only its first turn.
+// Use counts more bytes of the result, and waits for a new turn after a pause or expiry. It does nothing for a call that has
+// ended, or that needs only its first turn.
 func (t *turn) Use(ctx context.Context, bytes int) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.resumes {
 		return nil
 	}
-	// Take the bytes from the memory budget. growResult gives the turn up if it has to wait.
+	// growResult gives the turn up if it has to wait.
 	if err := t.growResult(ctx, bytes); err != nil {
 		return err
 	}
@@ -177,7 +171,6 @@ func (t *turn) end() (resultBytes int) {
 	return resultBytes
 }
 
-// awaitBacklog waits while a client is behind with reading earlier responses.
 func awaitBacklog(ctx context.Context, backlog func() <-chan struct{}) error {
 	for drained := backlog(); drained != nil; drained = backlog() {
 		select {

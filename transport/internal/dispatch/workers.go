@@ -2,18 +2,16 @@ package dispatch
 
 import "sync"
 
-// Workers is a sync.WaitGroup whose goroutines run one task after another. It is for short tasks, which cost less than
-// growing a new goroutine's stack.
+// Workers is a sync.WaitGroup that reuses goroutines, for tasks that cost less than growing a new stack.
 //
-// Any task may block, and must not hold up the tasks behind it. So while tasks are waiting, Workers keeps one spare goroutine, which has
-// been started but has not run yet. Go's scheduler runs the spare when a CPU is idle or a task blocks. The result is about one goroutine
-// for each CPU, plus one for each blocked task.
+// A task that blocks must not hold up the others. So while tasks wait, Workers keeps one spare goroutine, which the scheduler
+// runs when a CPU is idle or a task blocks. That gives about one goroutine for each CPU, plus one for each blocked task.
 type Workers struct {
 	sync.WaitGroup
 
 	mu    sync.Mutex
-	tasks []func() // the tasks that wait for a goroutine, oldest first
-	spare bool     // a goroutine has been started and has not taken a task yet
+	tasks []func()
+	spare bool // a goroutine has been started and has not taken a task yet
 }
 
 // Go runs task concurrently, and never waits.
@@ -32,7 +30,6 @@ func (g *Workers) keepSpare() {
 	}
 }
 
-// run is one goroutine. It begins as the spare, and runs tasks until none is waiting.
 func (g *Workers) run() {
 	const asSpare, asWorker = true, false
 	for task := g.take(asSpare); task != nil; task = g.take(asWorker) {
@@ -40,7 +37,6 @@ func (g *Workers) run() {
 	}
 }
 
-// take returns the task that has waited longest, or nil. isSpare says that the calling goroutine has been the spare until now.
 func (g *Workers) take(isSpare bool) (task func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -32,7 +32,6 @@ const (
 	SurveyHeader = "Usher-Survey"
 )
 
-// Kind says what a record's payload is.
 type Kind byte
 
 // The records of a gateway.
@@ -53,7 +52,6 @@ const (
 	KindGoAway  Kind = 20 // the upstream is stopping; it has no id
 )
 
-// Record is one request or response.
 type Record struct {
 	Kind    Kind
 	ID      uint64
@@ -77,12 +75,12 @@ var errMalformed = errors.New("link: a record is malformed")
 // Conn is either end of a link. Its methods are safe for concurrent use.
 type Conn struct {
 	ws   *websocket.Conn
-	wake chan struct{} // tells the writer that a message is due
+	wake chan struct{}
 
 	mu     sync.Mutex
 	out    []byte // the encoded records that wait for the next message
 	closed bool
-	due    schedule // decides when the next message is sent
+	due    schedule
 }
 
 // New returns a link, which sends and receives while Run runs.
@@ -112,7 +110,6 @@ func (c *Conn) Send(kind Kind, id uint64, payload []byte) bool {
 	return true
 }
 
-// Backlog returns how many bytes wait to be sent.
 func (c *Conn) Backlog() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -131,7 +128,6 @@ func (c *Conn) Close() {
 // Run sends and receives until the link ends, and returns why it has ended. It gives the records of each message to receive, which
 // must neither block nor keep the payloads. linger is called before a batch is sent, and says how long to wait for more records.
 func (c *Conn) Run(receive func([]Record), linger func() time.Duration) error {
-	// Start the writer. On return, close the connection, stop the writer, and wait for it.
 	ended := make(chan struct{})
 	var writer sync.WaitGroup
 	writer.Go(func() { c.write(ended, linger) })
@@ -139,7 +135,6 @@ func (c *Conn) Run(receive func([]Record), linger func() time.Duration) error {
 	defer close(ended)
 	defer c.Close()
 
-	// Read messages until the link fails. The buffers are reused, unless a message was unusually large.
 	var message []byte
 	var records []Record
 	for {
@@ -194,10 +189,8 @@ func split(records []Record, message []byte) ([]Record, error) {
 	return records, nil
 }
 
-// write is the goroutine that sends the queued records as one message, and an empty message as a heartbeat.
-//
-// Its writes need no deadline, because a peer that stops reading loses the link in another way. If the peer has also stopped sending, read
-// times out after Silence. Otherwise the queue grows to MaxBacklog, and Send closes the link.
+// write sends the queued records, or a heartbeat. It needs no deadline: if a peer stops reading, either read times out or Send
+// finds the queue at MaxBacklog.
 func (c *Conn) write(ended <-chan struct{}, linger func() time.Duration) {
 	defer c.Close()
 	beat := time.NewTicker(heartbeat)
@@ -212,7 +205,7 @@ func (c *Conn) write(ended <-chan struct{}, linger func() time.Duration) {
 			time.Sleep(linger())
 		}
 		c.mu.Lock()
-		message, c.out = c.out, message[:0] // take the queue, and reuse the last message's buffer for the next
+		message, c.out = c.out, message[:0]
 		c.mu.Unlock()
 		if c.ws.WriteMessage(websocket.BinaryMessage, message) != nil {
 			return
