@@ -12,7 +12,7 @@ import (
 type listenerAddresses struct {
 	main, api atomic.Pointer[net.TCPAddr]
 	secure    bool
-	// lastMain caches the latest result of mainFor, which each call on the API-only listener needs.
+	// lastMain caches mainFor, which each call on the API-only listener needs.
 	lastMain atomic.Pointer[cachedOrigin]
 }
 

@@ -27,7 +27,7 @@ func (s *Server) guardCaching(r *dispatch.Request, cacheControl string, set func
 	case cacheControl == response.Unshared:
 		set("Vary", "*")
 	case !strings.HasPrefix(cacheControl, "private") && s.sharedAcrossOrigins(r, cacheControl):
-		// The response is public, so let pages of every origin read the cached copy.
+		// Let pages of every origin read the cached copy.
 		set("Access-Control-Allow-Origin", "*")
 		set("Access-Control-Expose-Headers", corsResponse)
 	}

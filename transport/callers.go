@@ -220,7 +220,7 @@ func (c *callers) isClosed() bool {
 	return err == nil && !hasKeys
 }
 
-// ownAuth reports whether Config.Callers is set, on this server or on the one behind this gateway.
+// ownAuth reports whether Config.Callers is set, here or behind this gateway.
 func (c *callers) ownAuth() bool {
 	if c.check != nil {
 		return true

@@ -36,8 +36,8 @@ type Config struct {
 	//
 	// With Intercept, the claims of a batch, a websocket or a gateway reach the engine one by one, which is slower.
 	Intercept func(ctx context.Context, c Call, next func(context.Context) (any, error)) (any, error)
-	// Page is served at /. If it is nil, there is only the documentation, at /docs. A custom page takes over that path
-	// too, and can serve it with [apidocs.Handler].
+	// Page is served at /. Without it, there is only the documentation, at /docs. A custom page takes over that path too, and can
+	// serve it with [apidocs.Handler].
 	Page http.Handler
 	// Console is served at /console/. If it is nil, that path belongs to Page. Package console has Usher's own.
 	Console http.Handler
@@ -104,9 +104,8 @@ type Limits struct {
 	Connections int
 	// Subscriptions is how many subscriptions a websocket may have, and in how many events it may have a focus.
 	Subscriptions int
-	// QueueBytes is how many bytes may wait to be sent to one websocket. When the queue is full, frames about heat, which shows where
-	// buyers compete for seats, are dropped first. Then frames about seats are dropped, and a fresh snapshot replaces them. If the
-	// queue is full again within a minute, the websocket is closed.
+	// QueueBytes is how many bytes may wait to be sent to one websocket. A full queue drops frames about heat first, and then
+	// replaces frames about seats with a fresh snapshot. If the queue is full again within a minute, the websocket is closed.
 	QueueBytes int
 	// Tick is the minimum interval between two frames about the same event.
 	Tick time.Duration
@@ -226,7 +225,7 @@ func (c Config) Validate() error {
 	return cmp.Or(c.People.validate(), c.validateOptions())
 }
 
-// validateOptions checks the fields that apply to nodes and gateways alike.
+// validateOptions checks what applies to nodes and gateways alike.
 func (c Config) validateOptions() error {
 	for _, origin := range c.AllowedOrigins {
 		if err := checkOrigin("AllowedOrigins", origin); err != nil {

@@ -4,22 +4,21 @@
 //	server, err := transport.New(transport.Config{Engine: transport.View(e), Page: web.Handler()})
 //	err = server.Serve(ctx, listener, nil)
 //
-// [View] makes the Engine of a [Config] from an [engine.Engine]. The [Server] that [New] returns has all routes. Either it serves them
-// on listeners of yours with [Server.Serve], or you mount [Server.Handler] in an HTTP server of your own, or only
-// [Server.MapHandler], for public seat maps. The routes for operators
-// belong on a listener that nobody else can reach: give that listener to Serve as its last argument, or mount [Server.OpsHandler].
-// Callers are authenticated by the engine's API keys, or by [Config.Callers]. Without either, local callers may do
-// everything, and others only what anonymous visitors may: see [IsLocal].
+// [View] makes the Engine of a [Config] from an [engine.Engine]. Call [Server.Serve] with listeners of yours, or mount
+// [Server.Handler] in your own HTTP server, or only [Server.MapHandler], for public seat maps. The routes for operators belong on
+// a listener that nobody else can reach: give that listener to Serve as its last argument, or mount [Server.OpsHandler]. Callers
+// are authenticated by the engine's API keys, or by [Config.Callers]. Without either, local callers may do everything, and others
+// only what anonymous visitors may: see [IsLocal].
 //
 // Usher registers nothing on [net/http.DefaultServeMux]. But Prometheus's client imports package expvar, which serves the command
 // line and memory statistics there, at /debug/vars. Give a public listener a mux of its own.
 //
-// Stop in this order: end the context of Serve and wait until it returns, or call [Server.Close]; then close the engine.
-// No goroutine is left.
+// Stop in this order: end the context of Serve and wait until it returns, or call [Server.Close]; then close the engine. No
+// goroutine is left.
 //
-// Package charts reads seat maps from files, and package web has the page. Package client, a module of its own, calls a
-// server from another application. Package gateway makes a Server that has other servers in place of an engine.
-// Package mailer sends the mail of an engine.
+// Package charts reads seat maps from files, and package web has the page. Package client, a module of its own, calls a server
+// from another application. Package gateway makes a Server that has other servers in place of an engine. Package mailer sends the
+// mail of an engine.
 package transport
 
 // For developers of this package: the packages in internal do not know the Server.

@@ -209,7 +209,7 @@ func (f *frontConn) Breaker() func() {
 
 var errFrontStream = errors.New("transport: a route that the front serves has returned a stream")
 
-// CanStream always returns an error, because the front sends only complete responses.
+// CanStream always fails, because the front sends only complete responses.
 func (f *frontConn) CanStream() error {
 	if f.apiOnly {
 		return f.server.notOnAPIPort(f.host)

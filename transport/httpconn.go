@@ -58,7 +58,7 @@ type httpConn struct {
 	mapsOnly     bool
 	mount        *calls.Mount // the way that its calls must take, if it opens a websocket or is a batch
 
-	// addHeader stores its values here, to save an allocation for each: the request ID, nosniff, and three headers of CORS.
+	// values saves addHeader an allocation each for the request ID, nosniff, and three headers of CORS.
 	values [5]string
 	used   int
 }

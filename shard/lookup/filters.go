@@ -40,16 +40,16 @@ type filters struct {
 // filterNo is the number of a filter's block × filtersInBlock + its column.
 type filterNo uint32
 
-// block holds up to 64 filters. A set of them is a mask with one bit for each column.
+// block holds up to 64 filters. A set of them is a mask of columns.
 type block struct {
 	rows     *[filterBits]uint64 // row i has bit i of every filter; nil if no filter is in use
 	used     uint64
-	stale    uint64 // these filters match everything until they are filled again
-	overfull uint64 // these filters match everything because they have too many keys
+	stale    uint64 // these match everything until they are filled again
+	overfull uint64 // these have too many keys, and match everything
 	events   [filtersInBlock]uint32
 }
 
-// locate returns a filter's block, which is valid until the next call of take, and the mask of its column.
+// locate returns a block that is valid until the next call of take.
 func (f *filters) locate(no filterNo) (_ *block, column uint64) {
 	return &f.blocks[no/filtersInBlock], 1 << (no % filtersInBlock)
 }

@@ -34,15 +34,15 @@ type Source struct {
 type Index struct {
 	source   Source
 	filters  filters
-	events   map[uint32]*indexed // the events of which some records are indexed
-	behind   eventBits           // the events that may have records to index, as of the last call of Source.Written
-	archived eventBits           // the events whose records cannot be indexed
+	events   map[uint32]*indexed
+	behind   eventBits // the events that may have records to index, as of the last call of Source.Written
+	archived eventBits // the events whose records cannot be indexed
 }
 
 type indexed struct {
 	last  uint32   // the records up to this one are indexed
 	pages []page   // ascending, without the pages that have no key
-	stale []uint32 // the numbers of the pages whose filters Changed has emptied
+	stale []uint32 // pages whose filters Changed has emptied
 }
 
 // page locates the filter of the records no×PageSize+1…(no+1)×PageSize.
@@ -85,8 +85,8 @@ func (x *Index) Forget(event uint32) {
 	x.behind.add(event)
 }
 
-// catchUp indexes an event's new records, and then its stale pages, while the budget lasts. A page costs 1, and each key 1 more. The
-// result is nil if the event is archived or has no records.
+// catchUp indexes new records, and then stale pages, while the budget lasts. A page costs 1, and each key 1 more. The result is
+// nil if the event is archived or has no records.
 func (x *Index) catchUp(event uint32, budget *int) *indexed {
 	last, archived := x.source.Last(event)
 	x.archived.set(event, archived)

@@ -27,8 +27,8 @@ func (x *Index) Search(q Query) Search {
 const (
 	eventsAtOnce = 4096
 	keysAtOnce   = 2048
-	// eventCost is how many keys an event with records counts as. Each may take a filter, and so a call allocates at most one block
-	// for the small events of other callers.
+	// eventCost is how many keys an event with records counts as. Each may take a filter, so a call allocates at most one block
+	// for other callers' small events.
 	eventCost = keysAtOnce / filtersInBlock
 )
 

@@ -99,7 +99,7 @@ func (r Request) byPayment(payments []Payment, order []int) []int64 {
 	return amounts
 }
 
-// takeFromNights returns what each night gives of one payment's amount, and subtracts that from balances.
+// takeFromNights subtracts from balances what it returns.
 func takeFromNights(amount int64, inPayment, balances []int64) []int64 {
 	if len(balances) == 0 {
 		return []int64{amount}

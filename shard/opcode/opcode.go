@@ -1,4 +1,4 @@
-// Package opcode defines what a command of the Raft log is, and registers each encoding of a command, an Op, under its number.
+// Package opcode registers each encoding of a command, an Op, under its number in the Raft log.
 //
 // A command is a struct in the package of the state machine that applies it. Everything about it stands beside the struct:
 //
@@ -24,8 +24,8 @@ const MaxBytes = 100 << 10
 
 // Command is a change that all replicas of one Raft log apply.
 type Command interface {
-	// Op returns how the log stores the command. If the type has several ops, it returns the oldest op that can hold the fields that
-	// are set, so that a new op is needed only where its fields are used.
+	// Op returns the oldest of the type's ops that can hold the fields that are set, so that a new op is needed only where its
+	// fields are used.
 	Op() *Op
 	// Fields lists the command's fields, with their limits.
 	fields.Value

@@ -78,8 +78,8 @@ type Buffers struct {
 	free   SeatSet // seats that are still free
 	fit    SeatSet // free seats that qualify
 	groups SeatSet // first seats of groups
-	clean  SeatSet // first seats of groups that leave no new orphan
-	spare  SeatSet // for intermediate steps
+	clean  SeatSet // those that leave no new orphan
+	spare  SeatSet
 	taken  []uint32
 	border []uint32 // free seats beside a party, or seats that it would leave as orphans
 

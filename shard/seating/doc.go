@@ -1,8 +1,7 @@
 // Package seating describes the geometry of a chart, and finds the best of its free seats.
 //
 // A [Plan] never changes, so all events of a chart share one. Its searches depend on no event, and equal input always gives the
-// same result. [Plan.FindBest] reads the whole plan. A [Finder] gives the same results faster during a sale, when few seats
-// change between searches.
+// same result. During a sale, a [Finder] gives the same results faster.
 //
 // Callers name seats by number, but searches work on positions, the seats' indexes in the chart. The two differ only after an
 // event's chart has changed: see [Numbers].

@@ -11,8 +11,8 @@ import (
 const (
 	maxRankings     = 1024    // enough for each party size in each section of a stadium
 	maxRankingBytes = 4 << 20 // of all rankings together
-	maxCounted      = 2048    // criteria whose searches are counted
-	maxFailures     = 64      // failed searches that are remembered
+	maxCounted      = 2048
+	maxFailures     = 64
 
 	// maxRankedApart is the largest party that is split with the help of rankings. It needs one for each size of a piece, and all
 	// must fit into maxRankingBytes, even for MaxSeats.
@@ -28,8 +28,8 @@ const (
 )
 
 // Finder searches a set of free seats that changes little from one search to the next. Its results are exactly those of
-// [Plan.FindBest] and [Plan.Substitute]. It keeps a ranking for each kind of request that comes often, so the cost of a search
-// depends on the changes since the last search of its kind, and not on the size of the plan.
+// [Plan.FindBest] and [Plan.Substitute]. It keeps a ranking for each frequent kind of request, so a search's cost depends on the
+// changes since the last of its kind, and not on the size of the plan.
 //
 // Only the methods that are marked read-only may run concurrently, with each other.
 type Finder struct {
@@ -49,8 +49,8 @@ type Finder struct {
 	// freed starts at 1, and grows whenever seats become free. A ranking whose exhaustedAt equals it still has no group.
 	freed uint64
 
-	taken    []uint32  // the seats that the current search has chosen
-	failures []failure // the plain searches that have failed since the last change of a seat
+	taken    []uint32
+	failures []failure // failed plain searches since the last change of a seat
 }
 
 type failure struct {

@@ -2,13 +2,13 @@ package table
 
 import "slices"
 
-// changesKept is how many of the newest changes a Changes can list, at least.
+// changesKept is the least that a Changes can list.
 const changesKept = 4096
 
 // Changes lists what has changed lately in a state, so that a cache can follow it. It is not replicated. The zero value is empty.
 type Changes[T any] struct {
 	recent []T
-	before uint64 // how many older changes have been dropped
+	before uint64
 }
 
 // Cursor is a position in one Changes. The zero value belongs to no Changes.

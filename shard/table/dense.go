@@ -5,7 +5,7 @@ import (
 	"math/bits"
 )
 
-// runLen is how many consecutive keys share a run, which then fills two cache lines.
+// runLen makes a run fill two cache lines.
 const runLen = 28
 
 // DenseMap maps numbers to numbers other than 0. A built-in map scatters consecutive keys, so that each new key misses the CPU's
@@ -18,7 +18,7 @@ type DenseMap struct {
 	len    int
 }
 
-// run holds the values of runLen consecutive keys, beginning with no × runLen. At least one value is not 0.
+// run holds the values of runLen keys from no × runLen on. At least one is not 0.
 type run struct {
 	next   *run
 	no     uint64

@@ -7,21 +7,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file decides what the columns of amounts in a spreadsheet of bookings mean. Headers are often ambiguous: "Price" may be for one
-// ticket or for the line, and "Total" for the line or for the order. The other lines are used as evidence. If they do not decide, the
-// user is asked (r.Ask), and nothing is imported.
-//
-// An order is all lines with one order number, and a charge holds the amounts of one line. The constant none stands for an amount that
-// the line lacks. The col constants are fields, that is, meanings that a column can have.
+// Headers of amounts are often ambiguous: "Price" may be for one ticket or for the line, and "Total" for the line or for the
+// order. The other lines serve as evidence. If they do not decide, the user is asked, and nothing is imported.
 
-// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line.
 func (r *reader) pricesAreForEach() bool {
 	found, ambiguous := r.priceEvidence()
 	if len(ambiguous) == 0 {
 		return false
 	}
 
-	// Tell the user how the column was read, or ask if the evidence does not decide.
 	c := ambiguous[0]
 	header := r.Columns[r.At(colPrice)].Header
 	const ofLine = "the price of the whole line, not of each ticket"
@@ -41,9 +35,8 @@ func (r *reader) pricesAreForEach() bool {
 	return perTicket
 }
 
-// priceEvidence collects the evidence on whether prices are per ticket or per line. It also returns the lines whose amount depends on
-// the answer. If an order has a single line with several tickets and a total, the total is enough, so priceEvidence sets that line's
-// price to none.
+// priceEvidence also returns the lines whose amount depends on the answer. Where an order's total is enough instead, it sets the
+// price of its only line to none.
 func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
 	seen := map[string]charge{} // the first line that sells each product
 	for _, o := range r.orders {
@@ -58,10 +51,9 @@ func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
 				found.comparePrices(c, &other)
 			}
 
-			// The question matters only for a line of several tickets whose price does not follow from the order's total.
 			switch {
 			case c.count == 1:
-			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
+			case len(o.charges) == 1 && c.total != none:
 				found.perItem = found.perItem || c.price*int64(c.count) == c.total
 				found.forWhole = found.forWhole || c.price == c.total
 				c.price = none
@@ -73,8 +65,6 @@ func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
 	return found, ambiguous
 }
 
-// totalsAreForLines reports whether the total column gives the total of each line, rather than the order's total repeated on each
-// line.
 func (r *reader) totalsAreForLines() bool {
 	if r.isExplicit(colTotal) {
 		return false
@@ -106,7 +96,6 @@ func (r *reader) totalsAreForLines() bool {
 		return false
 	}
 
-	// Decide by the evidence, or else ask the user.
 	header := r.Columns[r.At(colTotal)].Header
 	lines, ok := r.decide(colTotal, found, ambiguousRow, "the total of the whole order, repeated on each of its lines")
 	if !ok {
@@ -159,16 +148,15 @@ func (r *reader) checkPaid() {
 		spreadsheet.Quote(header), spreadsheet.Choice("status"), spreadsheet.Choice("total"))
 }
 
-// evidence records whether a column's amounts seem to be per item or for the whole. For a price, that is per ticket or for the line.
-// For a total, it is per line or for the order.
+// evidence records whether a column's amounts seem to be per item or for the whole: per ticket or line for a price, and per line
+// or order for a total.
 type evidence struct {
-	perItem, forWhole bool // some lines support this reading
+	perItem, forWhole bool
 	neither           bool // some lines fit neither reading, so others may fit one by chance
 }
 
 func (e evidence) isClear() bool { return e.perItem != e.forWhole && !e.neither }
 
-// comparePrices adds the evidence of two lines that sell the same product: does the price stay the same, or grow with the quantity?
 func (e *evidence) comparePrices(a, b *charge) {
 	same := a.price == b.price
 	grows := a.price*int64(b.count) == b.price*int64(a.count)
@@ -183,13 +171,8 @@ func (e *evidence) comparePrices(a, b *charge) {
 	}
 }
 
-// decide reports whether a field's amounts are per item or for the whole. If the evidence is clear, it decides.
-//
-// Otherwise the header may help. Usher documents the headers "price" and "total" as amounts for the whole. If the column has exactly
-// that header, and no line suggests otherwise, decide assumes this meaning. It then adds a warning at row, in which rule describes the
-// meaning.
-//
-// In all other cases ok is false, and the caller must ask the user.
+// decide reports whether a field's amounts are per item. Without clear evidence, a column named exactly "price" or "total" has
+// its documented meaning, which rule describes, unless a line suggests otherwise. If ok is false, the caller must ask the user.
 func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
 	if e.isClear() {
 		return e.perItem, true
@@ -201,11 +184,9 @@ func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, o
 	return false, false
 }
 
-// isExplicit reports whether a field's header, or the user's mapping, leaves no doubt about what its amounts are for. It is also true
-// if the file lacks the field.
+// isExplicit reports whether a field's header or mapping leaves no doubt about its amounts, or the file lacks the field.
 func (r *reader) isExplicit(field int) bool {
 	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[spreadsheet.Word(r.Columns[r.At(field)].Header)]
 }
 
-// explicit lists the headers that say clearly what their amounts are for.
 var explicit = spreadsheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")

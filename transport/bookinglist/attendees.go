@@ -10,12 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file collects the attendees of a booking while a spreadsheet of bookings is read. An order stores only the buyer's e-mail
-// address. The addresses and names of its other attendees become metadata, so that a request to erase personal data can find their
-// tickets: see engine.AttendeeKey.
-//
-// Metadata is the set of free key-value fields of a booking, and a draft is a booking whose lines are still being read. noteAttendee
-// runs for each line, and listAttendees once for each finished draft.
+// An order stores only the buyer's e-mail address. The addresses and names of its other attendees become metadata, so that an
+// erasure of personal data can find their tickets: see engine.AttendeeKey.
 
 const (
 	maxAttendeeFields = 40                         // leaves room for the shop's own fields
@@ -28,18 +24,15 @@ var (
 	attendeeHeader = header(`(?i)attendee|guest|participant|visitor|holder|teilnehm|gast|besucher|invit|asistente`)
 )
 
-// An attendee is a person other than the buyer whose e-mail address is in a line of the file.
 type attendee struct {
 	entry string // "Name <address>"
-	// uncertainColumn is empty if the address is certainly an attendee's. Otherwise it is the metadata key of the address's column,
-	// whose header is vague, such as "Contact". That column might hold the seller's address, which would be the same on each line. So
-	// its addresses count as attendees only if they differ between the lines of the order.
+	// uncertainColumn is the metadata key of a column with a vague header, such as "Contact", or "" if the address is certainly
+	// an attendee's. Such a column might hold the seller's address, so it counts only if it differs between the order's lines.
 	uncertainColumn string
 }
 
-// noteAttendee adds to booking b the e-mail addresses in a row that are not the buyer's.
 func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
-	const certain = "" // the uncertainColumn of an address that is known to be an attendee's
+	const certain = ""
 	note := func(at int, uncertainColumn string) {
 		for _, email := range address.FindAllString(row.Cell(at), maxAttendeeFields) {
 			if !strings.EqualFold(email, b.Email) && len(b.attendees) < maxAttendees {
@@ -49,14 +42,12 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 		}
 	}
 
-	// Search the columns that are known to hold e-mail addresses.
 	for _, at := range r.All(colEmail) {
 		if row.Cell(at) != b.Email {
 			note(at, certain)
 		}
 	}
 
-	// Search the columns that become metadata. Unless the header speaks of attendees, it is uncertain whose address a cell holds.
 	for _, column := range r.kept {
 		switch cell := row.Cell(column.at); {
 		case !strings.Contains(cell, "@") || r.Columns[column.at].Field == colEmail:
@@ -74,9 +65,7 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 	}
 }
 
-// listAttendees writes the booking's attendees into its metadata, one to a field. In a large order, several attendees share a field.
 func (r *reader) listAttendees(b *draft) {
-	// Keep each attendee once. Leave out the addresses of an uncertain column that is the same on all lines.
 	var entries []string
 	for _, a := range b.attendees {
 		isAttendee := a.uncertainColumn == "" || slices.Contains(b.varying, a.uncertainColumn)
@@ -88,12 +77,11 @@ func (r *reader) listAttendees(b *draft) {
 		return
 	}
 
-	// Spread the attendees over the fields that are still free. An order that exceeds the engine's limits is rejected,
-	// because no erasure could find the attendees who are left over.
+	// An order that exceeds the engine's limits is rejected, because no erasure could find the attendees who are left over.
 	freeFields := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata)))
 	size := b.sizeOfDetails()
 	fieldNumber := 0
-	perField := (len(entries) + freeFields - 1) / freeFields // rounded up
+	perField := (len(entries) + freeFields - 1) / freeFields
 	for some := range slices.Chunk(entries, perField) {
 		fieldNumber++
 		key := fmt.Sprint(engine.AttendeeKey, fieldNumber)
@@ -107,7 +95,6 @@ func (r *reader) listAttendees(b *draft) {
 	}
 }
 
-// sizeOfDetails returns the bytes of the booking's names and metadata, which count towards maxDetails.
 func (b *draft) sizeOfDetails() (size int) {
 	for _, t := range b.Tickets {
 		size += len(t.Name) + len(b.Names[t.SeatID])

@@ -23,7 +23,6 @@ type plannedLine struct {
 	joined *plannedLine // a line of the same booking; nil in the line that stands for it
 }
 
-// root returns the line that stands for the booking.
 func (l *plannedLine) root() *plannedLine {
 	for l.joined != nil {
 		if next := l.joined.joined; next != nil {
@@ -34,7 +33,6 @@ func (l *plannedLine) root() *plannedLine {
 	return l
 }
 
-// planLines fills r.planned.
 func (r *reader) planLines() error {
 	if r.nights == oneEvent && len(r.performances) < 2 && !r.Has(colExportedNights) {
 		return nil
@@ -67,7 +65,7 @@ func (r *reader) planLines() error {
 	return nil
 }
 
-// linksOf returns texts that a line shares with the other lines of its booking, and with no other line of its order.
+// linksOf returns texts that a line shares only with the other lines of its booking, within its order.
 func (r *reader) linksOf(row spreadsheet.Row, nights []*event) (links []string) {
 	for _, e := range nights {
 		links = append(links, e.id)
@@ -85,7 +83,6 @@ func (r *reader) linksOf(row spreadsheet.Row, nights []*event) (links []string) 
 	return links
 }
 
-// draft returns the booking of a line that is for event e, and adds it to the order if it is new.
 func (r *reader) draft(o *order, row spreadsheet.Row, e *event) *draft {
 	var root *plannedLine
 	if line := r.planned[row.Number]; line != nil {
@@ -107,7 +104,6 @@ func (r *reader) draft(o *order, row spreadsheet.Row, e *event) *draft {
 	return b
 }
 
-// addNights notes that a line has tickets on these nights.
 func (b *draft) addNights(nights []*event) {
 	b.pieced = b.pieced || len(b.nights) > 0 && !slices.Equal(b.nights, nights)
 	for _, e := range nights {
@@ -117,7 +113,7 @@ func (b *draft) addNights(nights []*event) {
 	}
 }
 
-// setPlaces derives a booking's events, seats and areas from its tickets, of which it has at least one.
+// setPlaces needs at least one ticket.
 func (r *reader) setPlaces(b *draft) error {
 	switch {
 	case len(b.nights) > maxNights:
@@ -153,7 +149,6 @@ func (r *reader) setPlaces(b *draft) error {
 	return nil
 }
 
-// placesOn returns the seats and areas of the tickets for one event.
 func placesOn(eventID string, tickets []engine.ImportTicket) engine.ImportNight {
 	night := engine.ImportNight{EventID: eventID}
 	for _, t := range tickets {
@@ -174,7 +169,6 @@ func placesOn(eventID string, tickets []engine.ImportTicket) engine.ImportNight 
 	return night
 }
 
-// simplifyTickets gives the tickets of a single event their short form: without the event, and with the names of seats in Names.
 func (b *draft) simplifyTickets() {
 	for i := range b.Tickets {
 		t := &b.Tickets[i]
@@ -190,7 +184,6 @@ func (b *draft) simplifyTickets() {
 	}
 }
 
-// ticketsOn counts the booking's tickets for an event.
 func (b *draft) ticketsOn(e *event) (n int) {
 	for _, t := range b.Tickets {
 		if t.EventID == e.id {

@@ -9,11 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file describes the columns of a spreadsheet of bookings to package spreadsheet, which matches them with the file's headers. A
-// field is a meaning that a column can have. A risk describes an unrecognized column that must not be ignored silently, and a preset
-// maps the columns of one known ticketing system.
-
-// These constants are the fields.
 const (
 	colOrder = iota
 	colEvent
@@ -59,15 +54,9 @@ const (
 	colStatus
 	colVoid // yes means that the line is cancelled
 	colJSON // metadata as a JSON object
-	columns // the number of fields above
+	columns
 )
 
-// fields describes how each field is recognized. Name and Words are the headers that mean the field. A header in Weak means it only if
-// no other column does. Fits, if set, must also accept the column's first cell. EvenEmpty accepts a column without any text. Money
-// allows a currency after the header, as in price_usd.
-//
-// Twice says what happens if several columns have the field. With Agree, the import stops if they differ in a line. With Prefer, the
-// most certain column that has text counts. With Join, all columns count, and with Add they do if the user has mapped them all.
 var fields = [columns]spreadsheet.Field{
 	colOrder: {Name: "order_reference", Twice: spreadsheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
@@ -159,9 +148,6 @@ func isName(cell string) bool {
 	return strings.ContainsFunc(cell, unicode.IsLetter)
 }
 
-// layout tells package spreadsheet how to read a file of bookings. The header is a row that names the order's column and at least one
-// other field. Keys are the fields that tell a line of data from a row of totals. Metadata keeps the unrecognized columns, and
-// Harmless lists headers that only look like a risk.
 var layout = &spreadsheet.Layout{
 	Fields:   fields[:],
 	IsHeader: func(has []bool, n int) bool { return has[colOrder] && n >= 2 },
@@ -174,7 +160,6 @@ var layout = &spreadsheet.Layout{
 		"seat name, seat label, Sitzbezeichnung, price category, price tier, price level, Preiskategorie",
 }
 
-// header compiles a pattern for column headers.
 func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
 
 // isValid matches the headers of columns in which a yes means that a ticket is valid.
@@ -183,19 +168,10 @@ var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|b
 // hasCents matches an amount, which could otherwise pass for a date.
 var hasCents = regexp.MustCompile(`^\D*\d+[.,]\d\d\D*$`)
 
-// statusBytesLimit is the length from which a cell is too long to be a status.
 const statusBytesLimit = 40
 
-// risks describes unrecognized columns that could change the import, such as a column "Refund date". The import stops at such a
-// column, and asks the user what it means.
-//
-// A column is a risk if its header matches Header, and Matters returns true for one of its cells. The second argument of Matters is
-// the column's first cell with text. The risk is ignored if the file has one of the fields in Unless.
-//
-// Could and Fields are texts for the question. Could completes "the column could …", and Fields suggests what to map the column to.
-//
-// The word sets valid, ended and doubtful (status.go) hold the statuses of valid tickets, of invalid tickets, and the ambiguous
-// statuses.
+// risks describes unrecognized columns that could change the import, such as "Refund date". The import stops at such a column,
+// and asks the user what it means.
 var risks = []spreadsheet.Risk{
 	{
 		Header:  header(`status|statut|cancel|refund|void|revok|invalid|delet|expired|chargeback|disput|transferred|exchanged|returned|\btest\b|storn|erstatt|annul|anula|rembours|reembols`),
@@ -223,9 +199,8 @@ var risks = []spreadsheet.Risk{
 		Matters: func(cell, _ string) bool { return len(cell) < statusBytesLimit && doubtful[spreadsheet.Word(cell)] },
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
-	{ // A state may be part of an address, where OK is Oklahoma.
+	{ // A state may be part of an address, where OK is Oklahoma, so two-letter cells never count.
 
-		// The column is a risk only if some cells are valid statuses and others are not. Two-letter cells never count as statuses.
 		Header: header(`\b(state|zustand|etat|estado)\b`),
 		Matters: func(cell, first string) bool {
 			isValidStatus := func(text string) bool { return len(text) > 2 && valid[spreadsheet.Word(text)] }
@@ -291,8 +266,7 @@ var risks = []spreadsheet.Risk{
 	},
 }
 
-// presets lists the column mappings for exports of known systems whose headers would otherwise be misread. A preset applies to a file
-// that has all the headers in When.
+// presets maps the columns of known systems whose headers would otherwise be misread.
 var presets = []spreadsheet.Preset{
 	{ // Usher. Its price is in minor units, and its ledger totals include the money of cancelled tickets.
 		When: []string{"booking_id", "price_text"},

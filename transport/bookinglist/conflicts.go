@@ -9,12 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// The import assumes that each line has its own tickets, with their current status. That is wrong for a list of transactions, where
-// a refund cancels another line's ticket, and for a file that gives an order's status only once. This file detects both.
-//
-// The file is scanned twice. The first scan calls noteStatus and checkTicketNumber, and the second calls checkStillValid. A doubt
-// becomes a question for the user (r.Ask), which stops the import. A "performance" is an event as the file names it. A variable named
-// at is a column index, and the col constants are the meanings that a column can have.
+// The import assumes that each line has its own tickets, with their current status. That is wrong for a list of transactions,
+// where a refund cancels another line's ticket, and for a file that gives an order's status only once. A first scan calls
+// noteStatus and checkTicketNumber, and a second calls checkStillValid, to detect both.
 
 var (
 	ticketNumber = header(`^((barcode|qr code)( no| number)?|(ticket|attendee) (no|number|id|code|reference)|ticket ?(nummer|nr)|ticketcode)$`)
@@ -22,7 +19,6 @@ var (
 	negative     = regexp.MustCompile(`^\D*[-−(]\D*[\d.,]*[1-9]`)
 )
 
-// conflicts holds what is needed to compare the lines of an order with each other.
 type conflicts struct {
 	invalidLines  map[string]*invalidLines // by order
 	numberColumns []int                    // the columns that seem to identify a ticket
@@ -38,7 +34,6 @@ type invalidLines struct {
 	statuses map[int]int    // by column: a line whose status may apply to the whole order
 }
 
-// newConflicts prepares the comparison. It finds the columns whose headers suggest a ticket number, unless the user has mapped them.
 func newConflicts(s *spreadsheet.Sheet) conflicts {
 	c := conflicts{invalidLines: map[string]*invalidLines{}, numbers: map[cellKey]int{}, optional: map[int]bool{}}
 	for at := range s.Columns {
@@ -49,15 +44,13 @@ func newConflicts(s *spreadsheet.Sheet) conflicts {
 	return c
 }
 
-// noteStatus records an invalid line during the first scan of the file, since it may cancel a line above it. invalidatedBy is the
-// column that makes the line invalid, or −1 if the line is valid. performance is the file's name for the line's event.
+// noteStatus records an invalid line, since it may cancel a line above it. invalidatedBy is −1 for a valid line.
 func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidatedBy int) {
 	reference := r.Text(row, colOrder)
 	c := &r.conflicts
 
-	// An empty status cell can mean two things. Either the file gives the status only in the first line of each order, or the column
-	// is optional. If the cell is empty even in an order's first line, the column must be optional. checkStillValid then accepts its
-	// empty cells.
+	// An empty status may mean that the file gives it only in each order's first line. A column that is empty even there must be
+	// optional.
 	beginsOrder := reference != c.previous
 	if beginsOrder {
 		c.previous = strings.Clone(reference)
@@ -69,7 +62,7 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 		return
 	}
 
-	// Remember the seats of the invalid line. A line without seats that has a negative number may reverse any ticket of the order.
+	// A line with a negative number and no seats may reverse any ticket of the order.
 	invalid := c.invalidLines[reference]
 	if invalid == nil {
 		invalid = &invalidLines{seats: map[string]int{}, statuses: map[int]int{}}
@@ -84,14 +77,12 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 		invalid.reversal = row.Number
 	}
 
-	// Remember a status that may be meant for the whole order.
 	isOpeningStatus := beginsOrder && r.Columns[invalidatedBy].Field == colStatus
 	if isOpeningStatus || r.isAboutOrder(invalidatedBy) {
 		invalid.statuses[invalidatedBy] = row.Number
 	}
 }
 
-// isAboutOrder reports whether a column's header begins with a word for the order, as "Order status" does.
 func (r *reader) isAboutOrder(at int) bool {
 	return aboutOrder.MatchString(spreadsheet.Phrase(r.Columns[at].Header))
 }
@@ -111,7 +102,6 @@ func (r *reader) seatKeys(row spreadsheet.Row, performance string) (keys []strin
 	return keys
 }
 
-// checkStillValid asks the user about a valid line that another line of its order may have cancelled.
 func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	reference := r.Text(row, colOrder)
 	invalid := r.conflicts.invalidLines[reference]
@@ -119,7 +109,6 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 		return
 	}
 
-	// Another line may cancel one of this line's seats, or reverse a ticket without naming a seat.
 	reversal := invalid.reversal
 	for _, seat := range r.seatKeys(row, performance) {
 		reversal = cmp.Or(invalid.seats[seat], reversal)
@@ -138,7 +127,6 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 			continue
 		}
 
-		// An empty cell is normal in an optional column, unless the header says that the column is about the order.
 		if !r.conflicts.optional[at] || r.isAboutOrder(at) {
 			r.Ask(row.Number, "", "", "column %s is empty, but in %s it may end the whole of order %s. Fill it in on each line of the order",
 				spreadsheet.Quote(r.Columns[at].Header), r.Location(line), spreadsheet.Quote(reference))
@@ -153,7 +141,6 @@ func (r *reader) checkTicketNumber(row spreadsheet.Row, performance string) {
 			continue
 		}
 
-		// Two lines are the same ticket if they agree in order, event, product and ticket number.
 		key := cellKey{at, strings.Join([]string{r.Text(row, colOrder), performance, r.Text(row, colProduct), row.Cell(at)}, "\n")}
 		if line, name := r.conflicts.numbers[key], r.Columns[at].Header; line != 0 {
 			r.Ask(row.Number, "column", name, "column %s has %s, as in %s. Keep one line for each valid ticket, or choose %s if these are different tickets",

@@ -8,17 +8,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file works out the currency of the amounts in a spreadsheet of bookings. The clues are a line's currency column, a sign or code
-// in a column's header, the user's choice, and the currency of the line's event.
-
 // ParseAmount reads a single amount as a file may have it, such as "1.234,50 €" or "₩55,000". currency is the event's, and may be
 // empty. It decides what a shared sign or a bare number means. An amount that would have to be rounded is an error.
 func ParseAmount(text, currency string) (engine.Money, error) {
 	return spreadsheet.ParseAmount(text, spreadsheet.Currencies{Event: currency})
 }
 
-// findCurrencies reads the currency in each money column's header. Unless the user has chosen a currency, the first that is found
-// becomes the default.
+// findCurrencies makes the first currency in a header the default, unless the user has chosen one.
 func (r *reader) findCurrencies() {
 	r.currency = r.o.Currency
 	for _, field := range moneyFields {
@@ -29,11 +25,9 @@ func (r *reader) findCurrencies() {
 	}
 }
 
-// currenciesOf returns what is known about the currency of a line's amounts, apart from their headers.
 func (r *reader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
 	clues := spreadsheet.Currencies{Line: r.Text(row, colCurrency), Chosen: r.currency}
 
-	// Add the currency of the line's event. A performance is an event as the file names it, and has no event if its lines are left out.
 	name, _ := r.performanceOf(row)
 	if performance := r.performances[name]; performance != nil && performance.event != nil {
 		clues.Event = performance.event.currency
@@ -43,8 +37,7 @@ func (r *reader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
 	return clues
 }
 
-// learnAmounts shows every amount to r.amounts, which detects the file's decimal mark for each currency. The lines must already be
-// matched to their events, because an event's currency is one of the clues.
+// learnAmounts detects the decimal mark for each currency. The lines must already be matched to their events, whose currency is a clue.
 func (r *reader) learnAmounts() {
 	if len(r.currencies) == 0 {
 		return
@@ -61,7 +54,6 @@ func (r *reader) learnAmounts() {
 	}
 }
 
-// checkCurrency warns of a booking in another currency than its event's.
 func (r *reader) checkCurrency(b *draft) {
 	if own := r.events[b.EventID].currency; own != "" && b.Amount != nil && b.Amount.Currency != own {
 		r.foreign.Add(b.row, fmt.Sprintf("order %s is in %s, but the event's currency is %s: the amount is not converted", b.OrderReference, b.Amount.Currency, own))

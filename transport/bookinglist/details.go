@@ -13,22 +13,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file copies the details of a spreadsheet's line into its booking: names, the buyer, the order's date, and metadata. Columns
-// that Usher has no field for are "kept" as metadata.
-//
-// The col constants are fields, that is, meanings that a column can have, and r.All returns the indexes of the columns with a field. A
-// draft is a booking whose lines are still being read.
-
-// The engine's limits for a booking's metadata and ticket types. Excess text is cut, so that the order can still be imported.
+// These are the engine's limits, with lengths in bytes. Excess text is cut, so that the order can still be imported.
 const (
 	maxFields = 50
-	maxKey    = 64  // bytes
-	maxValue  = 512 // bytes
-	maxType   = 64  // bytes
+	maxKey    = 64
+	maxValue  = 512
+	maxType   = 64
 )
 
-// personal returns the first name or address that a line has for a field. It skips "Info Requested", which Eventbrite writes where a
-// buyer has entered nothing.
+// personal skips "Info Requested", which Eventbrite writes where a buyer has entered nothing.
 func (r *reader) personal(row spreadsheet.Row, field int) string {
 	for _, at := range r.All(field) {
 		if cell := row.Cell(at); cell != "" && !strings.EqualFold(cell, "Info Requested") {
@@ -38,7 +31,6 @@ func (r *reader) personal(row spreadsheet.Row, field int) string {
 	return ""
 }
 
-// name returns the attendee's name for the line's tickets.
 func (r *reader) name(row spreadsheet.Row) string {
 	name := r.personal(row, colName)
 	first := r.personal(row, colFirstName)
@@ -53,19 +45,18 @@ func (r *reader) name(row spreadsheet.Row) string {
 		return strings.TrimSpace(first + " " + last) // the full name is the buyer's, and the split name is the attendee's
 	}
 
-	// The line has a name, and perhaps a first name. In a file with the columns "First name" and "Name", the second holds last names,
-	// so the default case joins the two. The other cases show that name is already complete.
+	// In a file with the columns "First name" and "Name", the second holds last names, unless something shows that name is complete.
 	switch {
-	case r.Has(colLastName): // last names have a column of their own
+	case r.Has(colLastName):
 	case isBuyerColumn(colFirstName): // the first name is another person's
-	case strings.HasPrefix(name, first+" "), strings.HasSuffix(name, " "+first): // the name already contains the first name
+	case strings.HasPrefix(name, first+" "), strings.HasSuffix(name, " "+first):
 	default:
 		return strings.TrimSpace(first + " " + name)
 	}
 	return strings.Clone(name)
 }
 
-// addBuyer adds the buyer's details. An order's later lines may omit what its first line says.
+// addBuyer lets an order's later lines omit what its first line says.
 func (r *reader) addBuyer(row spreadsheet.Row, b *draft) error {
 	for _, detail := range []struct {
 		field int
@@ -106,14 +97,12 @@ func (r *reader) addDate(row spreadsheet.Row, b *draft, e *event) error {
 	return nil
 }
 
-// A keptColumn becomes metadata.
 type keptColumn struct {
-	at  int    // the column's index
-	key string // its key in the metadata
+	at  int
+	key string
 }
 
-// findKept finds the columns that become metadata: those without a field, statuses, and event titles. column.Extra marks a column
-// without a field. A column of events holds titles unless its first cell is an event's ID.
+// findKept finds the columns that become metadata: those without a field, statuses, and event titles.
 func (r *reader) findKept() {
 	used := map[string]int{}
 	for at, column := range r.Columns {
@@ -131,9 +120,7 @@ func (r *reader) findKept() {
 	}
 }
 
-// addKept adds a line's metadata to its booking.
 func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
-	// Take the JSON metadata of the first line that has any. Fields that the booking already has take precedence.
 	if text := r.Text(row, colJSON); text != "" && !b.hasJSON {
 		var all map[string]any
 		decoder := json.NewDecoder(bytes.NewReader([]byte(text)))
@@ -146,7 +133,7 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 		b.hasJSON = true
 	}
 
-	// Add the kept columns. If the lines of an order differ, the first value stays, and the column is noted for a warning.
+	// If the lines of an order differ, the first value stays.
 	for _, column := range r.kept {
 		text := spreadsheet.UnescapeFormula(row.Cell(column.at))
 		first, has := b.Metadata[column.key]
@@ -163,7 +150,6 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	return nil
 }
 
-// addMetadata sets a field of the booking's metadata, unless text is empty. It warns if a limit drops the field or cuts the text.
 func (r *reader) addMetadata(b *draft, key, text string) {
 	switch {
 	case text == "":

@@ -15,13 +15,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file decides which of Usher's events each line of a spreadsheet of bookings is for. A "performance" is an event as the file
-// names it, by a title, a date or both. Where the match is not certain, the user is asked.
-//
-// The main function is matchEvents. r.o holds the caller's Options, in which EventID is the "chosen event": the event for lines that
-// name none. The user can also map a performance to an event, or to Skip, which leaves its lines out. A question (r.Ask) stops the
-// import until the user answers it.
-
 // EventsOf returns an [Options.Event] that reads from an engine.
 func EventsOf(ctx context.Context, e *engine.Engine) func(eventID string) (engine.Event, *chart.Chart, error) {
 	return func(eventID string) (engine.Event, *chart.Chart, error) {
@@ -37,13 +30,12 @@ func EventsOf(ctx context.Context, e *engine.Engine) func(eventID string) (engin
 	}
 }
 
-// An event is what is known about one of Usher's events.
 type event struct {
 	id         string
 	date, time string // as in engine.Event; may be empty
 	currency   string // empty if it has no prices
 	zone       *time.Location
-	places     *placeIndex // finds its seats and standing areas by name
+	places     *placeIndex
 
 	known                bool // it was looked up, and so has the fields below
 	series, venue, space string
@@ -70,10 +62,8 @@ type performance struct {
 // eventIDForm matches the id of one of Usher's events, such as club:2030-05-01:19:30. Its groups are the date and the optional time.
 var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?(?:_\d\d?)?(?:~[\w.-]+)?$`)
 
-// maxPerformances is how many events a file can name.
 const maxPerformances = 2000
 
-// performanceOf returns the name of a line's performance, and what the name consists of.
 func (r *reader) performanceOf(row spreadsheet.Row) (name string, p performance) {
 	for _, at := range r.All(colEvent) {
 		if cell := row.Cell(at); cell != "" {
@@ -90,10 +80,11 @@ func (r *reader) performanceOf(row spreadsheet.Row) (name string, p performance)
 	return strings.Join(p.cells, " "), p
 }
 
-// matchEvents finds the event of each performance. names are in the order of the file.
+// matchEvents finds the event of each performance, and asks where the match is not certain. names are in the order of the file.
+// The chosen event is Options.EventID.
 func (r *reader) matchEvents(names []string) error {
 	// First take the performances whose event the user's mapping or the file itself names.
-	var unmatched []string // performances for which neither the user nor the file gives an event id
+	var unmatched []string
 	for _, name := range names {
 		p := r.performances[name]
 		id := r.eventNamed(name, p)
@@ -108,7 +99,6 @@ func (r *reader) matchEvents(names []string) error {
 		}
 	}
 
-	// If the user has chosen no event for the whole file, nothing can be inferred about the other performances.
 	if r.o.EventID == "" {
 		for _, name := range unmatched {
 			r.askWhichEvent(name, "is not an event's ID")
@@ -116,9 +106,7 @@ func (r *reader) matchEvents(names []string) error {
 		return nil
 	}
 
-	// Decide which of the remaining performances mean the chosen event. If a performance has a different date, or a date that cannot
-	// be read, ask the user. Otherwise accept it in two cases: it is the file's only performance, or it alone among the remaining ones
-	// has the event's date and time.
+	// A remaining performance means the chosen event if it is the file's only one, or alone has the event's date and time.
 	chosen, err := r.event(r.o.EventID)
 	if err != nil {
 		return err
@@ -157,10 +145,9 @@ func (r *reader) matchEvents(names []string) error {
 	return nil
 }
 
-// isOnlyTime reports whether the file names a performance by nothing but its date or time.
 func (p *performance) isOnlyTime() bool { return len(p.cells) == 1 && p.date != "" }
 
-// isTimeOfLeg reports whether some leg of a trip leaves at the time of a performance. trip is one of the legs.
+// isTimeOfLeg takes any one of a trip's legs for the trip.
 func (r *reader) isTimeOfLeg(p *performance, trip *event) bool {
 	s := r.series[trip.series]
 	return s != nil && slices.ContainsFunc(s.ids, func(id string) bool {
@@ -169,11 +156,9 @@ func (r *reader) isTimeOfLeg(p *performance, trip *event) bool {
 	})
 }
 
-// eventNamed returns the id of a performance's event, or Skip, if the user's mapping or the file gives it. Otherwise it returns "". If
-// the file names an event other than the chosen event, eventNamed warns and sets p.elsewhere.
+// eventNamed returns the event's id, or Skip, if the user's mapping or the file gives it, and otherwise "". It may warn and set
+// p.elsewhere.
 func (r *reader) eventNamed(name string, p *performance) string {
-	// r.eventIDs is the user's mapping. Its key may be the performance's whole name, its date with or without the time, or one of its
-	// cells.
 	day, _, _ := strings.Cut(p.date, " ")
 	for _, text := range slices.Concat([]string{name, p.date, day}, p.cells) {
 		if id := r.eventIDs[spreadsheet.Key(text)]; id != "" {
@@ -181,7 +166,6 @@ func (r *reader) eventNamed(name string, p *performance) string {
 		}
 	}
 
-	// Without a mapping, a cell may hold an event's id.
 	if i := slices.IndexFunc(p.cells, eventIDForm.MatchString); i >= 0 {
 		if id := p.cells[i]; r.o.EventID != "" && id != r.o.EventID {
 			p.elsewhere = true
@@ -201,24 +185,22 @@ func (r *reader) eventNamed(name string, p *performance) string {
 // dateInTitle matches the date in a name such as "Hamlet, 2 June 2030".
 var dateInTitle = regexp.MustCompile(`\b(20\d\d-\d\d-\d\d|\d\d?[./]\d\d?[./]20\d\d|\d\d?(st|nd|rd|th|er|\.)? \pL{3,}\.? 20\d\d|\pL{3,}\.? \d\d?(st|nd|rd|th)?, 20\d\d)\b(,? \d\d?:\d\d( ?[AaPp][Mm]\b)?)?`)
 
-// compareDate returns accepted if a performance is at the time of an event, and ruledOut if it is not. It returns undecided if there
-// is no date to compare, and unreadable if the date cannot be read.
+// compareDate returns accepted if a performance is at the time of an event, and undecided if there is no date to compare.
 func (r *reader) compareDate(p *performance, e *event) verdict {
 	if e.date == "" {
 		return undecided
 	}
 
-	// Examine the cells from the last, which is p.date if the file gives a date or a time.
 	byClock := undecided
 	for _, text := range slices.Backward(p.cells) {
 		switch {
-		case text != p.date: // another cell, such as a title, decides if it has a date
+		case text != p.date:
 			if v, hasDate := r.compareTitle(text, e); hasDate {
 				return v
 			}
-		case !p.onlyTime: // a full date decides at once
+		case !p.onlyTime:
 			return r.compareTime(text, e)
-		case e.time != "": // a time of day can rule the event out at once, but accepts it only if no other cell decides
+		case e.time != "": // a time of day accepts the event only if no other cell decides
 			byClock = r.compareTime(spreadsheet.WithClock(e.date, text), e)
 			if byClock != accepted {
 				return byClock
@@ -228,7 +210,6 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 	return byClock
 }
 
-// compareTitle is like compareTime for a cell that may be a date, contain one, or have none at all.
 func (r *reader) compareTitle(text string, e *event) (v verdict, hasDate bool) {
 	if spreadsheet.IsAmount(text) { // a number may be the event's id
 		return undecided, false
@@ -242,8 +223,7 @@ func (r *reader) compareTitle(text string, e *event) (v verdict, hasDate bool) {
 	return undecided, false
 }
 
-// compareTime compares the date and time in one cell with the event's, and returns accepted, ruledOut or unreadable. An ambiguous date
-// such as 03/04/2029 is accepted if either reading matches.
+// compareTime accepts an ambiguous date such as 03/04/2029 if either reading matches.
 func (r *reader) compareTime(text string, e *event) verdict {
 	readings := []*spreadsheet.Dates{r.dates}
 	if _, err := r.dates.Read(text, e.zone); errors.Is(err, spreadsheet.ErrAmbiguous) {
@@ -267,7 +247,7 @@ func (r *reader) compareTime(text string, e *event) verdict {
 	return v
 }
 
-// askWhichEvent asks the user for the event of the performance with this name. why completes a sentence that begins with the name.
+// askWhichEvent asks for a performance's event. why completes a sentence that begins with the name.
 func (r *reader) askWhichEvent(name, why string) {
 	if row := r.performances[name].row; name == "" {
 		r.Ask(row, "event", "", "names no event, and no event was chosen")
@@ -277,7 +257,6 @@ func (r *reader) askWhichEvent(name, why string) {
 	}
 }
 
-// event returns the date, zone, currency and places of an event, as far as the options can look them up. The result is cached.
 func (r *reader) event(id string) (*event, error) {
 	if e := r.events[id]; e != nil {
 		return e, nil
@@ -290,7 +269,6 @@ func (r *reader) event(id string) (*event, error) {
 		e.date, e.time = groups[1], groups[2]
 	}
 
-	// Look up the event with its chart or, failing that, only its seats.
 	switch {
 	case r.o.Event != nil:
 		info, places, err := r.lookUp(id)
@@ -325,7 +303,7 @@ func (r *reader) event(id string) (*event, error) {
 	return e, nil
 }
 
-// lookUp returns an event and its places. An event that its series has listed costs no call if its chart is known.
+// lookUp saves the call for an event that its series has listed, if its chart is known.
 func (r *reader) lookUp(id string) (*engine.Event, *placeIndex, error) {
 	if info := r.listed[id]; info != nil && r.charts[info.ChartSHA256] != nil {
 		return info, r.charts[info.ChartSHA256], nil
@@ -344,7 +322,6 @@ func (r *reader) lookUp(id string) (*engine.Event, *placeIndex, error) {
 	return &info, places, nil
 }
 
-// zoneOf returns the time zone of a line's order date: the user's, the one that the file names, or the event's.
 func (r *reader) zoneOf(row spreadsheet.Row, e *event) *time.Location {
 	name := r.Text(row, colZone)
 	switch {

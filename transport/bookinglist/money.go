@@ -11,13 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file works out what was paid for each booking and ticket in a spreadsheet of bookings. The amounts of each line have already
-// been read into a charge (charge.go). Once all lines are read, settle turns the charges into the amounts of bookings and tickets,
-// which takes all lines of an order. If a column's header is ambiguous, settle first finds out what it means (ambiguous.go).
-//
-// An order is all lines with one order number. It has one booking, a draft, for each of its events. A line is "left out" if it is
-// cancelled or not wanted: it then belongs to no booking, but the order's total may still include it. The col constants are fields,
-// that is, meanings that a column can have. r.reject omits one booking and reports why.
+// An order has one booking for each of its events or stays. A line that is cancelled or not wanted is left out: it belongs to no
+// booking, but the order's total may still include it.
 
 const (
 	none      = -1        // in place of an amount that the line does not have
@@ -26,13 +21,12 @@ const (
 
 // settle gives the bookings and their tickets their amounts.
 func (r *reader) settle() {
-	// Resolve the ambiguous columns, with the whole file as evidence.
 	r.settlePrices()
 	forLines := r.totalsAreForLines()
 	r.takeTotalsFromOtherSheet()
 	r.checkRefunds(forLines)
 
-	// Settle each booking. A total that belongs to a line replaces that line's price.
+	// A total that belongs to a line replaces that line's price.
 	for _, o := range r.orders {
 		if forLines {
 			for i := range o.charges {
@@ -53,7 +47,7 @@ func (r *reader) settle() {
 	}
 }
 
-// settlePrices converts each price to that of its whole line, with fees and discounts. "Price" may be that of one ticket.
+// settlePrices converts each price to that of its whole line, with fees and discounts.
 func (r *reader) settlePrices() {
 	priceIsPerTicket := !r.isExplicit(colPrice) && r.pricesAreForEach()
 	for _, o := range r.orders {
@@ -76,7 +70,6 @@ func (r *reader) settlePrices() {
 	}
 }
 
-// total returns the first total that a line of the order gives, or the constant none.
 func (o *order) total() int64 {
 	if i := slices.IndexFunc(o.charges, func(c charge) bool { return c.total != none }); i >= 0 {
 		return o.charges[i].total
@@ -84,7 +77,6 @@ func (o *order) total() int64 {
 	return none
 }
 
-// countTotals returns how many lines of the order give a total, and whether those totals differ.
 func (o *order) countTotals() (n int, differ bool) {
 	first := o.total()
 	for _, c := range o.charges {
@@ -96,8 +88,8 @@ func (o *order) countTotals() (n int, differ bool) {
 	return n, differ
 }
 
-// sum adds the prices of booking b's charges, or of all charges if b is nil. It returns the constant none if a charge has no price.
-// The result is capped at maxAmount+1, so that it cannot overflow.
+// sum adds the prices of b's charges, or of all if b is nil. The result is none if a charge has no price, and is capped at
+// maxAmount+1 against overflow.
 func sum(charges []charge, b *draft) (n int64) {
 	for _, c := range charges {
 		if b != nil && c.booking != b {
@@ -114,15 +106,14 @@ func sum(charges []charge, b *draft) (n int64) {
 // lineSums is what the lines that count for a booking say, apart from their prices.
 type lineSums struct {
 	currency    string // empty if the lines give no amount at all
-	lineRefunds int64  // the sum of the lines' own refunds
-	orderRefund int64  // the refund of the whole order
-	fee         int64  // the booking fee; it is collected only if the order has no total
-	unpriced    int    // the number of a line without a price, or 0; it is set only if the order has no total
+	lineRefunds int64
+	orderRefund int64
+	fee         int64 // only if the order has no total
+	unpriced    int   // a line without a price, or 0; only if the order has no total
 }
 
-// sumLines checks that the lines that count for booking b agree, and collects their refunds and fees. If the order has a total, all its
-// lines count. Otherwise only the booking's lines do, and each refund is subtracted from its line's price. With an error, sumLines
-// returns the row to blame.
+// sumLines counts all lines of an order that has a total. Otherwise it counts only b's lines, and subtracts each refund from its
+// line's price. With an error, it returns the row to blame.
 func (r *reader) sumLines(o *order, b *draft) (s lineSums, row int, _ error) {
 	total := o.total()
 	for i := range o.charges {
@@ -147,7 +138,6 @@ func (r *reader) sumLines(o *order, b *draft) (s lineSums, row int, _ error) {
 			continue
 		}
 
-		// Without a total, the line's own price is what counts.
 		s.fee = max(s.fee, c.fee)
 		if c.price == none {
 			s.unpriced = c.row
@@ -160,12 +150,10 @@ func (r *reader) sumLines(o *order, b *draft) (s lineSums, row int, _ error) {
 	return s, 0, nil
 }
 
-// hasOtherLines reports whether the order has lines that are left out, or are for another booking than b.
 func (o *order) hasOtherLines(b *draft) bool {
 	return slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b })
 }
 
-// amountByPrices returns the amount of a booking whose order has no total.
 func (r *reader) amountByPrices(o *order, b *draft, s lineSums) (int64, error) {
 	if s.orderRefund > 0 && o.hasOtherLines(b) {
 		return 0, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
@@ -176,7 +164,6 @@ func (r *reader) amountByPrices(o *order, b *draft, s lineSums) (int64, error) {
 	return sum(o.charges, b) + s.fee - s.orderRefund, nil
 }
 
-// amountByTotal returns the amount of a booking whose order has a total.
 func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
 	total := o.total()
 	refund := s.lineRefunds + s.orderRefund
@@ -184,9 +171,8 @@ func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
 		return total - refund, nil
 	}
 
-	// The total also covers lines that are not in this booking. Use the sum of the booking's own prices instead, but only if the
-	// prices agree with the total in one of the ways below. Otherwise the total includes a fee or discount that cannot be assigned to
-	// a booking.
+	// The total covers other lines too. The booking's own prices count only if they agree with it, since it may include a fee or
+	// discount that cannot be assigned to a booking.
 	ownPrices := sum(o.charges, b)
 	if refund > 0 && total-refund == ownPrices {
 		return ownPrices, nil // the refund accounts for the other lines
@@ -199,13 +185,13 @@ func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
 		b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))
 }
 
-// settleBooking sets the amounts of a booking and its tickets. With an error, it returns the row to blame.
+// settleBooking returns the row to blame with an error.
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	sums, row, err := r.sumLines(o, b)
 	if err != nil {
 		return row, err
 	}
-	if sums.currency == "" { // the lines give no amount at all
+	if sums.currency == "" {
 		return 0, nil
 	}
 	var amount int64
@@ -238,7 +224,7 @@ func (r *reader) priceTickets(o *order, b *draft) {
 		r.reduced.Add(b.row, fmt.Sprintf("order %s cost less than its prices add up to, so they were reduced in proportion", b.OrderReference))
 	}
 
-	// Each line gets its share of what is still undistributed, price × paid / sumOfPrices, so that rounding loses nothing.
+	// Each line, and then each ticket, gets its share of what is still undistributed, so that rounding loses nothing.
 	for _, c := range o.charges {
 		if c.booking != b || c.price == none {
 			continue
@@ -251,7 +237,6 @@ func (r *reader) priceTickets(o *order, b *draft) {
 			paid -= share
 		}
 
-		// Divide the line's share among its tickets in the same way.
 		for i := range c.tickets {
 			each := share / uint64(c.tickets-i)
 			b.Tickets[c.first+i].Amount = &engine.Money{Amount: int64(each), Currency: b.Amount.Currency}
@@ -260,8 +245,7 @@ func (r *reader) priceTickets(o *order, b *draft) {
 	}
 }
 
-// takeTotalsFromOtherSheet handles a workbook whose sheet of tickets has no column of totals. If another sheet has one, the orders'
-// totals are read from there. pretix exports such workbooks, and an order's fees appear only in that total.
+// takeTotalsFromOtherSheet is for workbooks such as pretix's, where an order's fees appear only in its total on another sheet.
 func (r *reader) takeTotalsFromOtherSheet() {
 	if r.Has(colTotal) {
 		r.totalHeader = r.Columns[r.At(colTotal)].Header
@@ -277,7 +261,6 @@ func (r *reader) takeTotalsFromOtherSheet() {
 	amounts := spreadsheet.Amounts{Decimal: r.o.Decimal}
 	headerCurrency := sheet.Currency(at)
 
-	// orderOf returns the order that a row of the other sheet is about, or nil, and the clues to the currency of its total.
 	orderOf := func(row spreadsheet.Row) (*order, spreadsheet.Currencies) {
 		o := r.byReference[sheet.Text(row, colOrder)]
 		if o == nil || len(o.bookings) == 0 {
@@ -286,7 +269,6 @@ func (r *reader) takeTotalsFromOtherSheet() {
 		return o, spreadsheet.Currencies{Line: sheet.Text(row, colCurrency), Header: headerCurrency, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
 	}
 
-	// Learn the sheet's decimal mark, and then store each total in the first line of its order.
 	for row := range sheet.Lines() {
 		_, known := orderOf(row)
 		amounts.Learn(row, at, known)

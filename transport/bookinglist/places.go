@@ -12,26 +12,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file decides what a line in a spreadsheet of bookings sells: named seats, places in a standing area, or an "extra" such as a
-// programme, which admits nobody. It then adds the tickets to the line's booking. Where the file leaves a doubt, the user is asked.
-//
-// A place is room for one person. A placeIndex lists the seats and areas of an event's chart. Where an area's id is expected, two
-// special values may stand: Extra for a product without a ticket, and Skip for a line that is left out. The col constants are the
-// meanings that a column can have.
-
-// goods is what a line sells: seats, places in an area, or an extra.
+// goods is what a line sells: seats, places in an area, or an extra, such as a programme, which admits nobody.
 type goods struct {
 	seats []string
 	area  string // an area's id, or Extra or Skip
 	count int    // from the quantity column; without one, the number of seats, or 1
 }
 
-// errAsked means that a question about the line was recorded for the user. Any question stops the import.
+// errAsked means that a question was recorded, which stops the import.
 var errAsked = errors.New("asked")
 
-// goodsOf returns what a line sells. places lists the seats and areas of the line's event.
 func (r *reader) goodsOf(row spreadsheet.Row, places *placeIndex) (g goods, err error) {
-	// r.products is the user's mapping from a product's name to an area, Extra or Skip.
 	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
 	}
@@ -52,7 +43,6 @@ func (r *reader) goodsOf(row spreadsheet.Row, places *placeIndex) (g goods, err 
 	return g, err
 }
 
-// roomsOf returns the rooms that a line names: seats, or units of one area.
 func (r *reader) roomsOf(row spreadsheet.Row, places *placeIndex) (g goods, _ error) {
 	for name := range strings.FieldsFuncSeq(r.Text(row, colRoom), separatesSeats) {
 		name = strings.TrimSpace(name)
@@ -77,7 +67,7 @@ func (r *reader) roomsOf(row spreadsheet.Row, places *placeIndex) (g goods, _ er
 	return g, nil
 }
 
-// quantity returns how many places or rooms a line says that it has, 0 if it does not say.
+// quantity returns 0 if a line does not say.
 func (r *reader) quantity(row spreadsheet.Row) (int, error) {
 	places, placesErr := r.countIn(row, colQuantity)
 	rooms, roomsErr := r.countIn(row, colRooms)
@@ -88,7 +78,6 @@ func (r *reader) quantity(row spreadsheet.Row) (int, error) {
 	return max(places, rooms), cmp.Or(placesErr, roomsErr)
 }
 
-// countIn returns the sum of a line's cells for a field, 0 if they are empty or invalid.
 func (r *reader) countIn(row spreadsheet.Row, field int) (sum int, _ error) {
 	text := r.Text(row, field)
 	for _, at := range r.All(field) {
@@ -111,8 +100,7 @@ func (r *reader) countIn(row spreadsheet.Row, field int) (sum int, _ error) {
 	return sum, nil
 }
 
-// seatsOf returns the ids of a line's seats. An id that is not in the chart is taken for the other system's internal id, and the
-// seat is looked up by row and number instead.
+// seatsOf takes an id that is not in the chart for the other system's internal id, and goes by row and number instead.
 func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string, _ error) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		ids = append(ids, strings.Clone(strings.TrimSpace(id)))
@@ -121,7 +109,6 @@ func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string,
 		}
 	}
 
-	// A line may also name one seat by its row and number.
 	number := r.Text(row, colNumber)
 	if number == "" && ids == nil && r.Text(row, colRow) != "" {
 		return nil, errors.New("it has a row, but no seat")
@@ -130,7 +117,7 @@ func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string,
 		return ids, nil
 	}
 
-	// The seat with that number can be compared with an id only if the line has a single id, and the event's seats are known.
+	// Row and number can be compared only with a single id, and only if the event's seats are known.
 	if len(ids) > 1 {
 		return ids, nil
 	}
@@ -138,7 +125,6 @@ func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string,
 		return ids, nil
 	}
 
-	// Look that seat up. If the line also has an id that is in the chart, the two must agree.
 	id, err := places.find(cmp.Or(r.Text(row, colSection), r.Text(row, colArea)), r.Text(row, colRow), number)
 	switch {
 	case ids == nil || !places.ids[ids[0]]:
@@ -158,24 +144,20 @@ const extraWords = `programmes?|programs?|programmheft|booklet|parking( pass| ti
 	`hoodie|poster|drinks?( voucher| token)?|getrank|cloakroom|garderobe|shipping|postage|versand|versandkosten|insurance|gift (card|voucher)|gutschein`
 
 var (
-	// extras matches the names of products that admit nobody.
 	extras = regexp.MustCompile(`^(` + extraWords + `|don|((booking|service|handling|processing|payment|transaction|delivery|shipping) )?fee|` +
 		`(buchungs|service|bearbeitungs|vorverkaufs|system|zahlungs|versand)?gebuhr)$`)
-	// mayBeExtra matches names that may or may not include admission, such as "Tour shirt" and "Ticket + Drink".
+	// mayBeExtra matches names that may or may not include admission, such as "Ticket + Drink".
 	mayBeExtra = regexp.MustCompile(`\b(` + extraWords + `|fee|\w*gebuhr)\b`)
-	// standing matches the names of tickets without a seat.
-	standing = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
+	standing   = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
 )
 
-// areaOf returns the area of a line without a seat, or Extra or Skip. If it finds no area, it usually asks the user. In two cases the
-// line has more likely lost its seat, and areaOf returns that as an error: the same product has seats on other lines, or the line
-// names no area or product and the chart has no areas.
+// areaOf returns the area of a line without a seat, or Extra or Skip. If it finds none, it asks the user, unless the line has
+// more likely lost its seat.
 func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error) {
 	product, section := r.Text(row, colProduct), r.Text(row, colSection)
 	name := cmp.Or(r.Text(row, colArea), section, product)
 	area := r.Text(row, colArea)
 
-	// Many lines name the same area, so the results are cached.
 	if id := r.areas[areaKey{places, [3]string{area, section, product}}]; id != "" {
 		return id, nil
 	}
@@ -196,7 +178,6 @@ func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error)
 	return "", errAsked
 }
 
-// areaKey is what decides the area of a line: the chart, and the line's area, section and product.
 type areaKey struct {
 	chart *placeIndex
 	cells [3]string
@@ -204,7 +185,6 @@ type areaKey struct {
 
 // findArea returns the id of an area, Extra or Skip, or "" if the names leave a doubt.
 func (r *reader) findArea(places *placeIndex, area, section, product string) string {
-	// The user's mapping comes first.
 	for _, name := range []string{product, area, section} {
 		if mapped := r.products[spreadsheet.Key(name)]; mapped == Extra || mapped == Skip {
 			return mapped
@@ -213,14 +193,12 @@ func (r *reader) findArea(places *placeIndex, area, section, product string) str
 		}
 	}
 
-	// Next, the line may name one of the chart's areas.
 	location := cmp.Or(area, section)
 	if id := places.area(cmp.Or(location, product)); id != "" {
 		return id
 	}
 
-	// Otherwise go by the product's name, the user's default area (r.o.AreaID), or the chart's only area. A product can be an extra
-	// only if the line names no location, and no line gives that product a seat (r.seated).
+	// A product can be an extra only if the line names no location, and no line gives that product a seat.
 	onlyUnseatedProduct := location == "" && !r.seated[product]
 	switch {
 	case area != "" && !places.known: // without a chart, the name is taken for an id
@@ -237,8 +215,6 @@ func (r *reader) findArea(places *placeIndex, area, section, product string) str
 	return ""
 }
 
-// meansStanding reports whether a line that sells this name is for standing room. It is if the name is something like "standing", or
-// if the line names nothing and the chart has no seats.
 func (x *placeIndex) meansStanding(name string) bool {
 	if name == "" {
 		return len(x.ids) == 0
@@ -246,7 +222,6 @@ func (x *placeIndex) meansStanding(name string) bool {
 	return standing.MatchString(spreadsheet.Phrase(name))
 }
 
-// areaList returns the ids of the first ten areas, for messages.
 func (x *placeIndex) areaList() string {
 	var ids []string
 	for _, a := range x.areas[:min(len(x.areas), 10)] {
@@ -255,7 +230,6 @@ func (x *placeIndex) areaList() string {
 	return cmp.Or(strings.Join(ids, ", "), "none are known")
 }
 
-// addGoods adds a line's tickets for one event to its booking.
 func (r *reader) addGoods(row spreadsheet.Row, b *draft, e *event, sold goods) error {
 	ticket := engine.ImportTicket{EventID: e.id, TicketType: r.ticketType(row), Name: r.name(row)}
 	if sold.area != "" {
@@ -281,7 +255,6 @@ func (r *reader) addGoods(row spreadsheet.Row, b *draft, e *event, sold goods) e
 	return nil
 }
 
-// addPlaces adds n tickets for an area to a booking.
 func (r *reader) addPlaces(row spreadsheet.Row, b *draft, ticket engine.ImportTicket, n int) error {
 	if len(b.Tickets)+n > engine.MaxSeatsPerHold {
 		return fmt.Errorf("order %s has more than %d places", b.OrderReference, engine.MaxSeatsPerHold)
@@ -296,7 +269,7 @@ func (r *reader) addPlaces(row spreadsheet.Row, b *draft, ticket engine.ImportTi
 	return nil
 }
 
-// ticketType returns the type of a line's tickets. It ignores a weak header such as "Category", which names a price zone.
+// ticketType ignores a weak header such as "Category", which names a price zone.
 func (r *reader) ticketType(row spreadsheet.Row) string {
 	if at := r.At(colProduct); at < 0 || r.Columns[at].Weak {
 		return ""

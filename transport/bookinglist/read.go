@@ -14,13 +14,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file drives the import of a spreadsheet of bookings. The reader scans the lines to learn about the file as a whole (survey),
-// and again to add each line to a draft of its booking. Trouble is of three kinds: a question (r.Ask) stops the whole import until the
-// user answers it, a problem (r.reject) leaves out one booking, and a warning only informs.
-//
-// A row of the sheet is called a line. The col constants are fields, that is, meanings that a column can have. A "performance" is an
-// event as the file names it, a charge is what a line says about money, and an Extra is a product that admits nobody, such as a
-// programme.
+// The reader scans the lines to learn about the file as a whole (survey), and again to add each line to a draft of its booking. A
+// question (r.Ask) stops the whole import until the user answers it, a problem (r.reject) leaves out one booking, and a warning
+// only informs.
 
 // Read reads a file. Lines with the same order and event are one booking, and so are those of a stay. An error means that nothing may be imported.
 //
@@ -55,7 +51,6 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 		return describe(s.Likely(o.Columns)), s.Err()
 	}
 
-	// Read the lines. If that raises a question, the list has no bookings.
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
@@ -70,7 +65,6 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	return list, nil
 }
 
-// newReader returns a reader for a sheet whose header has been found.
 func newReader(s *spreadsheet.Sheet, o *Options) *reader {
 	return &reader{
 		Sheet:        s,
@@ -107,18 +101,16 @@ func describe(s *spreadsheet.Sheet) *List {
 	return list
 }
 
-// A reader holds the state of reading one sheet. The embedded Sheet supplies the lines and the messages: r.Text returns a line's cell
-// for a field, r.Has and r.At find a field's column, and r.Others lists the workbook's other sheets.
 type reader struct {
 	*spreadsheet.Sheet
 	o                            *Options
 	statuses, products, eventIDs map[string]string // the mappings of o, with keys as spreadsheet.Key returns them
 
 	// From the header:
-	kept        []keptColumn   // the columns that become metadata
+	kept        []keptColumn
 	currencies  map[int]string // the sign or code in the header of each column with amounts
 	currency    string         // the user's choice, or else the first one in a header
-	totalHeader string         // the header of the column with the orders' totals
+	totalHeader string
 	datesInUTC  bool
 	nights      layoutOfNights
 
@@ -126,8 +118,8 @@ type reader struct {
 	lines        int
 	dates        *spreadsheet.Dates
 	amounts      spreadsheet.Amounts
-	performances map[string]*performance // by name
-	seated       map[string]bool         // products that have a seat in some line
+	performances map[string]*performance
+	seated       map[string]bool // products that have a seat in some line
 	conflicts    conflicts
 	planned      map[int]*plannedLine // by line
 
@@ -136,7 +128,7 @@ type reader struct {
 	events   map[string]*event
 	charts   map[string]*placeIndex // by their SHA-256
 	series   map[string]*series
-	listed   map[string]*engine.Event // the events of these series
+	listed   map[string]*engine.Event
 	zones    map[string]*time.Location
 	areas    map[areaKey]string
 
@@ -144,25 +136,24 @@ type reader struct {
 	orders      []*order
 	byReference map[string]*order
 	drafts      []*draft
-	last        *draft            // the booking of the previous line
+	last        *draft
 	seats       map[[2]string]int // the line of each seat, by event and seat
 	tickets     int
 	problems    []lineProblem
 
 	// Warnings that may apply to many lines, and are reported once at the end:
-	ended       spreadsheet.Repeated // lines with a status such as cancelled
-	skipped     spreadsheet.Repeated // lines whose event or product is not wanted
-	extras      spreadsheet.Repeated // lines that sell no ticket
-	cut         spreadsheet.Repeated // metadata that was cut or dropped
-	reduced     spreadsheet.Repeated // orders that cost less than their prices
-	free        spreadsheet.Repeated // lines without a price
-	foreign     spreadsheet.Repeated // orders in another currency than their event's
-	unmailable  spreadsheet.Repeated // invalid e-mail addresses
-	differ      []string             // metadata keys whose values differ within an order
-	firstDiffer int                  // the first line with such a difference
+	ended       spreadsheet.Repeated
+	skipped     spreadsheet.Repeated
+	extras      spreadsheet.Repeated
+	cut         spreadsheet.Repeated
+	reduced     spreadsheet.Repeated
+	free        spreadsheet.Repeated
+	foreign     spreadsheet.Repeated
+	unmailable  spreadsheet.Repeated
+	differ      []string // metadata keys whose values differ within an order
+	firstDiffer int
 }
 
-// An order holds all lines with one order number.
 type order struct {
 	bookings []*draft // one for each event or stay
 	charges  []charge
@@ -172,22 +163,21 @@ type order struct {
 // A draft is a booking whose lines are being read.
 type draft struct {
 	Booking
-	row       int    // its first line
-	rejected  bool   // it has a problem, and is omitted
-	hasJSON   bool   // a line has supplied its JSON metadata
-	extra     string // its first product that was taken for an Extra by its name alone, without a mapping
+	row       int
+	rejected  bool
+	hasJSON   bool
+	extra     string // its first product that was taken for an Extra by its name alone
 	attendees []attendee
 	varying   []string // the metadata keys of the columns in which its lines have different e-mail addresses
-	// Some files have a line for each seat, but repeat the quantity of the whole booking on it: one seat, quantity 3. If a line's
-	// quantity differs from its number of seats, quantity holds that value and quantityRow the line. The booking is rejected unless it
-	// ends up with exactly that many tickets.
+	// Some files repeat the whole booking's quantity on each seat's line. A quantity that differs from its line's seats is noted
+	// here, and the booking must end up with exactly that many tickets.
 	quantity, quantityRow int
 	quantityEvent         *event
 
 	root           *plannedLine // nil if the booking can have only one event
-	nights         []*event     // those for which it has tickets
-	pieced         bool         // its lines have different nights
-	exportedNights int          // 0 unless Usher has exported it as a stay
+	nights         []*event
+	pieced         bool // its lines have different nights
+	exportedNights int  // 0 unless Usher has exported it as a stay
 }
 
 type lineProblem struct {
@@ -195,7 +185,7 @@ type lineProblem struct {
 	err error
 }
 
-// read leaves the bookings, the problems and the questions in r. It asks as many questions at once as it can.
+// read asks as many questions at once as it can.
 func (r *reader) read() error {
 	if !r.checkHeader() {
 		return nil
@@ -208,7 +198,6 @@ func (r *reader) read() error {
 	}
 	r.learnAmounts()
 
-	// Add each line to its booking.
 	for row := range r.Lines() {
 		r.line(row)
 		if r.o.MaxTickets > 0 && r.tickets > r.o.MaxTickets {
@@ -220,7 +209,6 @@ func (r *reader) read() error {
 		}
 	}
 
-	// Ask about what shows only once all lines are read, and work out the amounts.
 	if r.lines == 0 {
 		r.Ask(r.Header.Number, "", "", "there are no bookings below the header")
 	}
@@ -238,11 +226,9 @@ func (r *reader) tooLong() error {
 	return fmt.Errorf("%w: at most %d are allowed", ErrTooLong, r.o.MaxTickets)
 }
 
-// placeFields are the fields that say what a line sells.
 var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity, colRoom, colRooms}
 
-// checkHeader reports whether the lines can be read. It also asks about invalid options and about other sheets that list tickets, and
-// finds the columns for metadata and their currencies.
+// checkHeader reports whether the lines can be read, and sets the fields that come from the header.
 func (r *reader) checkHeader() bool {
 	line := r.Header.Number
 	for _, status := range slices.Sorted(maps.Keys(r.o.Statuses)) {
@@ -271,8 +257,7 @@ func (r *reader) checkHeader() bool {
 	return false
 }
 
-// survey determines what no single line reveals: the file's date and amount formats, its events, which products have seats,
-// and which lines may cancel others.
+// survey determines what no single line reveals: formats, events, which products have seats, and which lines may cancel others.
 func (r *reader) survey() error {
 	var names []string
 	for row := range r.Lines() {
@@ -290,9 +275,8 @@ func (r *reader) survey() error {
 			r.seated[strings.Clone(product)] = true
 		}
 
-		// Collect the performances, which are the events as the file names them, from the valid lines.
 		name, p := r.performanceOf(row)
-		invalidatedBy := r.invalidatedBy(row) // the column that cancels the line, or −1
+		invalidatedBy := r.invalidatedBy(row)
 		r.noteStatus(row, name, invalidatedBy)
 		r.checkTicketNumber(row, name)
 		if r.performances[name] == nil && invalidatedBy < 0 {
@@ -307,16 +291,12 @@ func (r *reader) survey() error {
 	return r.matchEvents(names)
 }
 
-// namesSeat reports whether a line has a seat's id or number.
 func (r *reader) namesSeat(row spreadsheet.Row) bool {
 	return r.Text(row, colSeat) != "" || r.Text(row, colNumber) != "" || r.Text(row, colRoom) != ""
 }
 
-// isHeading reports whether a line has only one filled cell, and that cell holds several words.
 func isHeading(row spreadsheet.Row) bool { return strings.Contains(spreadsheet.Only(row), " ") }
 
-// line adds a line to its booking. A line that may be a heading or a total stops the import (r.Refuse), and a line without a usable
-// order number is a problem.
 func (r *reader) line(row spreadsheet.Row) {
 	reference := r.Text(row, colOrder)
 	switch {
@@ -345,9 +325,8 @@ func (r *reader) line(row spreadsheet.Row) {
 	}
 }
 
-// addLine adds a line's tickets and details, but not its money, to its booking. It sets lineCharge.booking, unless the line is left out.
+// addLine adds all of a line but its money to its booking. It sets lineCharge.booking, unless the line is left out.
 func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) error {
-	// Leave the line out if it is cancelled, or if its event or its product is not wanted.
 	if at := r.invalidatedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
 		if n, _ := r.quantity(row); n > 0 {
@@ -372,7 +351,7 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 		return nil
 	}
 
-	// Find the booking before returning an error about the goods, so that the caller can reject that booking.
+	// The booking is set before an error about the goods is returned, so that the caller can reject it.
 	r.checkStillValid(row, name)
 	b := r.draft(o, row, p.event)
 	lineCharge.booking = b
@@ -380,15 +359,12 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 		return err
 	}
 
-	// Add the tickets, and note in the charge which of the booking's tickets belong to this line.
 	lineCharge.first = len(b.Tickets)
 	lineCharge.count = sold.count
 	if product := r.Text(row, colProduct); product+sold.area != "" && r.nights == oneEvent {
 		lineCharge.what = product + "\n" + sold.area
 	}
 	if sold.area == Extra {
-		// Remember a product that was taken for an Extra only because of its name. If the booking ends up without a ticket, read asks
-		// about that product.
 		if product := r.Text(row, colProduct); b.extra == "" && r.products[spreadsheet.Key(product)] == "" && extras.MatchString(spreadsheet.Phrase(product)) {
 			b.extra = strings.Clone(product)
 		}
@@ -403,7 +379,6 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 	lineCharge.tickets = len(b.Tickets) - lineCharge.first
 	r.tickets += lineCharge.tickets
 
-	// Add the buyer, the date, the metadata and the attendees.
 	err = cmp.Or(err, r.addBuyer(row, b), r.addDate(row, b, p.event), r.addKept(row, b))
 	if lineCharge.tickets > 0 {
 		r.noteAttendee(row, b)
@@ -431,7 +406,6 @@ func (r *reader) addTickets(row spreadsheet.Row, b *draft, nights []*event, sold
 	return nil
 }
 
-// order returns the order with this number, and adds it if it is new.
 func (r *reader) order(reference string) *order {
 	o := r.byReference[reference]
 	if o == nil {
@@ -442,7 +416,8 @@ func (r *reader) order(reference string) *order {
 	return o
 }
 
-// reject notes a line's problem, and omits the order of its booking, if it has one. Importing half a booking would block importing the rest later.
+// reject notes a line's problem, and omits the whole order of b, which may be nil. Importing half a booking would block importing
+// the rest later.
 func (r *reader) reject(b *draft, row int, err error) {
 	if b != nil {
 		b.rejected = true
@@ -450,8 +425,8 @@ func (r *reader) reject(b *draft, row int, err error) {
 	r.problems = append(r.problems, lineProblem{row, err})
 }
 
-// rejectUnknown notes the problem of a line whose booking is uncertain, and omits every booking that the line may belong to. A line
-// without an order number may continue the order above, as merged cells do.
+// rejectUnknown omits every booking that a line may belong to. A line without an order number may continue the order above, as
+// merged cells do.
 func (r *reader) rejectUnknown(row spreadsheet.Row, reference, text string) {
 	if reference != "" {
 		o := r.order(reference)
@@ -466,7 +441,6 @@ func (r *reader) rejectUnknown(row spreadsheet.Row, reference, text string) {
 	r.reject(nil, row.Number, errors.New(text))
 }
 
-// maySell reports whether a line names a seat, an area or a product, or is too malformed to tell.
 func (r *reader) maySell(row spreadsheet.Row) bool {
 	return row.Flaw != "" || r.Text(row, colSeat)+r.Text(row, colNumber)+r.Text(row, colRoom)+r.Text(row, colArrival)+r.Text(row, colArea)+r.Text(row, colProduct) != ""
 }

@@ -2,8 +2,8 @@ package bookinglist
 
 import "github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 
-// isReadableExport detects the human-readable form of Usher's order and payment exports. It has display names in place of the ids of
-// events, seats and ticket types, so an import would have to guess.
+// isReadableExport detects the human-readable form of Usher's exports. It has display names in place of ids, so an import would
+// have to guess.
 func isReadableExport(s *spreadsheet.Sheet) bool {
 	missing := map[string]bool{"Order": true, "To pay out": true, "Of which kept": true}
 	for _, c := range s.Columns {

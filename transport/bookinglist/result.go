@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// result returns the bookings of the orders that have no problem, and adds the last warnings.
 func (r *reader) result() (bookings []Booking) {
 	var empty spreadsheet.Repeated
 	for _, o := range r.orders {
@@ -44,7 +43,6 @@ func (r *reader) result() (bookings []Booking) {
 	return bookings
 }
 
-// finish completes a booking that has tickets, or rejects it.
 func (r *reader) finish(b *draft) {
 	if b.quantity != 0 && b.quantity != b.ticketsOn(b.quantityEvent) {
 		r.reject(b, b.quantityRow, fmt.Errorf("its quantity is %d, but order %s names another number of seats: give each seat a line", b.quantity, b.OrderReference))
@@ -60,13 +58,11 @@ func (r *reader) finish(b *draft) {
 	b.TicketCount = len(b.Tickets)
 	b.Tickets = slices.Clip(b.Tickets)
 
-	// The list of tickets is needed only if it gives a type, a name or an amount.
 	if !slices.ContainsFunc(b.Tickets, func(t engine.ImportTicket) bool { return t.TicketType+t.Name != "" || t.Amount != nil }) {
 		b.Tickets = nil
 	}
 }
 
-// listProblems returns the problems in the order of their lines: once in full, and once with similar problems merged.
 func (r *reader) listProblems() (all []chart.Problem, grouped []Question) {
 	slices.SortStableFunc(r.problems, func(a, b lineProblem) int { return a.row - b.row })
 	var groups unclear.Groups

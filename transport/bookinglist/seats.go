@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file finds the seats and standing areas that a spreadsheet of bookings names. Other systems write a seat as section, row and
-// number, in many spellings, so both sides are normalized before they are compared.
-
 // Seat is a seat of an event, as it is printed on a ticket.
 type Seat struct {
 	SeatID  string `json:"seat_id"`
@@ -26,8 +23,8 @@ type Seat struct {
 
 // placeIndex finds an event's seats and areas by what is printed on tickets. Other systems do not know Usher's ids.
 type placeIndex struct {
-	known    bool                  // the index has the whole chart; otherwise it has no areas, and perhaps no seats
-	ids      map[string]bool       // the ids of all seats
+	known    bool // the index has the whole chart; otherwise it has no areas, and perhaps no seats
+	ids      map[string]bool
 	byNumber map[[2]string][]*Seat // by row and number, as label returns them
 	areas    []chart.Area
 	byName   map[string][]string // the ids of areas, by their names as spreadsheet.Phrase returns them
@@ -35,7 +32,6 @@ type placeIndex struct {
 	units    map[string]string   // the area of each unit, by its label
 }
 
-// indexChart indexes all seats and areas of a chart.
 func indexChart(c *chart.Chart) *placeIndex {
 	seats := make([]Seat, 0, c.Seats())
 	categoriesOfSeats := map[string]bool{}
@@ -49,8 +45,7 @@ func indexChart(c *chart.Chart) *placeIndex {
 	}
 	index := indexPlaces(seats, c.Areas)
 
-	// Index each area by its id and its name. Index it by its category too, unless seats have that category. At most two areas are
-	// stored for a name, which is enough to show that the name is ambiguous.
+	// Two areas for a name are enough to show that it is ambiguous. A category that seats have does not name an area.
 	for _, a := range c.Areas {
 		for _, unit := range a.Units {
 			index.units[label(unit)] = a.AreaID
@@ -70,7 +65,6 @@ func indexChart(c *chart.Chart) *placeIndex {
 	return index
 }
 
-// indexPlaces indexes seats by id, and by row and number. It stores the areas, but does not index their names.
 func indexPlaces(seats []Seat, areas []chart.Area) *placeIndex {
 	x := &placeIndex{ids: make(map[string]bool, len(seats)), byNumber: make(map[[2]string][]*Seat, len(seats)), areas: areas, byName: map[string][]string{}, units: map[string]string{}}
 	for i := range seats {
@@ -82,7 +76,6 @@ func indexPlaces(seats []Seat, areas []chart.Area) *placeIndex {
 	return x
 }
 
-// label normalizes a name by removing differences in letter case, leading zeros and a trailing ".0".
 func label(text string) string {
 	text = strings.TrimSuffix(strings.ToLower(norm.NFKC.String(text)), ".0")
 	if short := strings.TrimLeft(text, "0"); short != "" {
@@ -96,8 +89,8 @@ var (
 	rowAndNumber = regexp.MustCompile(`^(\pL+)[ -]?(\d+)$`)
 )
 
-// find returns the id of a seat. section may be empty if only one section has such a seat. If the event's seats are not known, it
-// joins section, row and number with hyphens, as the chart importer does for files without ids.
+// find returns the id of a seat. section may be empty if only one section has such a seat. If the event's seats are not known,
+// the id is made as the chart importer does for files without ids.
 func (x *placeIndex) find(section, row, number string) (string, error) {
 	named := slices.DeleteFunc([]string{section, row, number}, func(s string) bool { return s == "" })
 	id := strings.ReplaceAll(strings.Join(named, "-"), " ", "_")
@@ -105,7 +98,6 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 		return strings.Clone(id), nil
 	}
 
-	// Try the labels as they are, then as an id, and last without a leading word such as "Row".
 	found := x.labelled(section, row, number)
 	switch {
 	case len(found) > 0:
@@ -165,7 +157,7 @@ func (x *placeIndex) indexRooms() {
 	}
 }
 
-// labelled returns the ids of the seats with these labels. It stops at two, which is enough to show that the labels are ambiguous.
+// labelled stops at two seats, which show that the labels are ambiguous.
 func (x *placeIndex) labelled(section, row, number string) (found []string) {
 	whole := label(section)
 	bare := ""
@@ -183,7 +175,7 @@ func (x *placeIndex) labelled(section, row, number string) (found []string) {
 	return found
 }
 
-// area returns the id of the area that has this id, name or category. It returns "" if no area fits, or if the name is ambiguous.
+// area returns the id for an area's id, name or category, or "" if that is unknown or ambiguous.
 func (x *placeIndex) area(name string) string {
 	ids := x.byName[spreadsheet.Phrase(name)]
 	if len(ids) == 1 {

@@ -34,7 +34,6 @@ type series struct {
 	leaving map[string][]leg // by the stop at which they begin, as spreadsheet.Phrase returns it
 }
 
-// houseDay is a date at one venue, or in one of its spaces.
 type houseDay struct{ venue, space, date string }
 
 type leg struct{ id, to string }
@@ -48,7 +47,7 @@ var legNames = []*regexp.Regexp{
 	regexp.MustCompile(`^(?:[Dd]e )?(.+?) (?:à|a|vers) (.+)$`),
 }
 
-// seriesOf returns the series of an event, or nil if it has none that can be looked up. The result is cached.
+// seriesOf returns nil if an event has no series that can be looked up.
 func (r *reader) seriesOf(e *event) (*series, error) {
 	if e.series == "" || r.o.Series == nil {
 		return nil, nil
@@ -107,7 +106,6 @@ func (s *series) nightsFrom(arrival time.Time, n int, like *event) (ids []string
 	return ids, nil
 }
 
-// between returns the ids of the events from first through last.
 func (s *series) between(first, last string) ([]string, error) {
 	from, to := slices.Index(s.ids, first), slices.Index(s.ids, last)
 	if from < 0 || to < from {

@@ -8,14 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file decides from its status whether a line in a spreadsheet of bookings is imported. A status column holds words such as
-// "paid" or "cancelled". A void column answers the question "is it cancelled?", with a yes or a date.
-//
-// The main function is invalidatedBy. A variable named at is a column's index. The user can map a status to Import or Skip
-// (r.statuses), and a question (r.Ask) stops the import until it is answered.
-
-// The statuses of valid tickets, and of tickets whose validity has ended. The user is asked about any other status, such as pending
-// or transferred, since it is valid in some systems and not in others.
+// The user is asked about a status that is neither valid nor ended, such as pending or transferred, since it is valid only in
+// some systems.
 var (
 	valid = spreadsheet.WordSet("paid, booked, confirmed, complete, completed, valid, active, attending, checked in, not checked in, checked out, in house, used, unused, scanned, sold, issued, placed, approved, succeeded, " +
 		"success, successful, captured, ok, yes, true, free, free order, comp, complimentary, overpaid, payment received, no payment required, Eventbrite completed, PayPal completed, " +
@@ -30,8 +24,7 @@ var (
 		"Warteliste, impayé, en attente, remboursement, annulation, pendiente, impagado, reembolso, devolución")
 )
 
-// invalidatedBy returns the column whose status excludes a line from the import, or −1 if no column does. If no column excludes the
-// line but one has an unknown status, it asks the user about that status.
+// invalidatedBy returns the column whose status excludes a line, or else −1, after asking about any unknown status.
 func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 	unclearColumn := -1
 	for _, field := range []int{colStatus, colVoid} {
@@ -45,7 +38,6 @@ func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 		}
 	}
 
-	// No column excludes the line. Ask about a column whose text was not understood.
 	switch status := row.Cell(unclearColumn); {
 	case unclearColumn < 0:
 	case r.Columns[unclearColumn].Field == colVoid && spreadsheet.IsAmount(status):
@@ -59,7 +51,7 @@ func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 	return -1
 }
 
-// isInvalidStatus reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
+// isInvalidStatus accepts several words, as in Refunded/Canceled.
 func isInvalidStatus(status string) bool {
 	for word := range strings.SplitSeq(status, "/") {
 		if !ended[spreadsheet.Word(word)] {
@@ -73,20 +65,17 @@ func isInvalidStatus(status string) bool {
 type verdict int
 
 const (
-	accepted   verdict = iota + 1 // the zero value means that no verdict is cached
-	ruledOut                      // the status is invalid, or the date is another
-	undecided                     // the cell does not say
-	unreadable                    // only of dates
+	accepted verdict = iota + 1 // the zero value means that no verdict is cached
+	ruledOut
+	undecided
+	unreadable // only of dates
 )
 
-// cellKey is a text in a column.
 type cellKey struct {
 	at   int
 	text string
 }
 
-// verdictOn says whether a text in column at, whose field is colStatus or colVoid, leaves the line valid. It caches the result of
-// judge.
 func (r *reader) verdictOn(field, at int, text string) verdict {
 	if text == "" {
 		return accepted
@@ -99,10 +88,9 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 	return v
 }
 
-// judge decides whether a text in column at leaves the line valid. It returns accepted, ruledOut, or undecided for an unknown text.
 func (r *reader) judge(field, at int, text string) verdict {
-	// In a void column, a blank cell means valid, and a yes or a date means cancelled. These rules come before the user's mapping,
-	// because that mapping applies to all columns, and "1" may mean active in a status column but cancelled in a void column.
+	// A void column says "cancelled" with a yes or a date. This comes before the user's mapping, which applies to all columns:
+	// "1" may mean active in a status column.
 	if field == colVoid {
 		if spreadsheet.IsBlank(text) {
 			return accepted
@@ -112,7 +100,6 @@ func (r *reader) judge(field, at int, text string) verdict {
 		}
 	}
 
-	// Then the user's mapping decides, and then the known words.
 	switch r.statuses[spreadsheet.Key(text)] {
 	case Import:
 		return accepted
@@ -123,7 +110,7 @@ func (r *reader) judge(field, at int, text string) verdict {
 	case isInvalidStatus(text):
 		return ruledOut
 	case field == colVoid && r.Columns[at].Mapped() && spreadsheet.IsAmount(text):
-		// An amount means cancelled only in a column that the user has mapped as void. Elsewhere it may be a partial refund.
+		// In a column that the user has not mapped, an amount may be a partial refund.
 		return ruledOut
 	case field == colStatus && valid[spreadsheet.Word(text)] && !strings.ContainsAny(text, "(["): // not "Paid (refund requested)"
 		return accepted
@@ -131,7 +118,6 @@ func (r *reader) judge(field, at int, text string) verdict {
 	return undecided
 }
 
-// isDate reports whether a text is a date in one of these orders of day and month.
 func (r *reader) isDate(text string, orders ...string) bool {
 	return slices.ContainsFunc(orders, func(first string) bool {
 		_, err := r.Dates(first).Read(text, time.UTC)

@@ -12,7 +12,6 @@ import (
 // A header alone does not say whether a file lists stays. "From" may be a date or a stop, "Departure" the end of a stay or the start of
 // a journey, and "Check-in" a scan at a theatre's door. So the cells and the kind of event decide. What the user has mapped stays.
 
-// A layoutOfNights says how the lines of a file give their events.
 type layoutOfNights int
 
 const (
@@ -33,7 +32,6 @@ var (
 	mayNameStops = spreadsheet.WordSet("arrival, departure, arrivée, départ, llegada, salida")
 )
 
-// reviewColumns settles the meanings of the columns about stays, journeys and rooms, and sets r.nights.
 func (r *reader) reviewColumns() error {
 	unknown := r.unknownColumns()
 	if !r.Has(stayFields...) && len(unknown) == 0 {
@@ -60,7 +58,7 @@ func (r *reader) reviewColumns() error {
 	return nil
 }
 
-// listsRooms reports whether a file is about a hotel by its headers. Beside a seat, a room may be the hall of an event.
+// listsRooms goes by the headers. Beside a seat, a room may be the hall of an event.
 func (r *reader) listsRooms() bool {
 	hasType := r.Has(colArea) && roomType.MatchString(r.phrase(r.At(colArea)))
 	hasSeat := r.hasText(colSeat) || r.hasText(colNumber) && !r.hasBareNumber()
@@ -69,14 +67,13 @@ func (r *reader) listsRooms() bool {
 
 func (r *reader) hasText(field int) bool { return r.Has(field) && r.Columns[r.At(field)].First != "" }
 
-// hasBareNumber reports whether a file has a column "Number" and no row, so that it may number anything.
+// hasBareNumber finds a column "Number" without a row, which may number anything.
 func (r *reader) hasBareNumber() bool {
 	at := r.guessed(colNumber)
 	return at >= 0 && r.phrase(at) == "number" && !r.Has(colRow)
 }
 
-// sampleEvent returns the chosen event, or else the first that the file or the user's mapping names. It returns an event without
-// details if there is none.
+// sampleEvent returns the chosen event, or else the first that is named, or else an event without details.
 func (r *reader) sampleEvent() (*event, error) {
 	id := r.o.EventID
 	for row := range r.Lines() {
@@ -102,7 +99,7 @@ func (r *reader) guessed(field int) int {
 	return -1
 }
 
-// keep makes metadata of the guessed columns of some fields.
+// keep makes metadata of the fields' guessed columns.
 func (r *reader) keep(fields ...int) {
 	for _, field := range fields {
 		for at := r.guessed(field); at >= 0; at = r.guessed(field) {
@@ -111,7 +108,7 @@ func (r *reader) keep(fields ...int) {
 	}
 }
 
-// askAbout asks what the column of a field means, if there is one. why completes a sentence that begins with the column.
+// askAbout asks what a field's column means. why completes a sentence that begins with the column.
 func (r *reader) askAbout(field int, why string, choices ...any) {
 	if at := r.At(field); at >= 0 {
 		r.askAboutColumn(at, why, choices...)
@@ -125,9 +122,8 @@ func (r *reader) askAboutColumn(at int, why string, choices ...any) {
 	r.Keep(at)
 }
 
-// tellDatesFromStops gives the columns for the two ends of a stay or a journey the fields that their cells suggest.
 func (r *reader) tellDatesFromStops(sample *event) {
-	moves := map[int]int{} // by column
+	moves := map[int]int{}
 	for field, other := range map[int]int{colArrival: colTo, colDeparture: colFrom, colFrom: colArrival, colTo: colDeparture} {
 		at := r.guessed(field)
 		if at < 0 {
@@ -167,7 +163,7 @@ func (r *reader) askTwice(field, at int) {
 		spreadsheet.Quote(r.Columns[r.At(field)].Header), spreadsheet.Quote(header), fields[field].Name, spreadsheet.Choice(spreadsheet.Metadata))
 }
 
-// listsNights reports whether a file with stops is about stays nevertheless, and the stops are where its guests come from.
+// listsNights reports whether a file's stops are only where a hotel's guests come from.
 func (r *reader) listsNights(sample *event) bool {
 	return r.guessed(colFrom) >= 0 && r.Has(endFields...) && sample.isNight()
 }
@@ -197,7 +193,6 @@ func (r *reader) reviewJourneys(sample *event) {
 	}
 }
 
-// reviewStays handles a file without a pair of stops.
 func (r *reader) reviewStays(sample *event) {
 	r.reviewDeparture(sample)
 	isStay := r.Has(endFields...)
@@ -219,7 +214,6 @@ func (r *reader) reviewStays(sample *event) {
 		return
 	}
 
-	// A stay begins at its arrival, at the date of its event, or with the event itself.
 	if at := r.At(colEventDate); at >= 0 && !r.Has(colArrival) {
 		r.Reassign(at, colArrival)
 	}
@@ -242,8 +236,7 @@ func isCheckIn(header string) bool {
 	return strings.HasPrefix(word, "checkin") || word == "entrada"
 }
 
-// keepEndOfNoStay makes metadata of a guessed departure that cannot end a stay, in a file without rooms and without another sign of
-// one. It is then the end of the event, or the checkout of a purchase.
+// keepEndOfNoStay makes metadata of a guessed departure that is only an event's end or a purchase's checkout.
 func (r *reader) keepEndOfNoStay(sample *event) error {
 	at := r.guessed(colDeparture)
 	if at < 0 || r.Has(colArrival, colNights, colThrough) || r.listsRooms() {
@@ -273,7 +266,7 @@ func (r *reader) keepEndOfNoStay(sample *event) error {
 	return nil
 }
 
-// reviewDeparture tells a departure from the end of an event, and from the scan of a visitor who has left.
+// reviewDeparture tells a departure from an event's end, and from a visitor's exit scan.
 func (r *reader) reviewDeparture(sample *event) {
 	at := r.guessed(colDeparture)
 	if at < 0 || r.Has(colNights) {
@@ -294,8 +287,7 @@ func (r *reader) reviewDeparture(sample *event) {
 	}
 }
 
-// daysToDeparture returns the range of the days from a line's start to its departure, if all lines with a departure say. otherwise is
-// the start of a line that has none.
+// daysToDeparture returns the range of days from the lines' starts to their departures. otherwise is the start of a line without one.
 func (r *reader) daysToDeparture(otherwise string) (least, most int, known bool) {
 	orders := []*spreadsheet.Dates{r.Dates("day"), r.Dates("month")}
 	listsRooms := r.listsRooms()
@@ -323,8 +315,7 @@ func (r *reader) daysToDeparture(otherwise string) (least, most int, known bool)
 	return least, most, true
 }
 
-// shortestSpan returns the days between two dates. Ambiguous dates count in the order that makes the span shortest, and negative only
-// if it must be.
+// shortestSpan reads ambiguous dates in the order that makes the span shortest, and negative only if it must be.
 func shortestSpan(orders []*spreadsheet.Dates, start, end string) (shortest int, ok bool) {
 	for _, dates := range orders {
 		from, fromErr := dayOf(dates, start, nil)
@@ -351,7 +342,7 @@ func (r *reader) reviewPrices() {
 	}
 }
 
-// reviewRooms tells a number of rooms from a list of them, and a guest's room from the hall of an event.
+// reviewRooms tells a number of rooms from a list of them, and a guest's room from a hall.
 func (r *reader) reviewRooms(sample *event) {
 	const mostRooms = 99 // 101 is a room
 	if at := r.guessed(colRooms); at >= 0 && !r.Has(colRoom) {
@@ -388,7 +379,6 @@ func (r *reader) reviewRooms(sample *event) {
 	}
 }
 
-// roomContradictsSeat reports whether some line has a room of the chart that is not its seat.
 func (r *reader) roomContradictsSeat(sample *event) bool {
 	for row := range r.Lines() {
 		room := r.Text(row, colRoom)

@@ -15,8 +15,7 @@ const maxNights = 64
 
 var errTooManyNights = fmt.Errorf("it has more than %d nights: split it into several orders", maxNights)
 
-// nightsOf returns the events that a line books, in their order. named is the event that the line is for, which may be any of its
-// series.
+// nightsOf returns a line's events in order. named may be any event of their series.
 func (r *reader) nightsOf(row spreadsheet.Row, named *event) (nights []*event, err error) {
 	if r.nights == oneEvent {
 		return []*event{named}, nil
@@ -58,7 +57,6 @@ func (r *reader) nightsOf(row spreadsheet.Row, named *event) (nights []*event, e
 // A lookUpError is not the fault of a line, and aborts the read.
 type lookUpError struct{ error }
 
-// askForSeries stops the import of stays or journeys for an event whose series is not known.
 func (r *reader) askForSeries(row spreadsheet.Row, e *event) {
 	why := e.id + " is in no series. Give its events one"
 	if !e.known || r.o.Series == nil {
@@ -73,7 +71,7 @@ func (r *reader) askForSeries(row spreadsheet.Row, e *event) {
 	}
 }
 
-// datedNights returns the ids of a stay's nights. All that the line says about its length must agree.
+// datedNights requires all that a line says about a stay's length to agree.
 func (r *reader) datedNights(row spreadsheet.Row, s *series, named *event) ([]string, error) {
 	arrival, arrivalErr := r.dayIn(row, colArrival, named)
 	departure, departureErr := r.dayIn(row, colDeparture, named)
@@ -83,7 +81,6 @@ func (r *reader) datedNights(row spreadsheet.Row, s *series, named *event) ([]st
 		return nil, err
 	}
 
-	// Fill in what the line leaves out.
 	if !lastNight.IsZero() {
 		if !departure.IsZero() && daysBetween(lastNight, departure) != 1 {
 			return nil, errors.New("its departure is not on the day after its last night")
@@ -129,8 +126,8 @@ func (r *reader) datedNights(row spreadsheet.Row, s *series, named *event) ([]st
 	return s.nightsFrom(arrival, days, named)
 }
 
-// dayIn returns the day that a line has for a field, or the zero time if its cell is empty. A date whose day and month could be
-// swapped stops the import, since other lines would then be misread too.
+// dayIn returns the zero time for an empty cell. A date whose day and month could be swapped stops the import, since other lines
+// would be misread too.
 func (r *reader) dayIn(row spreadsheet.Row, field int, e *event) (time.Time, error) {
 	text := r.Text(row, field)
 	if text == "" {
@@ -158,8 +155,8 @@ func (r *reader) dayIn(row spreadsheet.Row, field int, e *event) (time.Time, err
 
 var errOtherDay = errors.New("is on another day at the venue: write the date without a time")
 
-// dayOf returns the calendar day of a date, as midnight UTC. A time of day does not count, unless its offset puts it on another day in
-// the venue's zone, which may be nil. Such a time is read only if it is midnight on one of the two clocks, as systems write a bare date.
+// dayOf returns the calendar day of a date, as midnight UTC. venue may be nil. A time whose offset puts it on another day there
+// is read only if it is midnight on one of the two clocks, as systems write a bare date.
 func dayOf(dates *spreadsheet.Dates, text string, venue *time.Location) (time.Time, error) {
 	day := func(t time.Time) time.Time { return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, time.UTC) }
 	isMidnight := func(t time.Time) bool { return t.Hour() == 0 && t.Minute() == 0 }
@@ -188,7 +185,7 @@ func daysBetween(from, to time.Time) int { return int(to.Sub(from) / (24 * time.
 
 var nightsUnit = regexp.MustCompile(`(?i) ?(nights?|nacht|nächte|nuits?|noches?)$`)
 
-// nightCount reads a number of nights. It returns 0 for an empty cell.
+// nightCount returns 0 for an empty cell.
 func nightCount(text string) (int, error) {
 	if text == "" {
 		return 0, nil
@@ -200,7 +197,6 @@ func nightCount(text string) (int, error) {
 	return n, nil
 }
 
-// legsOf returns the ids of the legs between a line's stops.
 func (r *reader) legsOf(row spreadsheet.Row, trip *series) ([]string, error) {
 	if len(trip.leaving) == 0 {
 		header := r.Columns[r.At(colFrom)].Header

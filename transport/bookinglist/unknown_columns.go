@@ -55,7 +55,6 @@ func (r *reader) isLikelyDate(cell string, e *event) bool {
 	return !isSentence && (dateInText.MatchString(cell) || dayAndMonth.MatchString(cell)) || r.isDate(cell, "day", "month")
 }
 
-// hasCell reports whether some line has a cell with text in a column for which is returns true.
 func (r *reader) hasCell(at int, is func(cell string) bool) bool {
 	for row := range r.Lines() {
 		if cell := row.Cell(at); cell != "" && is(cell) {
@@ -71,7 +70,6 @@ func (r *reader) hasDates(at int, e *event) bool {
 
 func (r *reader) phrase(at int) string { return spreadsheet.Phrase(r.Columns[at].Header) }
 
-// unknownColumns returns the columns with text that no field reads, and that the user has not mapped.
 func (r *reader) unknownColumns() (all []int) {
 	for at := range r.Columns {
 		if c := &r.Columns[at]; c.Extra && !c.Mapped() && (c.Field < 0 || c.Weak) {
@@ -81,7 +79,6 @@ func (r *reader) unknownColumns() (all []int) {
 	return all
 }
 
-// findStayDates recognizes headers such as "In" and "Out" at a hotel.
 func (r *reader) findStayDates(unknown []int, sample *event) {
 	if !sample.isNight() || !r.listsRooms() {
 		return
@@ -101,7 +98,6 @@ func (r *reader) findStayDates(unknown []int, sample *event) {
 	}
 }
 
-// reviewUnknownOfStays asks about the columns that could name another hotel, or other nights.
 func (r *reader) reviewUnknownOfStays(unknown []int, sample *event) {
 	unknown = slices.DeleteFunc(unknown, func(at int) bool { return !r.Columns[at].Extra })
 	isHotel := r.nights == byDates || sample.series != "" && r.listsRooms()
@@ -128,7 +124,6 @@ func (r *reader) reviewUnknownOfStays(unknown []int, sample *event) {
 	}
 }
 
-// reviewUnknownOfJourneys finds the time of departure, and asks about the columns that could name another trip or a way back.
 func (r *reader) reviewUnknownOfJourneys(unknown []int, sample *event) {
 	for _, at := range unknown {
 		if r.nights != byStops || !departureTime.MatchString(r.phrase(at)) {

@@ -55,7 +55,6 @@ func Build(sources fs.FS) (*Output, error) {
 	return out, out.writePages(api, live, pages, Map[problem](errors))
 }
 
-// pageNames lists the pages whose name differs from their source file's.
 var pageNames = map[string]string{"openapi.yaml": "", "asyncapi.yaml": "live"}
 
 func readYAML(sources fs.FS, name string) (*yaml.Node, error) {

@@ -10,23 +10,18 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file expands the error codes in the OpenAPI sources. errors.yaml describes each code once. An operation lists its codes under
-// x-errors, and gets one response for each HTTP status that they have. The description is a tree of yaml.Nodes, in which a mapping's
-// Content alternates keys and values.
-
 // problem is one code of errors.yaml.
 type problem struct {
 	Status    int
 	Title     string
 	Retryable bool
-	Group     string    // its section heading on the errors page
-	Cause     string    // what has happened
-	Do        string    // what the caller can do
+	Group     string
+	Cause     string
+	Do        string
 	Of        string    // which operations can return it without listing it: "every", "write" or "body" (those with a body)
 	Fields    yaml.Node // example values for the fields specific to this problem
 }
 
-// problems holds all codes of errors.yaml, in the order of that file.
 type problems Map[problem]
 
 func readErrors(sources fs.FS) (problems, error) {
@@ -51,8 +46,6 @@ const noErrors = "none"
 
 // writeOut expands the x-errors of all operations into responses.
 func (all problems) writeOut(own *yaml.Node) error {
-	// member returns the value of a key in a mapping. The outer loop visits the paths, and the inner loop visits each path's
-	// operations.
 	paths := member(own, "paths")
 	if paths == nil {
 		return nil
@@ -94,8 +87,6 @@ func (l *listed) UnmarshalYAML(n *yaml.Node) error {
 	return n.Content[1].Decode(&l.status)
 }
 
-// respond adds a response for each status that the operation's errors have. write says whether the operation changes something, and
-// codes is its x-errors list.
 func (all problems) respond(write bool, operation *yaml.Node, codes []listed) error {
 	for _, entry := range codes {
 		if _, ok := Map[problem](all).Get(entry.code); !ok {
@@ -103,9 +94,7 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 		}
 	}
 
-	// Group the operation's codes by status. Its codes are those in its x-errors, and the common ones, which need no listing. A code
-	// normally appears under the status that errors.yaml gives it. An entry such as {internal: 503} puts it under that other status.
-	// If the code is also common, or is listed again without a status, it appears under both.
+	// A code appears under two statuses if it is listed with an override, and is also common or listed plainly.
 	byStatus := map[int][]string{}
 	for _, p := range all {
 		for _, entry := range codes {
@@ -120,7 +109,6 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 		}
 	}
 
-	// Add a response for each status, in ascending order.
 	responses := member(operation, "responses")
 	if responses == nil {
 		return fmt.Errorf("it has no responses")
@@ -140,7 +128,6 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 	return nil
 }
 
-// common reports whether an operation of this kind can return an error without listing it. of is the error's problem.Of.
 func (problems) common(of string, write, body bool) bool {
 	switch of {
 	case "every":
@@ -153,7 +140,6 @@ func (problems) common(of string, write, body bool) bool {
 	return false
 }
 
-// responseOf returns the OpenAPI response for a status, with an example for each of its error codes.
 func responseOf(status int, codes []string) *yaml.Node {
 	examples := object()
 	for _, code := range codes {
@@ -171,7 +157,6 @@ func responseOf(status int, codes []string) *yaml.Node {
 	return response
 }
 
-// examples returns the problem document of each code.
 func (all problems) examples() *yaml.Node {
 	list := object()
 	for _, p := range all {
@@ -189,5 +174,4 @@ func (all problems) examples() *yaml.Node {
 	return list
 }
 
-// HelpOf returns the URL of an error's documentation on a running server.
 func HelpOf(code string) string { return "/docs/api/errors#" + code }

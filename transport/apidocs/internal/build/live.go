@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/apidocs/internal/site"
 )
 
-// This file writes the Markdown page about the websocket, from its AsyncAPI description. The page has a table of all frames, a
-// section for each operation with its messages, and the objects that are not described on another page.
-
-// channels is the part of the AsyncAPI description that its page shows.
 type channels struct {
 	Info struct {
 		Title, Description string
@@ -38,8 +34,6 @@ type message struct {
 	}
 }
 
-// livePage returns the websocket page, with a section per operation and a subsection per message. A book writes all pages of the API
-// reference, and b.schemaURLs has the schemas that the pages of the HTTP API describe.
 func (b *book) livePage(live *yaml.Node) (string, error) {
 	var description channels
 	if err := live.Decode(&description); err != nil {
@@ -47,7 +41,6 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 	}
 	links := liveLinker{b, description.Components.Schemas}
 
-	// Write the introduction, the table of frames, the description's own sections, and the operations.
 	var out strings.Builder
 	intro, sections, _ := strings.Cut(strings.TrimSpace(description.Info.Description), "\n## ")
 	out.WriteString(generatedHeader + "# " + description.Info.Title + "\n\n" + intro + "\n")
@@ -65,7 +58,6 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 		}
 	}
 
-	// List the objects that have no section on another page.
 	first := true
 	for _, s := range description.Components.Schemas {
 		if _, elsewhere := b.schemaURLs[s.Name]; elsewhere || len(s.Value.Properties) == 0 {
@@ -81,7 +73,6 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 	return out.String(), nil
 }
 
-// list writes a table of all frames, like the table of operations on the other pages.
 func (d *channels) list(out *strings.Builder) {
 	out.WriteString("\n| → sent, ← received | |\n|---|---|\n")
 	for _, op := range d.Operations {
@@ -96,8 +87,7 @@ func (d *channels) list(out *strings.Builder) {
 	}
 }
 
-// member returns the field that distinguishes this frame from others, which is its first field other than id. For a frame without such
-// a field it returns "binary".
+// member returns the field that distinguishes this frame from others.
 func (m message) member() string {
 	if m.Payload != nil {
 		for _, p := range m.Payload.Properties {
@@ -109,7 +99,6 @@ func (m message) member() string {
 	return "binary"
 }
 
-// message writes a message's subsection: its summary, examples, fields and description.
 func (b *book) message(out *strings.Builder, m message, l linker) {
 	fmt.Fprintf(out, "\n### %s\n\n%s\n", m.Title, strings.TrimSpace(m.Summary))
 	for _, e := range m.Examples {
@@ -123,14 +112,12 @@ func (b *book) message(out *strings.Builder, m message, l linker) {
 	}
 }
 
-// liveLinker links to the schemas of the AsyncAPI description, and leaves the others to the book, which knows the pages of the HTTP
-// API.
+// liveLinker links to the schemas of the AsyncAPI description, and leaves the others to the book.
 type liveLinker struct {
 	*book
 	schemas Map[*schema]
 }
 
-// link returns a link to a schema's section, or the schema's type in words if it has no fields.
 func (l liveLinker) link(name string) string {
 	if s, own := l.schemas.Get(name); own && l.schemaURLs[name] == "" {
 		if len(s.Properties) == 0 {
@@ -141,7 +128,6 @@ func (l liveLinker) link(name string) string {
 	return l.book.link(name)
 }
 
-// about returns the text that describes a field of this schema, if the field has no description of its own.
 func (l liveLinker) about(name string) string {
 	if s, own := l.schemas.Get(name); own && l.schemaURLs[name] == "" {
 		return s.Description

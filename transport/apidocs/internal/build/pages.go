@@ -12,21 +12,13 @@ import (
 	"github.com/usherhq/usher/transport/apidocs/internal/site"
 )
 
-// This file writes the Markdown pages of the HTTP API reference from its OpenAPI description: a page for each source file, an index,
-// and the page of errors. A call is one operation: a method with a path. Links are written as URLs of a running server, and
-// converted to repository paths at the end.
-//
-// A Map is a YAML mapping that keeps the order of its source, as a list of entries with a Name and a Value. The method words of a
-// schema describes its type in a phrase, and table writes its fields.
-
-// writePages fills out.Pages from the OpenAPI description api, the AsyncAPI description live, and the source files.
 func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[problem]) error {
 	b := &book{errors: errors, schemaURLs: map[string]string{}}
 	if err := api.Decode(&b.api); err != nil {
 		return err
 	}
 
-	// Decode each source file, and note where its schemas will be, so that any page can link to them.
+	// Note first where each schema will be, so that any page can link to it.
 	own := make([]document, len(pages))
 	for i, page := range pages {
 		if err := page.own.Decode(&own[i]); err != nil {
@@ -40,7 +32,6 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 		}
 	}
 
-	// Write the page of each source file, and its entry in the index.
 	var index strings.Builder
 	intro, conventions, _ := strings.Cut(b.api.Info.Description, "\n## ")
 	index.WriteString(generatedHeader + "# " + b.api.Info.Title + "\n\n" + intro + "\n")
@@ -57,7 +48,6 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 	index.WriteString("\n## " + conventions)
 	out.Pages["README.md"] = index.String()
 
-	// Add the pages that have no source file of their own, and finish all pages.
 	out.Pages["errors.md"] = b.errorsPage()
 	text, err := b.livePage(live)
 	if err != nil {
@@ -73,25 +63,23 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 	return nil
 }
 
-// generatedHeader is the first line of every page.
 const generatedHeader = "<!-- Generated from transport/apidocs/source by `.ci/run generate`. Edit the source. -->\n\n"
 
 // book writes the pages of docs/api.
 type book struct {
 	api        document
 	errors     Map[problem]
-	schemaURLs map[string]string // the URL of each schema's section, keyed by schema name
-	errs       []error           // what has gone wrong while writing; writePages returns the first
+	schemaURLs map[string]string // by schema name
+	errs       []error
 }
 
-// document is the part of a description that the pages show.
 type document struct {
 	Info struct {
 		Title, Version, Description string
 	}
 	Tags       []struct{ Name, Description string }
 	Paths      Map[Map[operation]]
-	Webhooks   Map[Map[operation]] // what Usher sends
+	Webhooks   Map[Map[operation]]
 	Components struct {
 		Parameters Map[parameter]
 		Headers    Map[parameter]
@@ -146,7 +134,6 @@ type response struct {
 	Content     Map[media]
 }
 
-// otherPages is the part of the index for pages that have no operations.
 const otherPages = `
 ## [Live updates](/docs/api/live)
 
@@ -157,10 +144,8 @@ Real-time changes to seats, holds and waiting room places, over a websocket.
 Every error code, with its cause and what to do about it.
 `
 
-// yourAddress is the placeholder for a webhook's path.
 const yourAddress = "<your URL>"
 
-// eachCall calls do for each operation of a document, and then for each webhook that Usher sends.
 func (b *book) eachCall(d *document, do func(method, address string, op *operation)) {
 	for _, p := range d.Paths {
 		for i := range p.Value {
@@ -174,8 +159,6 @@ func (b *book) eachCall(d *document, do func(method, address string, op *operati
 	}
 }
 
-// page returns the page for one source file. Its table of operations goes between the tag's introduction and the tag's
-// sections.
 func (b *book) page(d *document) string {
 	var out strings.Builder
 	words, sections, _ := strings.Cut("\n"+strings.TrimSpace(d.Tags[0].Description)+"\n", "\n## ")
@@ -191,10 +174,9 @@ func (b *book) page(d *document) string {
 		b.call(&out, method, address, op, bodies)
 	})
 
-	// List the page's schemas, except those that were shown as a request body.
 	first := true
 	for _, s := range d.Components.Schemas {
-		if bodies[s.Name] && !strings.Contains(out.String(), "]("+b.schemaURLs[s.Name]+")") { // unless another object links to it
+		if bodies[s.Name] && !strings.Contains(out.String(), "]("+b.schemaURLs[s.Name]+")") { // shown as a request body, and nothing links to it
 			continue
 		}
 		if first {
@@ -207,7 +189,6 @@ func (b *book) page(d *document) string {
 	return out.String()
 }
 
-// object writes a schema's description, and then its table of fields or, if it has no fields, its type.
 func (b *book) object(out *strings.Builder, s *schema) {
 	if d := strings.TrimSpace(s.Description); d != "" {
 		out.WriteString(d + "\n")
@@ -225,7 +206,7 @@ func upperFirst(s string) string {
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
-// call writes the section of one operation. It records in bodies the schema that it shows as the request body.
+// call writes the section of one operation, and records its body's schema in bodies.
 func (b *book) call(out *strings.Builder, method, address string, op *operation, bodies map[string]bool) {
 	fmt.Fprintf(out, "\n## %s\n\n`%s %s`", op.Summary, method, address)
 	for _, s := range op.Servers {
@@ -252,7 +233,6 @@ func (b *book) call(out *strings.Builder, method, address string, op *operation,
 	b.example(out, method, address, op)
 }
 
-// parameters writes the table of an operation's headers and query parameters. An optional parameter has a question mark.
 func (b *book) parameters(out *strings.Builder, op *operation) {
 	locations := map[string]string{"header": "header", "query": "query parameter"}
 	first := true
@@ -273,10 +253,9 @@ func (b *book) parameters(out *strings.Builder, op *operation) {
 	}
 }
 
-// responses writes the table of an operation's responses, with the errors last.
 func (b *book) responses(out *strings.Builder, op *operation) {
 	out.WriteString("\n| response | | |\n|---|---|---|\n")
-	var errors strings.Builder // listed after the success responses
+	var errors strings.Builder
 	for _, r := range op.Responses {
 		if isError(r.Value) {
 			b.errorRow(&errors, r.Name, r.Value)
@@ -287,7 +266,7 @@ func (b *book) responses(out *strings.Builder, op *operation) {
 	out.WriteString(errors.String())
 }
 
-// errorRow writes the table row of an error response, with a link for each code. The response's description is the list of its codes.
+// errorRow takes the codes from the response's description.
 func (b *book) errorRow(out *strings.Builder, status string, r response) {
 	var codes []string
 	for code := range strings.SplitSeq(strings.Trim(r.Description, "`"), "`, `") {
@@ -301,7 +280,6 @@ func (b *book) errorRow(out *strings.Builder, status string, r response) {
 	}
 }
 
-// successRow writes the table row of a successful response, with its headers and the types of its body.
 func (b *book) successRow(out *strings.Builder, status string, r response) {
 	what := strings.TrimSuffix(inLine(r.Description), ".") + "."
 	if status != "304" { // a 304 has the same headers as the 200
@@ -325,9 +303,8 @@ func isError(r response) bool {
 	return ok
 }
 
-// example writes a request and its response. On a running server, the reader can edit and send the request.
+// example writes a request that the reader can edit and send, and its response.
 func (b *book) example(out *strings.Builder, method, address string, op *operation) {
-	// Put the parameters' example values into the path, the query and the headers.
 	var query []string
 	headers := ""
 	for _, p := range op.Parameters {
@@ -348,7 +325,6 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 		address += "?" + strings.Join(query, "&")
 	}
 
-	// Write the request.
 	fmt.Fprintf(out, "\n```http\n%s %s\n%s", method, address, headers)
 	if body, ok := op.body(); ok && body.Example.Kind == yaml.ScalarNode { // a file
 		out.WriteString("Content-Type: text/csv\n\n" + body.Example.Value)
@@ -357,7 +333,6 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 	}
 	out.WriteString("```\n")
 
-	// Write the first response that has an example in JSON.
 	for _, r := range op.Responses {
 		for _, m := range r.Value.Content {
 			if m.Value.Example.Kind == yaml.MappingNode || m.Value.Example.Kind == yaml.SequenceNode {
@@ -368,7 +343,6 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 	}
 }
 
-// json formats an example as JSON. An error is recorded in b.errs.
 func (b *book) json(n *yaml.Node) string {
 	text, err := wideJSON(n, "")
 	if err != nil {
@@ -377,7 +351,6 @@ func (b *book) json(n *yaml.Node) string {
 	return text
 }
 
-// errorsPage returns the page that describes each error code, under the heading of its group.
 func (b *book) errorsPage() string {
 	var out strings.Builder
 	out.WriteString(generatedHeader + "# Errors\n\n")
@@ -397,7 +370,6 @@ func (b *book) errorsPage() string {
 	return out.String()
 }
 
-// about returns the description of a schema that has no section of its own, and "" for other schemas.
 func (b *book) about(name string) string {
 	if b.schemaURLs[name] != "" {
 		return ""
@@ -405,7 +377,6 @@ func (b *book) about(name string) string {
 	return b.schema(name).Description
 }
 
-// link returns a link to a schema's section or, if it has no section, its type in words.
 func (b *book) link(name string) string {
 	location, ok := b.schemaURLs[name]
 	if !ok {
@@ -414,7 +385,6 @@ func (b *book) link(name string) string {
 	return fmt.Sprintf("[%s](%s)", name, location)
 }
 
-// schema returns the schema with this name. For an unknown name it records an error, and returns an empty schema.
 func (b *book) schema(name string) *schema {
 	s, ok := b.api.Components.Schemas.Get(name)
 	if !ok {
@@ -424,7 +394,6 @@ func (b *book) schema(name string) *schema {
 	return s
 }
 
-// parameter returns the parameter or header to which p refers, or p.
 func (b *book) parameter(p parameter) parameter {
 	if p.Ref == "" {
 		return p
@@ -442,7 +411,6 @@ func (b *book) parameter(p parameter) parameter {
 	return found
 }
 
-// tidy removes trailing spaces and collapses consecutive empty lines.
 func tidy(page string) string {
 	return emptyLines.ReplaceAllString(spacesAtEnd.ReplaceAllString(page, ""), "\n\n")
 }

@@ -16,7 +16,6 @@ func rights(api *yaml.Node) error {
 	bearer := object("bearer", &yaml.Node{Kind: yaml.SequenceNode})
 	paths := member(api, "paths")
 
-	// A YAML mapping's Content alternates keys and values, so these loops visit each path's operations.
 	for i := 1; i < len(paths.Content); i += 2 {
 		for j := 1; j < len(paths.Content[i].Content); j += 2 {
 			operation := paths.Content[i].Content[j]

@@ -8,9 +8,6 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file describes a JSON schema in words, for the Markdown pages of the API reference: a value's type as a phrase such as "list
-// of up to 50 strings", and an object's fields as a table.
-
 // schema is the subset of JSON Schema that the descriptions use.
 type schema struct {
 	Ref         string `yaml:"$ref"`
@@ -45,7 +42,6 @@ func (s *schema) members() *schema {
 	return &of
 }
 
-// linker finds the schemas to which others refer.
 type linker interface {
 	// link returns a link to a schema's section, or an inline description of its type.
 	link(schema string) string
@@ -153,7 +149,6 @@ func count(min, max int64) string {
 	return ""
 }
 
-// plural pluralizes a type description returned by kind.
 func plural(kind string) string {
 	for _, one := range []string{"string", "boolean", "integer", "number", "object", "list", "map", "time", "date", "URL"} {
 		if rest, ok := strings.CutPrefix(kind, one); ok {
@@ -163,12 +158,11 @@ func plural(kind string) string {
 	return kind
 }
 
-// row is a field of an object in a table. Fields of inner objects are rows, too.
 type row struct {
 	Name, Kind, Description string
 }
 
-// rows returns the fields of an object. An optional field has a question mark. path precedes each name, as "seats[]." does.
+// rows puts path before each field's name, as in "seats[].".
 func (s *schema) rows(path string, l linker) (all []row) {
 	required := map[string]bool{}
 	for _, name := range s.Required {
@@ -184,7 +178,7 @@ func (s *schema) rows(path string, l linker) (all []row) {
 			what = l.about(nameOf(p.Value.Ref))
 		}
 
-		// A required object without a description needs no row, because the rows of its own fields say everything.
+		// The rows of its own fields say everything about a required object without a description.
 		hasOwnFields := p.Value.Type == "object" && len(p.Value.Properties) > 0
 		ownFieldsSuffice := hasOwnFields && required[p.Name] && what == ""
 		if !ownFieldsSuffice {
@@ -195,7 +189,6 @@ func (s *schema) rows(path string, l linker) (all []row) {
 	return all
 }
 
-// innerRows returns the fields of the object in the field at path. That object may be within lists or a map.
 func (s *schema) innerRows(path string, l linker) []row {
 	inner := s
 	for inner.Type == "array" && inner.Items != nil {
@@ -212,10 +205,8 @@ func (s *schema) innerRows(path string, l linker) []row {
 	return inner.rows(path+".", l)
 }
 
-// nameOf returns the name at the end of a reference.
 func nameOf(ref string) string { return ref[strings.LastIndex(ref, "/")+1:] }
 
-// table writes the fields of an object.
 func (s *schema) table(out *strings.Builder, l linker) {
 	rows := s.rows("", l)
 	if len(rows) == 0 {

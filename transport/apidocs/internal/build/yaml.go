@@ -9,19 +9,17 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file holds the helpers for editing a tree of yaml.Nodes and writing it as JSON. Nodes are used instead of Go maps because
-// they keep the order of the source. A mapping's Content alternates keys and values.
+// The descriptions are edited as yaml.Nodes, because Go maps would lose the order of the source. A mapping's Content alternates
+// keys and values.
 
 // Map is a YAML mapping in the order of its source.
 type Map[T any] []Entry[T]
 
-// Entry is one key of a Map, with its value.
 type Entry[T any] struct {
 	Name  string
 	Value T
 }
 
-// UnmarshalYAML implements [yaml.Unmarshaler].
 func (m *Map[T]) UnmarshalYAML(n *yaml.Node) error {
 	if n.Kind != yaml.MappingNode {
 		return fmt.Errorf("line %d: not a mapping", n.Line)
@@ -36,7 +34,6 @@ func (m *Map[T]) UnmarshalYAML(n *yaml.Node) error {
 	return nil
 }
 
-// Get returns the value of a name, or the zero value.
 func (m Map[T]) Get(name string) (v T, ok bool) {
 	for _, e := range m {
 		if e.Name == name {
@@ -46,7 +43,6 @@ func (m Map[T]) Get(name string) (v T, ok bool) {
 	return v, false
 }
 
-// member returns the value of a key of a mapping, nil if there is none.
 func member(n *yaml.Node, key string) *yaml.Node {
 	if n == nil || n.Kind != yaml.MappingNode {
 		return nil
@@ -59,7 +55,6 @@ func member(n *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
-// set sets a key of a mapping, appending it if it is new.
 func set(n *yaml.Node, key string, value *yaml.Node) {
 	for i := 0; i < len(n.Content); i += 2 {
 		if n.Content[i].Value == key {
@@ -70,7 +65,6 @@ func set(n *yaml.Node, key string, value *yaml.Node) {
 	n.Content = append(n.Content, text(key), value)
 }
 
-// remove removes a key of a mapping, and returns its value.
 func remove(n *yaml.Node, key string) *yaml.Node {
 	for i := 0; i < len(n.Content); i += 2 {
 		if n.Content[i].Value == key {
@@ -84,7 +78,7 @@ func remove(n *yaml.Node, key string) *yaml.Node {
 
 func text(s string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: s} }
 
-// object builds a mapping from alternating keys and values. A value is a string or a *yaml.Node.
+// object builds a mapping from alternating keys and values, which are strings or *yaml.Nodes.
 func object(members ...any) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode}
 	for i := 0; i < len(members); i += 2 {
@@ -191,7 +185,6 @@ func wideJSON(n *yaml.Node, indent string) (string, error) {
 		return string(flat), nil
 	}
 
-	// The list or mapping is too long for one line, so give each element a line of its own.
 	var out bytes.Buffer
 	inner := indent + "  "
 	open := "["
@@ -200,7 +193,7 @@ func wideJSON(n *yaml.Node, indent string) (string, error) {
 	if isMapping {
 		open = "{"
 		end = "}"
-		nodesPerElement = 2 // a key and a value
+		nodesPerElement = 2
 	}
 	out.WriteString(open)
 	for i := 0; i < len(n.Content); i += nodesPerElement {

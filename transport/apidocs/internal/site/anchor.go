@@ -5,7 +5,7 @@ import (
 	"unicode"
 )
 
-// Anchor returns the anchor of a heading's text. It is the same as on GitHub, so that a link works there and on a running server.
+// Anchor returns the same anchor for a heading as GitHub, so that links work there and on a running server.
 func Anchor(heading string) string {
 	return strings.Map(func(c rune) rune {
 		switch {

@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/docs"
 )
 
-// Diagrams are written as Mermaid code blocks, and the documentation contains an SVG image of each, under a name that docs.Diagram
-// derives from the block. This file puts the images into a page. A markup node wraps its children in literal HTML.
-
-// size finds the width and height of an SVG image.
 var size = regexp.MustCompile(`viewBox="\S+ \S+ (\d+)\S* (\d+)`)
 
 // diagrams replaces each Mermaid block with its rendered image, and keeps the source below it for screen readers. A diagram

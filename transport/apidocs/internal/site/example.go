@@ -9,11 +9,6 @@ import (
 	tables "github.com/yuin/goldmark/v2/extension/ast"
 )
 
-// This file turns the example requests on a documentation page into forms that the reader can edit and send. It rewrites the page's
-// Markdown syntax tree, in which a markup node wraps its children in literal HTML. A call is one API operation, and its section
-// begins with a level-2 heading, followed by its method and path.
-
-// request is an example that the reader can change and send.
 type request struct {
 	Method, Path, Body string
 	Headers            []header
@@ -24,10 +19,8 @@ type header struct {
 	Needed      bool
 }
 
-// Write reports whether the call may change something.
 func (r request) Write() bool { return r.Method != "GET" && r.Method != "HEAD" }
 
-// Lines returns how many lines the body has.
 func (r request) Lines() int { return strings.Count(r.Body, "\n") + 1 }
 
 // examples turns the requests on a page into forms. The last request in a call's section is its main example, which
@@ -42,7 +35,7 @@ func (r reader) examples(doc ast.Node) error {
 			}
 			doc.ReplaceChild(n, form)
 		} else if h, ok := n.(*ast.Heading); ok && h.Level == 2 && r.describesCall(h) {
-			next = endOfSection(h) // callSection handles all nodes up to there
+			next = endOfSection(h)
 			if err := r.callSection(doc, h, next); err != nil {
 				return err
 			}
@@ -52,7 +45,6 @@ func (r reader) examples(doc ast.Node) error {
 	return nil
 }
 
-// endOfSection returns the heading that begins the section after that of title, or nil if there is none.
 func endOfSection(title *ast.Heading) ast.Node {
 	n := title.NextSibling()
 	for n != nil && !isSection(n) {
@@ -61,19 +53,17 @@ func endOfSection(title *ast.Heading) ast.Node {
 	return n
 }
 
-// isSection reports whether a node is a heading that begins a new section.
 func isSection(n ast.Node) bool {
 	h, ok := n.(*ast.Heading)
 	return ok && h.Level <= 2
 }
 
-// describesCall reports whether a heading begins the section of a call.
 func (r reader) describesCall(n *ast.Heading) bool {
 	return slices.ContainsFunc(r.Headings, func(h *heading) bool { return h.Call != "" && h.ID == r.idOf(n) })
 }
 
-// callSection wraps everything from a call's heading up to the node end in a section with three blocks: the head (heading, address
-// and first paragraph), the main example, and the rest.
+// callSection wraps the nodes from title up to end in three blocks: the head (heading, address and first paragraph), the main
+// example, and the rest.
 func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) error {
 	section := newMarkup(`<section class="call" aria-labelledby="`+r.idOf(title)+`">`, "</section>\n")
 	head := newMarkup(`<div class="head">`, "</div>\n")
@@ -81,9 +71,8 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	rest := newMarkup(`<div class="rest">`, "</div>\n")
 	doc.InsertBefore(title, section)
 
-	// Find the section's last request, and the headers that its tables list.
 	var mainRequest ast.Node
-	var headers []header // that the call takes
+	var headers []header
 	for n := ast.Node(title); n != end; n = n.NextSibling() {
 		if r.language(n) == "http" {
 			mainRequest = n
@@ -93,7 +82,6 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 		}
 	}
 
-	// Move that request into the example, together with the JSON response that follows it.
 	if mainRequest != nil {
 		response := mainRequest.NextSibling()
 		form, err := r.form(mainRequest, headers)
@@ -108,8 +96,7 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 		doc.RemoveChild(mainRequest)
 	}
 
-	// Divide the remaining nodes between the head and the rest.
-	firstOfRest := title.NextSibling().NextSibling() // after the heading and the address
+	firstOfRest := title.NextSibling().NextSibling()
 	if firstOfRest != end && firstOfRest.Kind() == ast.KindParagraph {
 		firstOfRest = firstOfRest.NextSibling()
 	}
@@ -118,12 +105,11 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	section.AppendChild(head)
 	section.AppendChild(example)
 	section.AppendChild(rest)
-	return r.examples(rest) // the section's other requests become forms too
+	return r.examples(rest)
 }
 
 var headerPattern = regexp.MustCompile(`^header ([\w-]+)(\??)$`)
 
-// headersIn returns the headers that a table of parameters has. An optional one has a question mark.
 func (r reader) headersIn(table ast.Node) (all []header) {
 	for _, row := range bodyRows(table) {
 		m := headerPattern.FindStringSubmatch(r.text(row.FirstChild()))
@@ -148,7 +134,6 @@ func (r reader) form(block ast.Node, headers []header) (*markup, error) {
 		return shown, nil
 	}
 
-	// Fill the form with the example's headers, and add empty fields for the other headers that the call takes.
 	call := request{Method: m[1], Path: m[2], Body: strings.TrimSpace(body)}
 	for _, line := range lines[1:] {
 		name, value, _ := strings.Cut(line, ": ")

@@ -20,10 +20,7 @@ import (
 	"github.com/yuin/goldmark/v2/text"
 )
 
-// This file renders one Markdown file of the documentation as HTML; start at read. It parses the file with goldmark, and rewrites
-// the syntax tree before rendering it: links, headings, diagrams, example requests and tables.
-
-// read renders the Markdown file with this name and source. all is the whole documentation, for resolving links.
+// read renders one Markdown file. all is the whole documentation, for resolving links.
 func read(all fs.FS, name string, source []byte) (*page, error) {
 	r := reader{page: &page{Name: name, URL: urlOf(name)}, all: all, source: source, ids: map[string]int{}}
 	doc := markdown.Parse(source)
@@ -90,7 +87,6 @@ func renderMarkup(w io.Writer, _ []byte, n ast.Node, entering bool, _ renderer.C
 	return ast.WalkContinue, err
 }
 
-// reader renders one file.
 type reader struct {
 	*page
 	all    fs.FS
@@ -118,7 +114,7 @@ func (r reader) links(doc ast.Node) {
 			to := r.address(n.Destination.Value(r.source))
 			n.Destination = text.NewSingleLineValueFromString(to, text.IdentityDecoder)
 
-			// A README is an index. Record the links that begin a paragraph, cell or heading, for the navigation.
+			// A README is an index, from which the navigation is made.
 			if n.PreviousSibling() == nil && path.Base(r.Name) == "README.md" {
 				to, _, _ = strings.Cut(to, "#")
 				r.listed = append(r.listed, listed{group, to, r.text(n)})
@@ -127,7 +123,6 @@ func (r reader) links(doc ast.Node) {
 	})
 }
 
-// address converts a link in a Markdown file to its URL on a running server.
 func (r reader) address(link string) string {
 	file, fragment, _ := strings.Cut(link, "#")
 	if file == "" || file[0] == '/' || strings.Contains(file, ":") {
@@ -139,7 +134,7 @@ func (r reader) address(link string) string {
 	file = path.Join("docs", path.Dir(r.Name), file)
 	below, ours := strings.CutPrefix(file, "docs/")
 	if name, ok := strings.CutPrefix(file, "transport/apidocs/"); ok && strings.HasSuffix(name, ".json") {
-		return "/" + name // a description, which every server has
+		return "/" + name
 	}
 	if !ours {
 		return repository + file + fragment
@@ -150,7 +145,6 @@ func (r reader) address(link string) string {
 	return urlOf(below) + fragment
 }
 
-// headings gives each heading its anchor, and a link to itself.
 func (r reader) headings(doc ast.Node) {
 	r.walk(doc, func(n ast.Node) {
 		h, ok := n.(*ast.Heading)
@@ -208,7 +202,6 @@ func (r reader) table(n ast.Node) {
 		return
 	}
 
-	// Rebuild each row as a term, with its type, and a definition.
 	wrapper.open = `<dl class="fields">`
 	wrapper.end = "</dl>\n"
 	for _, row := range bodyRows(n) {
@@ -234,7 +227,6 @@ func (r reader) table(n ast.Node) {
 	n.Parent().ReplaceChild(n, wrapper)
 }
 
-// bodyRows returns the rows of a table below its header.
 func bodyRows(table ast.Node) []ast.Node {
 	body := table.LastChild()
 	if body.Kind() != tables.KindTableBody {
@@ -243,7 +235,6 @@ func bodyRows(table ast.Node) []ast.Node {
 	return slices.Collect(body.Children())
 }
 
-// move moves a node and those that follow it into another one, up to the node end.
 func move(to, from, end ast.Node) {
 	for from != end {
 		next := from.NextSibling()
@@ -261,7 +252,6 @@ func (r reader) walk(n ast.Node, do func(ast.Node)) {
 	})
 }
 
-// text returns the words of a node without their markup.
 func (r reader) text(n ast.Node) string {
 	var out strings.Builder
 	r.walk(n, func(n ast.Node) {
@@ -278,7 +268,6 @@ func (r reader) text(n ast.Node) string {
 	return out.String()
 }
 
-// language returns the language of a block of code, "" for all other nodes.
 func (r reader) language(n ast.Node) string {
 	block, ok := n.(*ast.CodeBlock)
 	if !ok {
@@ -288,7 +277,6 @@ func (r reader) language(n ast.Node) string {
 	return language
 }
 
-// idOf returns the anchor that headings has given a heading.
 func (r reader) idOf(h *ast.Heading) string {
 	id, _ := h.Attribute("id")
 	return id.Value(r.source)

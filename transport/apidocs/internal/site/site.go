@@ -1,5 +1,4 @@
-// Package site renders the Markdown files in docs as web pages. Start reading at New. markdown.go renders a page's body,
-// and example.go the forms that send example requests.
+// Package site renders the Markdown files in docs as web pages. Start reading at New.
 package site
 
 import (
@@ -26,16 +25,14 @@ var layouts embed.FS
 
 var layout = template.Must(template.ParseFS(layouts, "*.html"))
 
-// Site serves the pages.
 type Site struct {
 	files   map[string]*content.File // by path
-	missing []byte                   // the 404 page
+	missing []byte
 }
 
-// page is a rendered Markdown file.
 type page struct {
 	Name     string // of the file: api/events.md
-	URL      string // /docs/api/events
+	URL      string
 	Title    string
 	Short    string     // the title in the navigation, as the index names the page
 	Nested   bool       // whether the navigation shows it below the README of its directory
@@ -50,7 +47,6 @@ type heading struct {
 	Call     string // the method and path that this section describes, if it does
 }
 
-// Method returns the method of the section's call.
 func (h *heading) Method() string {
 	method, _, _ := strings.Cut(h.Call, " ")
 	return method
@@ -59,26 +55,23 @@ func (h *heading) Method() string {
 // listed is a link that begins a line, a cell or a heading of an index.
 type listed struct{ group, url, text string }
 
-// group is a part of the navigation.
 type group struct {
 	Title string
 	Pages []*page
 }
 
-// New renders each Markdown file. described maps paths to the API descriptions, which are readable from other origins.
-// New panics on an error, since all its input is embedded at build time.
+// New renders each Markdown file. described maps paths to the API descriptions. New panics on an error, since all its input is
+// embedded at build time.
 func New(markdown fs.FS, described map[string][]byte) *Site {
 	s := &Site{files: map[string]*content.File{"/docs/icon.svg": content.NewFile("icon.svg", content.Icon)}}
 	s.add(must(fs.Sub(static, "static")), nil)
 
-	// Render the body of each Markdown file.
 	pages := map[string]*page{}
 	s.add(markdown, func(name string, data []byte) {
 		p := must(read(markdown, name, data))
 		pages[p.URL] = p
 	})
 
-	// Put the pages in order, for the navigation and the search.
 	groups := navigation(pages)
 	var order []*page
 	for _, g := range groups {
@@ -86,7 +79,6 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	}
 	s.files["/docs/index.json"] = content.NewFile("index.json", searchIndex(pages["/docs/"], order))
 
-	// Lay out each page, with links to its neighbors.
 	made := map[string]*content.File{}
 	for _, p := range pages {
 		v := view{Page: p, Groups: groups}
@@ -104,8 +96,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	}
 	s.missing = s.html(view{Groups: groups, Page: &page{Title: "Page not found", Body: "<h1>Page not found</h1><p>Use the search, or browse the list of pages.</p>"}})
 	maps.Copy(s.files, made)
-	// The API descriptions are added only after the pages are laid out. s.html appends a version to each link to a file in s.files,
-	// and the descriptions' URLs must stay plain, because people copy them into their tools.
+	// The descriptions are added last, so that s.html appends no version to their URLs, which people copy into their tools.
 	for name, data := range described {
 		s.files[name] = content.NewFile(name, data)
 		s.files[name].Shared = true
@@ -139,21 +130,19 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// view is what page.html shows.
 type view struct {
 	Page          *page
 	Groups        []*group
 	Before, After *page
 }
 
-// Expands reports whether the navigation starts with the group open. That is the page's own group, or the first one for a
-// page that is in none, so that all groups fit on the screen.
+// Expands opens only the page's own group, or else the first, so that all groups fit on the screen.
 func (v view) Expands(g *group) bool {
 	own := slices.IndexFunc(v.Groups, func(g *group) bool { return slices.Contains(g.Pages, v.Page) })
 	return g == v.Groups[max(own, 0)]
 }
 
-// html lays out a page. It appends each file's version to the links to that file, so that browsers can cache the files.
+// html appends each file's version to the links to it, so that browsers can cache the files.
 func (s *Site) html(v view) []byte {
 	var out bytes.Buffer
 	if err := layout.ExecuteTemplate(&out, "page.html", v); err != nil {
@@ -162,12 +151,9 @@ func (s *Site) html(v view) []byte {
 	return content.Versioned(out.Bytes(), s.files)
 }
 
-// ServeHTTP serves a page or a file, or responds with a 404 page that has the navigation.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content.Secure(w.Header(), content.SecurityPolicy, content.NoPopups)
 
-	// The base path is the prefix under which a proxy or an application has mounted the server. Below and LinksBelow put it in front
-	// of a page's links.
 	base := proxy.BasePath(r)
 	if f, ok := s.files[r.URL.Path]; ok {
 		f.Below(base).ServeHTTP(w, r)
@@ -197,7 +183,6 @@ func navigation(pages map[string]*page) []*group {
 		groups[i].Pages = append(groups[i].Pages, p)
 	}
 
-	// Add the pages that the index lists, each followed by those that its own README lists.
 	for _, l := range pages["/docs/"].listed {
 		p := pages[l.url]
 		add(l.group, p, l.text)
@@ -212,7 +197,6 @@ func navigation(pages map[string]*page) []*group {
 		}
 	}
 
-	// Add the pages that nothing lists.
 	var rest []*page
 	for _, p := range pages {
 		if !seen[p] {
@@ -226,7 +210,6 @@ func navigation(pages map[string]*page) []*group {
 	return groups
 }
 
-// groupOfDirectory returns the title of the first group that has a page from the directory, or "More" if no group has one.
 func groupOfDirectory(groups []*group, dir string) string {
 	for _, g := range groups {
 		if slices.ContainsFunc(g.Pages, func(p *page) bool { return path.Dir(p.Name) == dir }) {
