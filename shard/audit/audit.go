@@ -21,7 +21,7 @@ type ID struct {
 	Sequence uint64 // counts the origin's entries
 }
 
-// Fields encodes the ID, or decodes it, depending on f.
+// Fields implements [fields.Value].
 func (id *ID) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &id.Origin)
 	fields.Fixed64(f, &id.Sequence)
@@ -36,7 +36,7 @@ type Entry struct {
 	Action  string // a directory.AuditRecord in JSON
 }
 
-// Fields encodes the entry, or decodes it, depending on f.
+// Fields implements [fields.Value].
 func (e *Entry) Fields(f *fields.Fields) {
 	e.ID.Fields(f)
 	fields.Fixed64(f, &e.At)

@@ -54,7 +54,7 @@ func (c *Adjust) RequestKey() (uint32, *inventory.Key) {
 	return c.Nights[0].Event, &c.Key
 }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *Adjust) Fields(f *fields.Fields) {
 	fields.List(f, &c.Nights, shard.MaxItems, func(f *fields.Fields, night *AdjustNight) {
 		f.U32(&night.Event)

@@ -36,7 +36,7 @@ type Adjustment struct {
 	Key    inventory.Key // may be zero
 }
 
-// Fields encodes or decodes the record.
+// Fields implements [fields.Value].
 func (r *Adjustment) Fields(f *fields.Fields) {
 	f.I64(&r.At)
 	fields.List(f, &r.Deltas, seating.MaxPlanAreas, func(f *fields.Fields, d *AreaDelta) { d.list(f) })

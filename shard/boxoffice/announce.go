@@ -18,7 +18,7 @@ var opAnnounceBooking = opcode.Define[AnnounceBooking](opcode.Op{Number: 23, Sin
 
 func (*AnnounceBooking) Op() *opcode.Op { return opAnnounceBooking }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *AnnounceBooking) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -58,7 +58,7 @@ var opCancelEvent = opcode.Define[CancelEvent](opcode.Op{Number: 3, Since: 8, Of
 
 func (*CancelEvent) Op() *opcode.Op { return opCancelEvent }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.Text(&c.Reason, MaxReason)

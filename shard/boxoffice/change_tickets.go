@@ -64,7 +64,7 @@ func (*ChangeTickets) Op() *opcode.Op { return opChangeTickets }
 // RequestKey implements [shard.Keyed].
 func (c *ChangeTickets) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -98,7 +98,7 @@ var opChangeChart = opcode.Define[ChangeChart](opcode.Op{Number: 15, Since: 8, O
 
 func (*ChangeChart) Op() *opcode.Op { return opChangeChart }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)

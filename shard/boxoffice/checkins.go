@@ -39,7 +39,7 @@ var opCheckIn = opcode.Define[CheckIn](opcode.Op{Number: 45, Since: 8, Office: t
 
 func (*CheckIn) Op() *opcode.Op { return opCheckIn }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *CheckIn) Fields(f *fields.Fields) {
 	c.Ticket.list(f)
 	f.Text(&c.Door, MaxDoor)
@@ -192,7 +192,7 @@ type Checkin struct {
 	Kind   ScanKind
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (c *Checkin) Fields(f *fields.Fields) {
 	c.Ticket.list(f)
 	f.I64(&c.At)
@@ -342,7 +342,7 @@ var opUndoCheckIn = opcode.Define[UndoCheckIn](opcode.Op{Number: 46, Since: 8, O
 
 func (*UndoCheckIn) Op() *opcode.Op { return opUndoCheckIn }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *UndoCheckIn) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Checkin)

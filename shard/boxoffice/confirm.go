@@ -31,7 +31,7 @@ var opConfirm = opcode.Define[Confirm](opcode.Op{Number: 125, Since: ConfirmVers
 func (*Confirm) Op() *opcode.Op { return opConfirm }
 func (c *Confirm) Reset()       { *c = Confirm{} }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *Confirm) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Hold)

@@ -23,7 +23,7 @@ var opCorrectLedger = opcode.Define[CorrectLedger](opcode.Op{Number: 210, Since:
 
 func (*CorrectLedger) Op() *opcode.Op { return opCorrectLedger }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *CorrectLedger) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

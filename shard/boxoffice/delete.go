@@ -21,7 +21,7 @@ var opDeleteEvent = opcode.Define[DeleteEvent](opcode.Op{Number: 50, Since: shar
 
 func (*DeleteEvent) Op() *opcode.Op { return opDeleteEvent }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *DeleteEvent) Fields(f *fields.Fields) {
 	f.Text(&c.ID, inventory.MaxEventIDLen)
 	f.Raw(c.Placement[:])

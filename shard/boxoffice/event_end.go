@@ -18,7 +18,7 @@ var opEndEvents = opcode.Define[EndEvents](opcode.Op{Number: 4, Since: 8, Office
 
 func (*EndEvents) Op() *opcode.Op { return opEndEvents }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *EndEvents) Fields(f *fields.Fields) {
 	fields.List(f, &c.Events, MaxEnded, (*fields.Fields).U32)
 }

@@ -54,7 +54,7 @@ var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard
 
 func (*ChangeHold) Op() *opcode.Op { return opChangeHold }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.U32(&c.Terms.Event)
 	f.U32(&c.Hold)

@@ -23,7 +23,7 @@ var opChangePackageHold = opcode.Define[ChangePackageHold](opcode.Op{Number: 230
 
 func (*ChangePackageHold) Op() *opcode.Op { return opChangePackageHold }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Hold)

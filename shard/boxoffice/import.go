@@ -82,7 +82,7 @@ func (c *ImportBookings) MinVersion() uint32 {
 	return 0
 }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ImportBookings) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	fields.List(f, &c.Items, MaxImport, func(f *fields.Fields, b *ImportedBooking) {

@@ -32,7 +32,7 @@ func (c *PayOut) Op() *opcode.Op {
 	return opPayOut
 }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *PayOut) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -103,7 +103,7 @@ type JournalRecord struct {
 	Resold uint32 // 1 + the index of the ticket that was resold
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (r *JournalRecord) Fields(f *fields.Fields) {
 	r.JournalEntry.Fields(f)
 	f.Text(&r.Tax, maxTaxNote)

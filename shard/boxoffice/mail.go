@@ -75,7 +75,7 @@ type MailLog struct {
 	Entries []byte
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (r *MailLog) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	f.U32(&r.Resends)
@@ -127,7 +127,7 @@ var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.Gue
 
 func (*NoteMail) Op() *opcode.Op { return opNoteMail }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *NoteMail) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -187,7 +187,7 @@ var opQueueMail = opcode.Define[QueueMail](opcode.Op{Number: 212, Since: shard.G
 
 func (*QueueMail) Op() *opcode.Op { return opQueueMail }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *QueueMail) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32s(&c.Bookings, MaxQueuedMail)

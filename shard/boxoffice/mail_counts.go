@@ -27,7 +27,7 @@ var opCountMail = opcode.Define[CountMail](opcode.Op{Number: 244, Since: network
 
 func (*CountMail) Op() *opcode.Op { return opCountMail }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *CountMail) Fields(f *fields.Fields) {
 	f.U32((*uint32)(&c.Network))
 	f.U64(&c.Recipient)

@@ -24,7 +24,7 @@ var opPauseMail = opcode.Define[PauseMail](opcode.Op{Number: 143, Since: MailPau
 
 func (*PauseMail) Op() *opcode.Op { return opPauseMail }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *PauseMail) Fields(f *fields.Fields) {
 	f.U64(&c.Call)
 	f.U64(&c.Subject)

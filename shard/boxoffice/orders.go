@@ -25,7 +25,7 @@ var opPayOrder = opcode.Define[PayOrder](opcode.Op{Number: 20, Since: 8, Office:
 func (*PayOrder) Op() *opcode.Op { return opPayOrder }
 func (c *PayOrder) Reset()       { *c = PayOrder{} }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *PayOrder) Fields(f *fields.Fields) {
 	p := &c.Pay
 	f.U32(&p.Event)
@@ -85,7 +85,7 @@ var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, O
 
 func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -86,7 +86,7 @@ func (c *ReissueSeason) RequestKey() (uint32, *inventory.Key) { return c.Event, 
 // Work implements [opcode.Costly].
 func (c *ReissueSeason) Work() int { return 8 * (1 + len(c.Nights)) }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ReissueSeason) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -36,7 +36,7 @@ var opCancelPlaces = opcode.Define[CancelPlaces](opcode.Op{Number: 31, Since: 8,
 
 func (*CancelPlaces) Op() *opcode.Op { return opCancelPlaces }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *CancelPlaces) Fields(f *fields.Fields) {
 	f.U32(&c.Cancel.Event)
 	f.U32(&c.Cancel.Booking)
@@ -73,7 +73,7 @@ var opGiveBack = opcode.Define[GiveBack](opcode.Op{Number: 37, Since: 8, Office:
 
 func (*GiveBack) Op() *opcode.Op { return opGiveBack }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *GiveBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -165,7 +165,7 @@ var opTakeBack = opcode.Define[TakeBack](opcode.Op{Number: 38, Since: 8, Office:
 
 func (*TakeBack) Op() *opcode.Op { return opTakeBack }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *TakeBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -71,7 +71,7 @@ var opMoveBooking = opcode.Define[MoveBooking](opcode.Op{Number: 30, Since: 8, O
 
 func (*MoveBooking) Op() *opcode.Op { return opMoveBooking }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *MoveBooking) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

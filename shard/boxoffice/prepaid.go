@@ -26,7 +26,7 @@ func (*PayPrepaid) Op() *opcode.Op                         { return opPayPrepaid
 func (c *PayPrepaid) Reset()                               { *c = PayPrepaid{} }
 func (c *PayPrepaid) RequestKey() (uint32, *inventory.Key) { return c.Pay.RequestKey() }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *PayPrepaid) Fields(f *fields.Fields) {
 	f.Bytes(&c.Payment, shard.MaxPaymentIDLen)
 	f.Bool(&c.FirstTryOnly)

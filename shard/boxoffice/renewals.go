@@ -39,7 +39,7 @@ type Campaign struct {
 	Status               CampaignStatus
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (c *Campaign) Fields(f *fields.Fields) {
 	f.Text(&c.Package, maxRenewalName)
 	f.U32s(&c.Nights, shard.MaxItems)
@@ -94,7 +94,7 @@ type Renewal struct {
 	Seats                 []uint32 // the seats of the latest hold
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (r *Renewal) Fields(f *fields.Fields) {
 	f.U32(&r.Campaign)
 	f.U32(&r.Round)
@@ -184,7 +184,7 @@ var opStartRenewals = opcode.Define[StartRenewals](opcode.Op{Number: 234, Since:
 
 func (*StartRenewals) Op() *opcode.Op { return opStartRenewals }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *StartRenewals) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	key(f, &c.Key)

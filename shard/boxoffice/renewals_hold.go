@@ -76,7 +76,7 @@ var opRenew = opcode.Define[Renew](opcode.Op{Number: 235, Since: shard.SeasonsVe
 
 func (*Renew) Op() *opcode.Op { return opRenew }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *Renew) Fields(f *fields.Fields) {
 	f.U32(&c.Campaign)
 	f.U32(&c.Round)

@@ -105,7 +105,7 @@ type Resale struct {
 	Buyer    uint32 // the booking record whose payment the listing awaits or has awaited, or 0
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (r *Resale) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	r.Place.list(f)

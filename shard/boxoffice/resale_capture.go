@@ -156,7 +156,7 @@ var opSettleResales = opcode.Define[SettleResales](opcode.Op{Number: 47, Since: 
 
 func (*SettleResales) Op() *opcode.Op { return opSettleResales }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *SettleResales) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Buyer)

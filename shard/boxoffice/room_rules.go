@@ -7,18 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file applies two rules of waiting rooms to changes of holds and bookings that have passed all other checks. A tour is a set
-// of events, or "nights", that share one limit on a holder's places (shard/tour.go). A guarantee promises places to admitted buyers,
-// so that others must not take them (shard/inventory/promises.go). The limits of products are checked
-// together with the tour's. A change of a booking with Override is exempt from all of these.
-//
-// General sale means the places that no channel keeps for its own buyers. inventory.People counts the seats and standing places in a
-// list.
+// Two rules of waiting rooms apply to changes of holds and bookings that have passed all other checks: a tour's limit on a
+// holder's places (shard/tour.go), with the limits of products, and the places promised to admitted buyers
+// (shard/inventory/promises.go). A change of a booking with Override is exempt from all of these.
 
-// refuseGrowthInTours returns inventory.ErrTourLimit if replacing a hold, in all its events, by the new holds in nights would take
-// the holder beyond a tour's limit.
 func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, out *shard.Result) error {
-	// The old holds count as losses, and the new holds as gains.
 	var gains []shard.Gain
 	for _, part := range o.seats.HoldParts(event, hold) {
 		if old, known := o.seats.Event(part.Event).Hold(part.Hold); known && old.State() == inventory.HoldHeld {
@@ -38,21 +31,18 @@ func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, ou
 	return nil
 }
 
-// placeChange is what a change does to a booking's places at one night. The fields Event, Booking, Channel and Override come from
-// the embedded command.
+// placeChange is what a change does to a booking's places at one night.
 type placeChange struct {
 	*ChangeTickets
-	free, take []uint32 // the seats and standing places that the booking gives up, and that it gains
+	free, take []uint32
 }
 
-// placeChange works out the places that a change of one night's tickets frees and takes.
 func (c *ChangeTickets) placeChange(o *Office, now int64) placeChange {
 	before := c.before(o).List
 	free, take := TicketDifference(before, c.After(o, now, before))
 	return placeChange{c, free, take}
 }
 
-// placeChanges works out the places that each night frees and takes.
 func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange) {
 	for i := range c.Nights {
 		changes = append(changes, c.Nights[i].placeChange(o, now))
@@ -65,8 +55,8 @@ func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange
 	return changes
 }
 
-// refuseByRooms returns an error of refuseByLimits, inventory.ErrPromised or nil. mustPay means that the booking keeps its old places
-// beside the new places until a payment succeeds.
+// refuseByRooms checks the limits and the promises. mustPay means that the booking keeps its old places beside the new ones until
+// a payment succeeds.
 func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, mustPay bool, out *shard.Result) error {
 	if err := o.refuseByLimits(holder, changes, out); err != nil {
 		return err
@@ -80,7 +70,6 @@ func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, 
 	return nil
 }
 
-// refuseByLimits returns inventory.ErrTourLimit or inventory.ErrProductLimit if a night gains more places than its holder may have.
 func (o *Office) refuseByLimits(holder []byte, changes []placeChange, out *shard.Result) error {
 	var gains []shard.Gain
 	for _, c := range changes {
@@ -102,7 +91,6 @@ func (o *Office) refuseByLimits(holder []byte, changes []placeChange, out *shard
 	return nil
 }
 
-// refusePromised returns inventory.ErrPromised if the change takes more places from general sale than the guarantee leaves.
 func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
 	if c.Override || !e.Guarantees(now) {
@@ -110,7 +98,7 @@ func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *sha
 	}
 	places := e.GeneralAmong(c.take, c.Channel)
 
-	// A change that is made at once also returns places to general sale, which offset the places that it takes.
+	// A change that is made at once also returns places to general sale.
 	if !mustPay && len(c.free) > 0 {
 		places -= e.GeneralOnReturn(e.Booking(c.Booking).Hold, e.BookingSeats(c.Booking), c.free)
 	}
@@ -126,7 +114,6 @@ const (
 	asideCounted                   // the places have counted towards the holder's limits throughout
 )
 
-// stateOfAside returns the worst state among the holds of a move.
 func (o *Office) stateOfAside(r *moveRecord) asideState {
 	worst := asideCounted
 	if o.seats.Version() < shard.GuardedChangesVersion {
@@ -147,8 +134,8 @@ func (o *Office) stateOfAside(r *moveRecord) asideState {
 	return worst
 }
 
-// roomsAllowPaid checks the rules again once a move has been paid, and its holds are released. The holder may have bought other places
-// while the new ones did not count, and the guarantee applies if the new places must be taken from the free places again.
+// roomsAllowPaid checks the rules again once a move is paid and its holds are released. The holder may have bought other places
+// while the new ones did not count, and the guarantee applies if the new places must be taken from the free ones again.
 func (o *Office) roomsAllowPaid(now int64, r *moveRecord, aside asideState) bool {
 	if aside == asideCounted {
 		return true
@@ -161,11 +148,10 @@ func (o *Office) roomsAllowPaid(now int64, r *moveRecord, aside asideState) bool
 	if aside == asideHeld {
 		return o.refuseByLimits(holder, changes, new(shard.Result)) == nil
 	}
-	const mustPay = false // it has been paid
+	const mustPay = false
 	return o.refuseByRooms(now, holder, changes, mustPay, new(shard.Result)) == nil
 }
 
-// exceedsEventLimit reports whether a night gains more places than its own limit per holder, or the holder's invitation, allows.
 func (o *Office) exceedsEventLimit(holder []byte, changes []placeChange) bool {
 	return slices.ContainsFunc(changes, func(c placeChange) bool {
 		gain := int(inventory.People(c.take)) - int(inventory.People(c.free))

@@ -59,8 +59,8 @@ func (s *OrderSeen) hasLostEvent(o *Office) bool {
 	return slices.ContainsFunc(s.Near, o.seats.Deleted)
 }
 
-// arrivals returns the events of the series that have been created in, or rescheduled to, the time from From to To. It may also return
-// some that were created within a day of it.
+// arrivals returns the events that have been created in, or rescheduled to, the time from From to To, and perhaps some created
+// within a day of it.
 func (s *OrderSeen) arrivals(o *Office) (events []uint32) {
 	covers := func(at int64) bool { return s.From <= at && at <= s.To }
 	for n := o.rescheduled.last(); n > s.Reschedules; n-- {
@@ -80,7 +80,7 @@ func (s *OrderSeen) arrivals(o *Office) (events []uint32) {
 
 const dateLength = len("YYYY-MM-DD")
 
-// mayCoverDateOf reports whether the local date in an event's id, venue:date…, is from FirstDate to LastDate.
+// mayCoverDateOf reads the local date from an event's id, venue:date….
 func (s *OrderSeen) mayCoverDateOf(id string) bool {
 	_, at, _ := strings.Cut(id, ":")
 	date := at[:min(len(at), dateLength)]
@@ -169,21 +169,19 @@ func (s Span) hash() (h uint64) {
 	return h
 }
 
-// noteReschedule lets commands that were planned earlier see a Reschedule, which may be nil.
+// noteReschedule lets commands that were planned earlier see r, which may be nil.
 func (o *Office) noteReschedule(now int64, event uint32, r *Reschedule) {
 	if r != nil {
 		o.rescheduled.add(o.gen, rescheduleRecord{Event: event, Position: r.Position, Start: r.Start, At: now})
 	}
 }
 
-// rescheduleRecord is a Reschedule that was applied.
 type rescheduleRecord struct {
 	Event           uint32
 	Position, Start int64
 	At              int64 // unix ms
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *rescheduleRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Event)
 	f.I64(&r.Position)

@@ -13,12 +13,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file changes an event's settings. The settings, which include its prices, are the document Meta, which the state machine does
-// not interpret. The event stores the current settings. The office counts their versions, and keeps earlier settings, because holds
-// and bookings keep the prices that they were made with.
-//
-// The earlier settings are in the header of the event's "file" of box office records, which may be archived on disk.
-
 // ErrSettingsChanged means that an event's settings are not of the version that a command requires.
 var ErrSettingsChanged = errors.New("usher: the event's settings have changed")
 
@@ -31,21 +25,21 @@ const maxPastBytes = 4 << 20
 // ErrTooManySettings means that an event has no room for another change of its prices.
 var ErrTooManySettings = errors.New("usher: the event's prices were changed too often")
 
-// ChangeEvent replaces an event's settings. Holds and bookings keep the prices that they were made with.
+// ChangeEvent replaces an event's settings, the document Meta, which the state machine does not interpret. Holds and bookings
+// keep the prices that they were made with, so the office keeps the earlier settings.
 type ChangeEvent struct {
 	Event     uint32
 	IfVersion uint32 // the version that the settings must have, or 0 for any
-	Meta      []byte // the new settings
-	OnsaleAt  int64  // when the sale begins, unix ms
-	OffsaleAt int64  // when the sale ends, unix ms; 0 for never
+	Meta      []byte
+	OnsaleAt  int64 // unix ms
+	OffsaleAt int64 // unix ms; 0 for never
 	Rules     inventory.Rules
 	Priced    bool // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
 	Channels  inventory.ChannelChanges
 	Limits    inventory.HoldLimits
-	// Besides the vouchers in Meta, an event has a voucher list, whose entries can override them. DropOverrides removes these
-	// overriding entries, because Meta now has what they said. From shard.TicketsVersion on it is set whenever Meta changes or drops
-	// a voucher.
+	// DropOverrides removes the entries of the voucher list that override vouchers in Meta, because Meta now has what they said.
+	// From shard.TicketsVersion on it is set whenever Meta changes or drops a voucher.
 	DropOverrides bool
 	Vouchers      []Voucher   // changes of the voucher list, made after DropOverrides
 	Override      bool        // Channels may take places that a waiting room has promised
@@ -60,7 +54,7 @@ var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Of
 
 func (*ChangeEvent) Op() *opcode.Op { return opChangeEvent }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
@@ -77,7 +71,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Limits.BuyerSeats)
 	f.Bool(&c.DropOverrides)
 	listVouchers(f, &c.Vouchers)
-	c.Limits.ListNewer(f) // the limits that were added later follow the fields of released logs
+	c.Limits.ListNewer(f) // newer limits follow the fields of released logs
 	fields.Optional(f, &c.Room, (*RoomChange).list)
 	f.Bool(&c.Override)
 	f.I64(&c.UndoScansBefore)
@@ -85,7 +79,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	fields.Optional(f, &c.Limits.Products, (*inventory.ProductLimits).Fields)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
+// MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
 	if c.Limits.Products != nil {
 		return shard.ProductsVersion
@@ -99,15 +93,13 @@ func (c *ChangeEvent) MinVersion() uint32 {
 	return 0
 }
 
-// apply changes the settings. out.Count is their new version. The error is ErrSettingsChanged if they are not at
-// IfVersion, or if Reschedule is outdated; out.Count is then their version. Settings of a cancelled event stay as they are.
+// apply sets out.Count to the new version of the settings, or with ErrSettingsChanged to the present one.
 func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		history := o.read(c.Event).header.settings
 		out.Count = history.version()
 
-		// An event is "gated" if claims need an admission from its waiting room. It becomes gated only together with a waiting room,
-		// and never stops being gated.
+		// An event becomes gated only together with a waiting room, and never stops being gated.
 		mustBeGated := e.Rules().Gated || c.Room != nil
 		switch {
 		case o.IsCancelled(c.Event):
@@ -116,8 +108,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrBadRequest
 		case c.IfVersion != 0 && c.IfVersion != history.version(), c.Reschedule.isOutdated(o, now, c.Event):
 			out.Err = ErrSettingsChanged
-		case o.refusesChannels(now, c, out): // it has set out.Err
-		// If prices change, keep saves the present settings in history, and fails if there is no room.
+		case o.refusesChannels(now, c, out):
 		case c.Priced && !history.keep(e):
 			out.Err = ErrTooManySettings
 		default:
@@ -140,7 +131,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 // from the event's settings, which stay as they are.
 type LimitHolds struct {
 	Event     uint32
-	IfVersion uint32 // of the settings
+	IfVersion uint32
 	Limits    inventory.HoldLimits
 }
 
@@ -148,14 +139,14 @@ var opLimitHolds = opcode.Define[LimitHolds](opcode.Op{Number: 75, Since: shard.
 
 func (*LimitHolds) Op() *opcode.Op { return opLimitHolds }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *LimitHolds) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
 	c.Limits.Fields(f)
 }
 
-// apply is idempotent. The error is ErrSettingsChanged if the settings are not at IfVersion.
+// apply is idempotent.
 func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(e *inventory.Event) {
 		if c.IfVersion != o.SettingsVersion(c.Event) {
@@ -163,8 +154,7 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// If the command has no rules for offers, guests or products, the event keeps its stored rules. These are still correct, because
-		// they were derived from the same version of the settings.
+		// Stored rules that the command lacks are still correct, because they were derived from the same version of the settings.
 		limits := c.Limits
 		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers)
 		limits.Guests = cmp.Or(limits.Guests, e.HoldLimits().Guests)
@@ -173,8 +163,7 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// noteNewSettings stores the event's history of settings with one more change counted, notifies the feed and the engine, and returns
-// the new version.
+// noteNewSettings stores history with one more change counted, and returns the new version.
 func (o *Office) noteNewSettings(now int64, event uint32, history settings) uint32 {
 	f := o.write(event)
 	history.Changes++
@@ -185,9 +174,8 @@ func (o *Office) noteNewSettings(now int64, event uint32, history settings) uint
 	return history.version()
 }
 
-// settings is what the office keeps about the changes of an event's settings.
 type settings struct {
-	Changes uint32 // how often they were changed
+	Changes uint32
 	Past    []PastSettings
 }
 
@@ -212,8 +200,7 @@ func (r *settings) list(f *fields.Fields) {
 // version is 1 for the settings that an event was created with.
 func (r *settings) version() uint32 { return r.Changes + 1 }
 
-// keep adds the event's present settings to the past settings, unless no hold was made with them. It returns false if there is no
-// room.
+// keep adds the present settings to the past ones, unless no hold was made with them. It returns false if there is no room.
 func (r *settings) keep(e *inventory.Event) bool {
 	lastCovered := uint32(0)
 	if n := len(r.Past); n > 0 {
@@ -230,7 +217,7 @@ func (r *settings) keep(e *inventory.Event) bool {
 		return false
 	}
 
-	// Snapshots share the list, so Clip makes append copy it.
+	// Snapshots share the list.
 	r.Past = append(slices.Clip(r.Past), PastSettings{LastHold: e.LastHold(), Meta: e.Meta(), Chart: e.Chart(), Plan: e.PlanSum()})
 	return true
 }
@@ -272,7 +259,6 @@ func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 // must not change them. Read-only.
 func (o *Office) PastSettings(event uint32) []PastSettings { return o.headerOf(event).settings.Past }
 
-// refusesChannels reports whether an event cannot have the channels that a change gives it, and then sets out.Err.
 func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) bool {
 	if len(c.Channels) == 0 {
 		return false
@@ -282,9 +268,7 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 	return out.Err != nil
 }
 
-// refuseChannels returns why the event cannot have the change's channels, or nil. A channel keeps places for buyers who know its
-// key, so it takes them off general sale. Without Override, enough places must remain for what a waiting room has promised.
-// Read-only.
+// refuseChannels checks, among other things, that general sale keeps what a waiting room has promised. Read-only.
 func (c *ChangeEvent) refuseChannels(e *inventory.Event, now int64, out *shard.Result) error {
 	if err := e.RefuseChannels(c.Channels, &out.Outcome); err != nil {
 		return err

@@ -7,10 +7,9 @@ import "github.com/usherhq/usher/shard"
 func (c *ChangeEvent) Preview(o *Office, out *shard.Result) {
 	e := o.seats.Event(c.Event)
 
-	// history is a copy of the past settings, so keep can add the present settings to it without changing the state.
+	// history is a copy, so keep does not change the state.
 	history := o.read(c.Event).header.settings
 
-	// The result carries the version of the event's seats, whether the check fails or not.
 	version := e.Version()
 	out.Err = c.refuseChannels(e, o.seats.Now(), out)
 	out.Version = version

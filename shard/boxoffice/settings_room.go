@@ -8,11 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// RoomChange holds the details of a ChangeEvent that adds or changes a waiting room. It applies to all events of the room in the
-// same command, so no event of a series is ever gated (requires an admission) without a room, or left open beside a room.
+// RoomChange holds the details of a ChangeEvent that adds or changes a waiting room. It applies to all events of the room at
+// once, so none is ever gated without a room, or left open beside one.
 //
-// An event's settings are a document, its Meta, and the settings of 64 events do not fit into a command. So the command carries the
-// room's section of the document once, and says which bytes it replaces in each event.
+// The settings of 64 events do not fit into a command. So the command carries the room's section of Meta once, and says which
+// bytes it replaces in each event.
 type RoomChange struct {
 	Open   []byte      // a packed waitroom.OpenRoom, which package group applies to each event
 	Others []RoomEvent // the room's other events
@@ -80,7 +80,6 @@ func (c *RoomEvent) Meta(present, text []byte) []byte {
 	return slices.Concat(present[:c.From], text, present[c.To:])
 }
 
-// rules returns the event's new rules: it requires an admission, and has the new limit per holder.
 func (c *RoomEvent) rules(e *inventory.Event) inventory.Rules {
 	rules := e.Rules()
 	rules.Gated = true

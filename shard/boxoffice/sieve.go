@@ -8,14 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file keeps searches for bookings from parsing evicted events that have no match, and from reading the archive under the
-// group's lock. Beside each evicted event, the archive stores two small indexes: the hashes of its bookings' holders, and of the
-// words of its orders. A Sieve reads these indexes first.
-//
-// An evicted event has two things in the archive on disk: its bookings, and its "file" of box office records, which includes the
-// orders. An order is what a shop stores with a booking, such as a reference and names. A scan calls Test for each event under the
-// lock. If the verdict is Wait, the scan unlocks, calls Load, locks again, and repeats the Test.
-
 // Verdict is what a scan must do with an event.
 type Verdict int
 
@@ -23,37 +15,37 @@ type Verdict int
 const (
 	Visit Verdict = iota // it may match, and is in memory or loaded
 	Skip                 // it cannot match
-	Wait                 // leave the lock, call Sieve.Load, and continue with this event
+	Wait                 // unlock, call Sieve.Load, lock, and test this event again
 )
 
-// indexesAtOnce is how many events' indexes a Sieve reads each time that it leaves the lock.
+// indexesAtOnce is how many events' indexes one Load reads.
 const indexesAtOnce = 256
 
-// A Sieve belongs to one scan of events in ascending order. It decides from their indexes which evicted events can match, and loads
-// these events one at a time. Only Test and TestIndexes need the group's lock. Call Close after the scan. Not for concurrent use.
+// A Sieve keeps a search for bookings from parsing evicted events that have no match, and from reading the archive under the
+// group's lock. It first reads two small indexes beside each evicted event: of its holders, and of the words of its orders.
+//
+// A Sieve belongs to one scan of events in ascending order, which calls Test for each event under the lock, and Close at the end.
+// Only Test and TestIndexes need the lock. Not for concurrent use.
 type Sieve struct {
-	// These fields say what is searched for.
-	holder  string                    // empty for any holder
-	needs   []anyOf                   // an order must contain one word of each element
-	reaches func(eventID string) bool // whether an event is searched at all
+	holder  string  // empty for any holder
+	needs   []anyOf // an order must contain one word of each element
+	reaches func(eventID string) bool
 
-	// These fields track the indexes.
 	matches map[frame.Stored]bool // whether each index that was read may match; an event that changes gets new indexes
-	unread  []unreadIndex         // the indexes that the next Load reads
+	unread  []unreadIndex
 
-	// These fields track the one event that is loaded.
-	toLoad  []frame.Loader // what the next Load parses
-	loaded  eventIn        // the event that is loaded, or about to be
-	release []func()       // frees what the last Load has parsed
+	toLoad  []frame.Loader
+	loaded  eventIn // the event that is loaded, or about to be
+	release []func()
 }
 
-// unreadIndex is an index in the archive: of an event's holders, or else of the words in its orders.
+// unreadIndex is an index of an event's holders, or else of the words in its orders.
 type unreadIndex struct {
 	stored    frame.Stored
 	ofHolders bool
 }
 
-// eventIn identifies an event across Raft groups, each of which has its own Office.
+// eventIn identifies an event across groups.
 type eventIn struct {
 	office *Office
 	event  uint32
@@ -109,7 +101,7 @@ func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch
 		}
 	}
 
-	// A search for words needs a file with orders. A file in memory has no index in the archive, and is simply scanned.
+	// A file in memory has no index in the archive, and is simply scanned.
 	if len(s.needs) > 0 && o.slot(event) == (slot{}) {
 		return nil, false
 	}
@@ -122,7 +114,6 @@ func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch
 	return list, true
 }
 
-// listIndexes tells Load to read the indexes of up to indexesAtOnce events, beginning with the event numbered first.
 func (s *Sieve) listIndexes(o *Office, first uint32) {
 	s.unread = nil
 	for event := first; event < min(first+indexesAtOnce, uint32(o.seats.Events())); event++ {
@@ -151,8 +142,7 @@ func (s *Sieve) Load() {
 	}
 }
 
-// mayMatch reads an index, and reports whether its event may match. It returns true if the index cannot be read, because the event
-// itself may be intact.
+// mayMatch returns true if the index cannot be read, because the event itself may be intact.
 func (s *Sieve) mayMatch(x unreadIndex) bool {
 	data, err := x.stored.Load()
 	if err != nil {

@@ -10,13 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file writes, restores and checks snapshots of the box office. A snapshot is a sequence of checksummed frames: first the
-// ledgers (tables of records) of the whole group, and then the "file" of each event, which is a header and the event's own ledgers.
-// The digest at the end is the hash by which replicas compare their states.
-//
-// The file of an ended event may be evicted to the archive on disk; archive_snapshot.go writes and reads such files. o.slots holds
-// each event's file, in memory or archived. Reading functions return the kind of the next frame, because a section ends only when a
-// frame of another kind has been read.
+// A snapshot is a sequence of checksummed frames: first the ledgers of the whole group, then the file of each event, which is a
+// header and the event's own ledgers, and last the digest. Reading functions return the kind of the next frame, because a section
+// ends only when a frame of another kind has been read.
 
 // Kinds of frames, in the order in which a snapshot has them. The numbers never change.
 const (
@@ -52,13 +48,12 @@ const Magic = "USHERBOX"
 
 const snapshotVersion = 1
 
-// maxFrame is the maximum size in bytes of a frame, which holds a page of records.
+// maxFrame is in bytes. A frame holds a page of records.
 const maxFrame = 1 << 30
 
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.
 var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
-// ofGroup returns the ledgers (tables of records) that belong to the whole group. The others are in the file of their event.
 func (o *Office) ofGroup() []anyLedger {
 	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger, o.rescheduled, o.pauses.ledger}
 }
@@ -80,12 +75,11 @@ func (o *Office) Digest() uint64 {
 // Frozen is an office at one moment. One goroutine may read it and write it out while the original changes.
 type Frozen struct {
 	ledgers []anyLedger
-	files   []func(*frame.Writer) // each function writes one event's file
+	files   []func(*frame.Writer)
 	digest  uint64
 }
 
-// Freeze returns the office as it is now, for a snapshot. It copies only pointers. It begins a new copy-on-write generation, so that
-// shared data is copied before its next change.
+// Freeze returns the office as it is now, for a snapshot. It copies only pointers, and begins a new copy-on-write generation.
 func (o *Office) Freeze() *Frozen {
 	o.gen++
 	z := &Frozen{ledgers: freezeAll(o.ofGroup()), digest: o.Digest()}
@@ -119,7 +113,6 @@ func (z *Frozen) WriteTo(to io.Writer) (int64, error) {
 // Restore reads the office of a group with these seats. It reads nothing after the snapshot. The files of archived
 // events go to the archive one after the other, so that they are never in memory together.
 func Restore(from io.Reader, seats *shard.State) (*Office, error) {
-	// Check the header. The reader keeps its first error, and returns zeros from then on.
 	r := frame.NewReader(from, maxFrame, ErrBadSnapshot)
 	if r.Read() != frameHeader || string(r.Take(len(Magic))) != Magic {
 		r.Fail("it does not begin with %s", Magic)
@@ -129,7 +122,6 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 	}
 	r.Done()
 
-	// Read the group's ledgers, and then the files.
 	o := New(seats)
 	r.Archive = seats.ArchiveTo()
 	kind := readAll(r, r.Read(), o.ofGroup(), o.gen, nil)
@@ -142,7 +134,6 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 		}
 	}
 
-	// Compare the digest in the trailer, and check the invariants that span events.
 	if r.Err == nil && kind != frameTrailer {
 		r.Fail("a frame of kind %d out of order", kind)
 	}
@@ -160,7 +151,6 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 	return o, r.Err
 }
 
-// restoreFile reads and checks a file whose first frame has already been read, and returns the kind of the next frame.
 func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 	f, next := readFile(r, o.gen, o.withEvictedPages)
 	if r.Err != nil {
@@ -170,14 +160,12 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 	return next
 }
 
-// wantNext fails unless the file of an event may come next in a snapshot.
 func (o *Office) wantNext(r *frame.Reader, event uint32) {
 	if int(event) < len(o.slots) {
 		r.Fail("the file of event %d comes after that of event %d", event, len(o.slots)-1)
 	}
 }
 
-// addRestored checks a file that was parsed, and adds it.
 func (o *Office) addRestored(r *frame.Reader, f *file) {
 	o.wantNext(r, f.event)
 	if r.Err != nil {
@@ -228,13 +216,12 @@ func (o *Office) checkInMemory(withHistory bool) error {
 	return o.checkGroup(withHistory)
 }
 
-// checkGroup verifies the records that belong to no file. withHistory includes the records that refer to archived events.
+// checkGroup verifies the records that belong to no file. withHistory includes those that refer to archived events.
 func (o *Office) checkGroup(withHistory bool) error {
 	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkSeriesCounts())
 }
 
-// checkNights verifies the money of the file's bookings over several events, or "nights". It is not part of checkFile, which runs
-// before the office has the file.
+// checkNights verifies the money of the file's bundles. It is not part of checkFile, which runs before the office has the file.
 func (o *Office) checkNights(f *file) error {
 	for payment := range f.journal.byPayment {
 		if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {

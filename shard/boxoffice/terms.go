@@ -10,14 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// The terms of a claim are what determines its price besides the seats: its ticket types, its voucher, its channel, and whether it
-// is a counter sale or a night of a package. The engine validates and prices them. This file encodes terms, checks the limits that
-// only the log can enforce, such as a voucher's uses, and stores the terms with the hold so that its price can be computed again.
-//
-// A package is a set of events, or "nights", that are sold together at one price. A span is a run of consecutive nights at their
-// usual prices, such as a hotel stay.
-//
-// The functions named list… encode or decode, depending on the direction of f.
+// The engine validates and prices the terms of a claim. The office checks the limits that only the log can enforce, such as a
+// voucher's uses, and stores the terms with the hold so that its price can be computed again.
 
 // Limits of the terms of a claim.
 const (
@@ -66,7 +60,7 @@ func (t *EventTerms) SetTickets(n uint32) {
 type HoldTerms struct {
 	Types    []TicketType
 	Voucher  string        // empty if there is none
-	Discount Discount      // the voucher's discount. It is encoded separately at the end, like the next two fields
+	Discount Discount      // encoded separately at the end, like the next two fields
 	Counter  *CounterSale  // nil if the fees are those of an online sale
 	Package  *PackageShare // nil if the hold has the prices of single tickets
 }
@@ -74,8 +68,7 @@ type HoldTerms struct {
 // PackageShare says that a hold is one night of a package or of a span. It never changes.
 //
 // A package needs shard.SeasonsVersion, and has its prices in the event's settings. A span needs shard.SpansVersion, and has the
-// usual prices of each night. The share of a span also stores Off and Total, because these amounts depend on the other nights, which
-// may be evicted from memory.
+// usual prices of each night. Its share stores Off and Total, because these depend on the other nights, which may be evicted.
 type PackageShare struct {
 	Name   string // empty for a span
 	Nights uint64 // of a package: a bit for each of its nights that is sold with it
@@ -85,8 +78,7 @@ type PackageShare struct {
 	Total int64 // of a span's first night: the discounted prices of all nights; 0 unless a fee per booking depends on it
 }
 
-// Most nights of spans have no amounts in their shares. They all point to these two values, which saves an allocation for each night on
-// each replica.
+// Most nights of spans share these two values, which saves an allocation for each night on each replica.
 var plainFirstNight, plainLaterNight = PackageShare{First: true}, PackageShare{}
 
 // PlainSpanShare returns the share of a span's night that has no amounts. Callers must not change it.
@@ -126,7 +118,7 @@ func readShare(f *fields.Fields) *PackageShare {
 	return new(p)
 }
 
-// isLater reports whether a hold is of a package or a span, and not its first night. p may be nil.
+// isLater accepts a nil p.
 func (p *PackageShare) isLater() bool { return p != nil && !p.First }
 
 // CounterSale says that a hold has the fees of a sale at the counter. It needs shard.TaxVersion, and never changes.
@@ -134,8 +126,7 @@ type CounterSale struct {
 	Waived []string // names of fees, ascending
 }
 
-// listRare encodes or decodes the terms that few holds have. A set of flags comes first, so that all other holds pay one byte for
-// them.
+// listRare covers the terms that few holds have. Flags come first, so that all other holds pay one byte for them.
 func listRare(f *fields.Fields, sale **CounterSale, share **PackageShare, series *uint64, otherNights *uint32) {
 	const hasSale, hasShare, hasSeries = 1, 2, 4
 	var flags uint8
@@ -177,7 +168,6 @@ func (t *EventTerms) IsPlainNight() bool {
 	return len(t.Types) == 0 && t.Package.IsPlainSpan() && t.optionalFields() == plainSpanTerms(t.Package.First)
 }
 
-// hasRare reports whether any of the fields that few holds have is set.
 func (t *EventTerms) hasRare() bool {
 	return t.Counter != nil || t.Package != nil || t.Limits.Series != 0
 }
@@ -192,7 +182,7 @@ type TicketType struct {
 	OfSeat bool
 }
 
-// Fields encodes or decodes the terms, depending on the direction of f.
+// Fields implements [fields.Value].
 func (t *Terms) Fields(f *fields.Fields) {
 	fields.List(f, &t.Events, shard.MaxItems, func(f *fields.Fields, e *EventTerms) {
 		f.U32(&e.Event)
@@ -236,7 +226,6 @@ func listTypes(f *fields.Fields, types *[]TicketType) {
 func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
 		if err := o.refuseTerms(now, &t.Events[i], 0, &out.Outcome); err != nil {
-			// Clear the result, but keep the details of the error.
 			number, count := out.Number, out.Count
 			out.Reset(now)
 			out.Event = t.Events[i].Event
@@ -249,9 +238,8 @@ func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	return false
 }
 
-// RefusesAfterOffers checks a claim's terms a second time, after BeforeClaim has served the waiting list. The offers to that list
-// may have used up the voucher or the ticket types. It reports whether the claim must be rejected, and then writes the rejection to
-// out. Read-only.
+// RefusesAfterOffers is like Refuses, for a second check after BeforeClaim, whose offers may have used up the voucher or the
+// ticket types. Read-only.
 func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -263,8 +251,8 @@ func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool
 	return false
 }
 
-// refuseTerms returns why a new hold cannot have these terms, or nil. replaced is the hold that the new hold replaces, or 0; its own
-// voucher and tickets do not count against the limits. With an error, refuseTerms sets out.Number and out.Count.
+// refuseTerms checks the terms of a new hold. replaced is the hold that it replaces, or 0, whose voucher and tickets do not count
+// against the limits. With an error, it sets out.Number and out.Count.
 func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inventory.Outcome) (err error) {
 	out.Number = 0
 	out.Count, err = o.refuseVoucher(now, t, replaced)
@@ -276,12 +264,11 @@ func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inv
 		owned = o.read(t.Event).terms.typesOf(replaced)
 	}
 
-	// Instead is set for a late payment, which has succeeded after its hold had ended. The types' dates of sale do not bind it.
+	// The types' dates of sale do not bind a late payment.
 	return o.refuseTypes(now, t.Event, t.Types, owned, t.Instead == 0, out)
 }
 
-// refuseVoucher returns why a new hold cannot have the voucher of these terms, or nil. It also checks the version of the settings.
-// With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
+// refuseVoucher checks the voucher and the version of the settings. covered is set with ErrVoucherTooSmall.
 func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	switch {
 	case o.seats.Event(t.Event) == nil:
@@ -290,7 +277,7 @@ func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (cover
 		return 0, ErrSettingsChanged
 	case t.Voucher == "":
 		return 0, nil
-	// The engine must have read the voucher as the event's voucher list has it now. A late payment keeps the voucher as it was.
+	// The engine must have read the voucher as the list has it now. A late payment keeps the voucher as it was.
 	case t.Instead == 0 && !o.read(t.Event).vouchers.agrees(t):
 		return 0, ErrSettingsChanged
 	case t.Limits.Until != 0 && now >= t.Limits.Until:
@@ -340,21 +327,18 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 	}
 }
 
-// storeTerms stores the terms of a new hold.
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
 	record := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay, rest: t.optionalFields()}
 
-	// A package's hold can last for weeks, as a subscriber's renewal does. Put off the check of whether its record is still needed
-	// until the hold expires, or the check would run every hour.
+	// A package's hold can last for weeks. Put the recheck off until it expires, or it would run every hour.
 	if t.Package != nil {
 		if h, ok := o.seats.Event(t.Event).Hold(hold); ok && h.State() == inventory.HoldHeld {
 			record.RecheckAt = min(h.Expires(), now+inventory.MaxLongTTL) + recheckDelay
 		}
 	}
 
-	// A hold that replaces an ended hold keeps that hold's prices. Any other hold records which of its seats belong to a channel.
-	// more returns a record's optional fields for reading, and change returns them for writing.
+	// A hold that replaces an ended hold keeps that hold's prices.
 	if ended, ok := o.termsOf(t.Event, t.Instead); ok {
 		details := record.change()
 		details.Channel = ended.more().Channel
@@ -369,8 +353,8 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	o.addTerms(f, record)
 }
 
-// optionalFields returns the terms that a record keeps behind a pointer, to save memory. A hold with a voucher or other rare terms gets
-// a value of its own, the ordinary nights of spans share their values, and any other hold gets nil.
+// optionalFields returns the terms that a record keeps behind a pointer: nil for most holds, and a shared value for the plain
+// nights of spans.
 func (t *EventTerms) optionalFields() *moreTerms {
 	hasVoucher := t.Voucher != "" || t.Discount != (Discount{})
 	hasVoucherLimits := t.VoucherUses != 0 || t.Limits.Tickets != 0 || t.Tickets != 0

@@ -12,19 +12,11 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores the terms of an event's holds: the ticket types, voucher and channel that determine their prices. The terms of a
-// hold that becomes a booking are kept forever. The others are checked again after a while, and emptied once their hold is
-// forgotten.
-//
-// The records are in a ledger: a numbered table in copy-on-write pages, whose current generation is gen. A package or a span is a
-// set of events, or "nights", that are sold together. A voucher with a Series counts its uses over all events of that series. A late
-// payment succeeds after its hold has ended, and is booked with a new hold.
-
-// recheckDelay is the time, in ms, after which the office checks whether a hold's terms are still needed. A hold that
-// has ended is remembered that long.
+// recheckDelay is how long an ended hold is remembered, in ms, and so when its terms are checked again.
 const recheckDelay = inventory.Retention + inventory.MaxTTL
 
-// termsRecord holds the terms of a hold, and then of its booking. It is zeroed when no longer needed.
+// termsRecord holds the terms of a hold. It is kept forever if the hold becomes a booking, and otherwise zeroed once the hold is
+// forgotten.
 type termsRecord struct {
 	Hold      uint32
 	Booking   uint32 // the booking that the hold became, or 0
@@ -35,7 +27,7 @@ type termsRecord struct {
 
 // moreTerms holds the fields of a termsRecord that few new holds need. Without them, a record takes a third of the memory.
 type moreTerms struct {
-	Voucher     string // the voucher's code
+	Voucher     string
 	Discount    Discount
 	Counter     *CounterSale
 	Package     *PackageShare
@@ -58,7 +50,6 @@ var (
 	laterNightTerms = moreTerms{Package: PlainSpanShare(false)}
 )
 
-// plainSpanTerms returns the rest of a record that says only that its hold is a night of a span.
 func plainSpanTerms(first bool) *moreTerms {
 	if first {
 		return &firstNightTerms
@@ -66,7 +57,6 @@ func plainSpanTerms(first bool) *moreTerms {
 	return &laterNightTerms
 }
 
-// more returns the rest of the record for reading.
 func (r *termsRecord) more() *moreTerms {
 	if r.rest == nil {
 		return &noMoreTerms
@@ -84,8 +74,7 @@ func (r *termsRecord) holdTerms() HoldTerms {
 	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount, r.more().Counter, r.more().Package}
 }
 
-// Fields encodes or decodes the record, depending on the direction of f. The voucher comes early in the encoding but is stored in
-// rest, so it goes through a local variable. Decoding allocates rest only if the record has a voucher or further fields.
+// Fields allocates rest only if the record needs it. The voucher comes early in the encoding, so it goes through a local variable.
 func (r *termsRecord) Fields(f *fields.Fields) {
 	voucher := r.more().Voucher
 	f.U32(&r.Hold)
@@ -122,13 +111,12 @@ func (r *termsRecord) keptUntil() int64 {
 	return never
 }
 
-// terms stores the terms of an event's holds and bookings.
 type terms struct {
 	ledger[termsRecord]
-	byHold    table.DenseMap                // record numbers
-	byVoucher map[string][]uint32           // record numbers, ascending
+	byHold    table.DenseMap
+	byVoucher map[string][]uint32           // ascending
 	inSeries  map[seriesVoucher]seriesBound // upper bounds of the event's uses of series vouchers; nil in most events
-	rechecks  rechecks                      // when to check which record
+	rechecks  rechecks
 }
 
 // init takes the function to call for each record that is stored or read.
@@ -139,7 +127,6 @@ func (t *terms) init(changed func(n uint32, r *termsRecord)) {
 	}, nil)
 }
 
-// note adds a record to the indexes.
 func (t *terms) note(n uint32, r *termsRecord) {
 	if r.Hold == 0 {
 		return
@@ -149,7 +136,7 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
 	m := r.more()
-	if t.byHold.Get(uint64(r.Hold)) != n { // the record is new, and not an update
+	if t.byHold.Get(uint64(r.Hold)) != n { // the record is new
 		t.countInSeries(m, 1)
 	}
 	t.byHold.Set(uint64(r.Hold), n)
@@ -161,11 +148,10 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	}
 }
 
-// of returns the terms of a hold, or nil if it has none.
 func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
-// termsOf returns the terms of a hold. ok is false if it has none. The nights of a plain span have no records until they are booked or
-// replaced, and their terms follow from their holds.
+// termsOf returns the terms of a hold, if any. The nights of a plain span have no records until they are booked or replaced, so
+// their terms follow from their holds.
 func (o *Office) termsOf(event, hold uint32) (_ termsRecord, ok bool) {
 	if r := o.read(event).terms.of(hold); r != nil {
 		return *r, true
@@ -177,7 +163,7 @@ func (o *Office) termsOf(event, hold uint32) (_ termsRecord, ok bool) {
 	return termsRecord{Hold: hold, rest: plainSpanTerms(night == inventory.HoldFirstNight)}, true
 }
 
-// nightFlag returns inventory.Hold.Night, or 0 if the hold is unknown.
+// nightFlag returns 0 if the hold is unknown.
 func (o *Office) nightFlag(event, hold uint32) inventory.HoldFlags {
 	if e := o.seats.Event(event); e != nil {
 		if h, known := e.Hold(hold); known {
@@ -187,7 +173,6 @@ func (o *Office) nightFlag(event, hold uint32) inventory.HoldFlags {
 	return 0
 }
 
-// storeUpdated stores a record that termsOf has returned, and that the caller has changed.
 func (t *terms) storeUpdated(gen uint64, r termsRecord) {
 	if n := t.byHold.Get(uint64(r.Hold)); n != 0 {
 		t.put(gen, n, r)
@@ -196,7 +181,6 @@ func (t *terms) storeUpdated(gen uint64, r termsRecord) {
 	}
 }
 
-// typesOf returns the ticket types of a hold.
 func (t *terms) typesOf(hold uint32) []TicketType {
 	if r := t.of(hold); r != nil {
 		return r.Types
@@ -204,7 +188,7 @@ func (t *terms) typesOf(hold uint32) []TicketType {
 	return nil
 }
 
-// noteSaleInTerms stores which booking a hold with terms has become, because the hold is forgotten before the booking.
+// noteSaleInTerms stores which booking a hold has become, because the hold is forgotten before the booking.
 func (o *Office) noteSaleInTerms(sale shard.Sale) {
 	r, ok := o.termsOf(sale.Event, sale.Hold)
 	if !ok {
@@ -217,7 +201,6 @@ func (o *Office) noteSaleInTerms(sale shard.Sale) {
 	o.write(sale.Event).terms.storeUpdated(o.gen, r)
 }
 
-// recheck is a time at which to check a record.
 type recheck struct {
 	at int64
 	n  uint32
@@ -241,7 +224,6 @@ func (l *rechecks) Pop() any {
 	return last
 }
 
-// nextRecheck returns a time, in unix ms, before which forgetEnded has nothing to do.
 func (t *terms) nextRecheck() int64 {
 	if len(t.rechecks) == 0 {
 		return never
@@ -249,8 +231,7 @@ func (t *terms) nextRecheck() int64 {
 	return t.rechecks[0].at
 }
 
-// forgetEnded empties the records of holds that have ended without a booking and are forgotten themselves. It checks up
-// to limit records, and returns how many it checked.
+// forgetEnded empties the records of forgotten holds without a booking. It checks up to limit records, and returns how many it checked.
 func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
 	for t.nextRecheck() <= now && done < limit {
 		next := heap.Pop(&t.rechecks).(recheck)
@@ -260,7 +241,6 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 		}
 		done++
 
-		// Look again later if the hold is still active, or still remembered.
 		h, known := e.Hold(record.Hold)
 		isActive := known && h.State() == inventory.HoldHeld
 		isRemembered := known && h.Expires()+inventory.Retention > now
@@ -271,7 +251,6 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 			continue
 		}
 
-		// Otherwise take the record out of the indexes, and empty it.
 		t.byHold.Set(uint64(record.Hold), 0)
 		removeFrom(t.byVoucher, record.more().Voucher, next.n)
 		t.countInSeries(record.more(), -1)
@@ -283,7 +262,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 func (t *terms) check(e *inventory.Event) error {
 	for n, r := range t.all() {
 		if r.Hold == 0 {
-			continue // the record was emptied
+			continue
 		}
 		holdsExist := max(r.Hold, r.more().ReplacedBy) <= e.LastHold()
 		isIndexed := t.byHold.Get(uint64(r.Hold)) == n

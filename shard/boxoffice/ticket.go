@@ -10,16 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file represents the individual tickets of a booking. Each has a place, a type and a price of its own, even in a standing
-// area.
-//
-// A ticket always keeps its index in the booking's [TicketList]; tickets that are exchanged from other nights are appended. What
-// changes is its code, which goes into the printed ticket ID. A ticket is sold with the code of its place. Every change that
-// outdates the printed ticket gives it a code that no ticket of the booking has had. So an old code never admits again, but still
-// identifies its ticket, until a full list forgets it (ticket_history.go).
-//
-// There are three ranges of codes, from low to high: seat numbers; "later" codes, which changes issue; and area codes, which pack a
-// standing area and a quantity or an ordinal.
+// A ticket keeps its index in the booking's [TicketList]. What changes is its code, which goes into the printed ticket ID. A
+// ticket is sold with the code of its place. Every change that outdates the printed ticket gives it a code that no ticket of the
+// booking has had. So an old code never admits again, but still identifies its ticket, until a full list forgets it
+// (ticket_history.go).
 
 // MaxTicketType is the maximum size in bytes of a ticket type's name.
 const MaxTicketType = inventory.MaxTypeName
@@ -60,8 +54,8 @@ func (t *Ticket) InArea() bool {
 	return is
 }
 
-// Arrived reports whether the ticket came from an exchange of a ticket for another event (night) of the booking, and so was not part
-// of this night's sale. Such a ticket begins with a later code.
+// Arrived reports whether the ticket came from an exchange for another night, and so was not part of this night's sale. Such a
+// ticket begins with a later code.
 func (t *Ticket) Arrived() bool { return issueOf(t.Key) > 0 }
 
 // Succeeds reports whether a code with the ticket's index is older than the ticket, and so belongs to a ticket that is forgotten.
@@ -79,10 +73,9 @@ const (
 
 var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{} // fails to compile if MaxTickets is too small
 
-// codeOf returns the later code for the ticket at this index, with this issue.
 func codeOf(index int, issue uint32) uint32 { return laterCode | uint32(index)<<issueBits | issue }
 
-// split returns the ticket's index and the issue in a later code. ok is false for the code of a place, whose issue is 0.
+// split takes a later code apart. ok is false for the code of a place, whose issue is 0.
 func split(code uint32) (index int, issue uint32, ok bool) {
 	if code>>30 != 1 {
 		return 0, 0, false
@@ -90,17 +83,16 @@ func split(code uint32) (index int, issue uint32, ok bool) {
 	return int(code &^ laterCode >> issueBits), code & maxIssue, true
 }
 
-// issueOf returns the serial number in a code, which is 0 for the code of a place.
 func issueOf(code uint32) uint32 {
 	_, issue, _ := split(code)
 	return issue
 }
 
-// CountsScan reports whether an entry at an offline door uses the ticket up. The door scanned code at the time at, in unix ms. The
-// entry counts unless the code was already revoked at that time.
+// CountsScan reports whether an offline door's scan of code at the time at, in unix ms, uses the ticket up. It does unless the
+// code was already revoked then.
 //
-// The ticket stores only the time of its last reissue. If an earlier reissue revoked the code, it is unknown whether the scan came
-// first. The scan then does not count, so that it cannot lock the ticket's owner out.
+// Only the time of the last reissue is stored. The scan of a code that an earlier reissue revoked does not count, so that it
+// cannot lock the ticket's owner out.
 func (t *Ticket) CountsScan(code uint32, at int64) bool {
 	issue := issueOf(code)
 	neverRevoked := issue >= t.Reissue
@@ -111,7 +103,7 @@ func (t *Ticket) CountsScan(code uint32, at int64) bool {
 // TicketList holds all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
 type TicketList []Ticket
 
-// Fields encodes or decodes the tickets, depending on the direction of f.
+// Fields implements [fields.Value].
 func (l *TicketList) Fields(f *fields.Fields) {
 	fields.List(f, (*[]Ticket)(l), MaxTickets, func(f *fields.Fields, t *Ticket) {
 		f.U32(&t.Key)
@@ -159,7 +151,7 @@ func (l TicketList) Valid() TicketList {
 func (l TicketList) Seats() (codes []uint32) {
 	for _, t := range l.Valid() {
 		if last := len(codes) - 1; last >= 0 && t.InArea() && TicketPlace(codes[last]) == t.Seat {
-			codes[last]++ // one more place in the same area
+			codes[last]++
 		} else {
 			codes = append(codes, t.Seat)
 		}
@@ -179,8 +171,6 @@ func (l TicketList) Check() error {
 	return nil
 }
 
-// codesFitIndex reports whether the ticket's key and code identify the ticket at index i. A later code must contain that index, and any
-// other code must still be the key.
 func (t *Ticket) codesFitIndex(i int) bool {
 	if index, _, isLater := split(t.Key); isLater && index != i {
 		return false
@@ -191,7 +181,6 @@ func (t *Ticket) codesFitIndex(i int) bool {
 	return t.Code == t.Key
 }
 
-// hasPossibleValues reports whether Seat has the form of TicketPlace, no amount is negative, and the issues are in order.
 func (t *Ticket) hasPossibleValues() bool {
 	amountsAreValid := t.Amount >= 0 && t.Off >= 0
 	issuesAscend := t.Revoked <= t.Reissue && t.Reissue <= issueOf(t.Code)

@@ -8,13 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file computes a booking's list of tickets after a change. Each exported method returns a new list. A ticket keeps its index
-// and its Key forever; its Code, which is printed on it, is replaced whenever the printed ticket must stop admitting.
-//
-// A ticket is sold with the code of its place. Each further code packs the ticket's index and an "issue", a serial number (codeOf).
-// Ticket.Seat is a seat's number, or one code for all places of a standing area. A booking lists an area as one code that includes a
-// quantity. A "night" is one event of a booking over several events.
-
 // TicketChange names a ticket by its index in a booking's TicketList. For Exchange it also says what the ticket becomes.
 type TicketChange struct {
 	Index uint32
@@ -28,7 +21,6 @@ type TicketChange struct {
 	Off    int64
 }
 
-// listTicketChanges lists the fields of changes.
 func listTicketChanges(f *fields.Fields, changes *[]TicketChange) {
 	fields.List(f, changes, MaxTickets, func(f *fields.Fields, c *TicketChange) {
 		f.U32(&c.Index)
@@ -55,9 +47,8 @@ func (l TicketList) Accepts(changes []TicketChange) bool {
 // IssueStep is how far a ticket's issue, the serial number within its code, advances with each new code.
 type IssueStep uint32
 
-// issueStepFor returns the step for an event with this salt, which is zero unless the event was restored from a backup. A restored
-// event does not know which codes were issued and revoked after its backup, so it takes a larger step, derived from the salt, to
-// skip them.
+// issueStepFor returns a larger step for an event that was restored from a backup, whose salt is not zero, to skip the codes that
+// were issued and revoked after the backup.
 func issueStepFor(salt [16]byte) IssueStep {
 	if salt == [16]byte{} {
 		return 1
@@ -123,14 +114,14 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 		l[i].Ended = false
 	}
 
-	// Give each appended ticket a key that no other ticket has: its place's code if possible.
+	// An appended ticket needs an unused key: its place's code if possible.
 	keys := make(map[uint32]bool, len(l))
 	for _, t := range l {
 		keys[t.Key] = true
 	}
 	for _, t := range others {
 		t.Key = t.Seat
-		for t.InArea() && keys[t.Key] { // find the area's next unused ordinal; the older command gives back the last places
+		for t.InArea() && keys[t.Key] { // the older command gives back the last places of an area
 			t.Key++
 		}
 		if keys[t.Key] {
@@ -149,7 +140,7 @@ func (l TicketList) Receive(changes []TicketChange, step IssueStep) TicketList {
 	return l.receiveAt(len(l), changes, step)
 }
 
-// receiveAt returns the list with new tickets from the index first on, which replace the ended tickets that are there.
+// receiveAt puts new tickets in place of the ended ones from the index first on.
 func (l TicketList) receiveAt(first int, changes []TicketChange, step IssueStep) TicketList {
 	l = slices.Concat(l, make(TicketList, max(first+len(changes)-len(l), 0)))
 	for i, c := range changes {
@@ -160,7 +151,6 @@ func (l TicketList) receiveAt(first int, changes []TicketChange, step IssueStep)
 	return l
 }
 
-// renew gives a ticket its next code.
 func (l TicketList) renew(i int, step IssueStep) {
 	l[i].Code = codeOf(i, min(issueOf(l[i].Code)+uint32(step), maxIssue))
 }
@@ -172,7 +162,7 @@ func (l TicketList) CodesUsedUp() bool {
 
 // TicketDifference returns the places that a booking frees and those that it takes when its tickets change, both as a booking lists them.
 func TicketDifference(before, after TicketList) (free, take []uint32) {
-	gain := make(map[uint32]int) // the net gain, by Ticket.Seat
+	gain := make(map[uint32]int)
 	for _, t := range before.Valid() {
 		gain[t.Seat]--
 	}

@@ -23,7 +23,7 @@ var (
 	ErrTooManyPayments = fmt.Errorf("%w: its ledger has no room for another payment", ErrBookingExhausted)
 )
 
-// exhausted returns the error for a limit that a booking has reached. Earlier cluster versions blame the event.
+// exhausted returns limit, except in earlier cluster versions, which blame the event.
 func (o *Office) exhausted(limit error) error {
 	if o.seats.Version() < shard.GuardedChangesVersion {
 		return inventory.ErrTooManyHolds
@@ -31,8 +31,8 @@ func (o *Office) exhausted(limit error) error {
 	return limit
 }
 
-// firstIndexOf returns the index for the first of an arrival's tickets, which get consecutive indexes. ok is false if there is no
-// room for them. The answer may change while the command is carried out, but room is never lost. Read-only.
+// firstIndexOf returns the first of the consecutive indexes for an arrival's tickets, if there is room. The result may change
+// while the command is carried out, but room is never lost. Read-only.
 func (c *ChangeNights) firstIndexOf(o *Office, a *Arrival, list TicketList) (first int, ok bool) {
 	count := len(a.Night.Changes)
 	if len(list)+count <= MaxTickets {
@@ -42,7 +42,7 @@ func (c *ChangeNights) firstIndexOf(o *Office, a *Arrival, list TicketList) (fir
 		return 0, false
 	}
 
-	// Of all runs of free indexes, take the one that begins with the lowest issue, so that the oldest tickets are forgotten first.
+	// Take the free run that begins with the lowest issue, so that the oldest tickets are forgotten first.
 	needed := c.neededTickets(o, a.Night.Event, a.Night.Booking)
 	run := 0
 	for i := range MaxTickets {
@@ -59,7 +59,7 @@ func (c *ChangeNights) firstIndexOf(o *Office, a *Arrival, list TicketList) (fir
 	return first, ok
 }
 
-// neededTickets says for each index of a record's list whether its ticket must not be forgotten.
+// neededTickets marks the tickets that must not be forgotten.
 func (c *ChangeNights) neededTickets(o *Office, event, booking uint32) (needed [MaxTickets]bool) {
 	f := o.read(event)
 	record := f.paid.of(booking)
@@ -102,7 +102,7 @@ func (c *ChangeNights) neededTickets(o *Office, event, booking uint32) (needed [
 	return needed
 }
 
-// descentsInUse returns the descents of the booking's tickets that are valid or listed, and of those that the command adds.
+// descentsInUse covers the tickets that are valid or listed, and those that the command adds.
 func (c *ChangeNights) descentsInUse(o *Office, nights []shard.Part) (inUse []Descent) {
 	for _, night := range nights {
 		f := o.read(night.Event)
@@ -124,7 +124,6 @@ func (c *ChangeNights) descentsInUse(o *Office, nights []shard.Part) (inUse []De
 	return inUse
 }
 
-// forgetTickets removes what a record says about the ended tickets with first ≤ index < end, before others take their indexes.
 func (o *Office) forgetTickets(event, booking uint32, first, end int) {
 	isForgotten := func(index uint32) bool { return first <= int(index) && int(index) < end }
 	o.countArrivals(event, booking) // no origin may count them as live
@@ -149,8 +148,8 @@ func (o *Office) forgetTickets(event, booking uint32, first, end int) {
 	paid.store(o.gen, record)
 }
 
-// forgetOldNames removes the attendees' names from the tickets that earlier changes have ended permanently. A stay copies its names to each
-// added night, so they would otherwise fill the order, and later nights would get none.
+// forgetOldNames removes the names from tickets that have ended permanently. A stay copies its names to each added night, so they
+// would otherwise fill the order.
 func (o *Office) forgetOldNames(event, booking uint32) {
 	record := o.read(event).orders.of(booking)
 	if len(record.Order.Names) == 0 || o.seats.Version() < shard.GuardedChangesVersion {
@@ -174,7 +173,6 @@ func (o *Office) forgetOldNames(event, booking uint32) {
 	}
 }
 
-// hasEndedUnused reports whether the ticket with a key has ended without a scan, and cannot be taken back from resale.
 func (o *Office) hasEndedUnused(event, booking, key uint32) bool {
 	ticket := TicketRef{event, booking, key}
 	found, known := o.findTicket(ticket)

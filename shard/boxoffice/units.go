@@ -50,7 +50,7 @@ type Assignment struct {
 	At      int64    // unix ms; only set on the first night of an Assign
 }
 
-// Fields encodes or decodes the record.
+// Fields implements [fields.Value].
 func (r *Assignment) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	listUnits(f, &r.Units)
@@ -60,7 +60,7 @@ func (r *Assignment) Fields(f *fields.Fields) {
 
 func (*Assignment) keptUntil() int64 { return never }
 
-// assignments stores who has had an event's units. Records are only added. The maps are derived, and nil while there is no record.
+// assignments only ever adds records. The maps are nil while there is none.
 type assignments struct {
 	ledger[Assignment]
 	byBooking map[uint32][]Assignment // the oldest first
@@ -83,7 +83,6 @@ func (t *assignments) index(_ uint32, r *Assignment) {
 	t.byBooking[r.Booking] = append(t.byBooking[r.Booking], *r)
 }
 
-// of returns a booking record's latest assignment, or the zero value.
 func (t *assignments) of(booking uint32) (latest Assignment) {
 	if all := t.byBooking[booking]; len(all) > 0 {
 		latest = all[len(all)-1]
@@ -125,7 +124,7 @@ func PlacesWithUnits(e *inventory.Event, booking uint32) map[uint32]uint32 {
 	return places
 }
 
-// fittingUnits returns those of the units for which a booking record has a place, each once. The first ones are served first.
+// fittingUnits returns the first of the units for which a booking record has a place, each once.
 func fittingUnits(e *inventory.Event, booking uint32, units []string) (fitting []string) {
 	places := PlacesWithUnits(e, booking)
 	for _, name := range units {
@@ -145,7 +144,6 @@ func areaOfUnit(plan *seating.Plan, name string) (area uint32, found bool) {
 	return plan.Units()[index].Area, true
 }
 
-// exceptUnits returns the units that are not among others.
 func exceptUnits(units, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(units), func(unit string) bool { return slices.Contains(others, unit) })
 }
@@ -160,7 +158,6 @@ func (o *Office) Units(event, booking uint32) []string {
 	return o.read(event).assignments.of(booking).Units
 }
 
-// setUnits stores an assignment, unless the booking record has these units already.
 func (o *Office) setUnits(event uint32, r Assignment) (changed bool) {
 	changed = !slices.Equal(o.Units(event, r.Booking), r.Units)
 	if changed {
@@ -169,7 +166,7 @@ func (o *Office) setUnits(event uint32, r Assignment) (changed bool) {
 	return changed
 }
 
-// recordIn returns the number of a booking's record in the event of a night, or 0. The booking must be all in this group.
+// recordIn returns a booking's record in the event night, or 0. The booking must be all in this group.
 func (o *Office) recordIn(night, event, booking uint32) uint32 {
 	if night == event {
 		return booking
@@ -182,7 +179,7 @@ func (o *Office) recordIn(night, event, booking uint32) uint32 {
 	return 0
 }
 
-// passUnitsOn replaces a booking's units on the night to by its units of the night before, as far as they are free and it has places for them.
+// passUnitsOn gives a booking its units of the night before, as far as they are free and fit.
 func (o *Office) passUnitsOn(event, booking uint32, from, to UnitNight) (changed bool) {
 	before := o.read(from.Event).assignments.of(o.recordIn(from.Event, event, booking))
 	record := o.recordIn(to.Event, event, booking)
@@ -192,7 +189,6 @@ func (o *Office) passUnitsOn(event, booking uint32, from, to UnitNight) (changed
 	return o.setUnits(to.Event, Assignment{Booking: record, Units: units, Ends: max(to.Ends, before.Ends+1)})
 }
 
-// extendUnits lets a stay keep its units on the nights that it has just gained.
 func (c *ChangeNights) extendUnits(o *Office, now int64) {
 	o.dropLostUnits(now)
 	for i := 1; i < len(c.Span); i++ {
@@ -211,8 +207,8 @@ func (o *Office) bookingAmended(event, booking uint32) {
 	}
 }
 
-// dropLostUnits takes from the amended records the units for which they have no place any more. Every way of losing a place passes
-// through it, and has told the feed already.
+// dropLostUnits takes from the amended records the units that no longer fit. Every way of losing a place passes through it, and
+// has told the feed already.
 func (o *Office) dropLostUnits(now int64) {
 	for _, record := range o.amended {
 		had := o.read(record.Event).assignments.of(record.Booking)
@@ -240,8 +236,7 @@ func (o *Office) takeUnits(record shard.Part, units []string) {
 	o.setUnits(record.Event, Assignment{Booking: record.Booking, Units: exceptUnits(had.Units, units), Ends: had.Ends})
 }
 
-// refuseUnits returns why an event's units keep it from moving to a plan, or nil. out.Number is then the area of ErrTooFewUnits, or
-// as for Assign. Read-only.
+// refuseUnits checks an event's units against a new plan. out.Number is the area of ErrTooFewUnits, or as for Assign. Read-only.
 func (o *Office) refuseUnits(now int64, event uint32, plan *seating.Plan, out *shard.Result) error {
 	e := o.seats.Event(event)
 	for _, unit := range plan.Units() {

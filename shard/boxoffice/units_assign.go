@@ -43,7 +43,7 @@ func (c *Assign) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key 
 // Work implements [opcode.Costly].
 func (c *Assign) Work() int { return 8 * (1 + len(c.Nights)) }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *Assign) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -55,8 +55,8 @@ func (c *Assign) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply sets out.Number to the booking. With ErrUnitUnavailable, it is 1 + the unit's index in the plan of the current night, or 0 if
-// all free units are excluded. The other errors are ErrNotCurrentNight, and ErrBookingChanged if the command must be planned again.
+// apply sets out.Number to the booking. With ErrUnitUnavailable, it is 1 + the unit's index in the current night's plan, or 0 if
+// all free units are excluded. With ErrBookingChanged, the command must be planned again.
 func (c *Assign) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if out.Err = c.refuse(o, now); out.Err != nil {
@@ -108,7 +108,6 @@ func (c *Assign) refuse(o *Office, now int64) error {
 	return nil
 }
 
-// refuseNamed checks Units for the booking's record of the current night.
 func (c *Assign) refuseNamed(o *Office, record uint32, out *shard.Result) error {
 	e := o.seats.Event(c.Nights[0].Event)
 	if len(fittingUnits(e, record, c.Units)) < len(c.Units) {
@@ -124,7 +123,7 @@ func (c *Assign) refuseNamed(o *Office, record uint32, out *shard.Result) error 
 	return nil
 }
 
-// chooseUnits returns a unit for each place of the booking's record of the current night. The record keeps the units that it has.
+// chooseUnits lets the record keep the units that it has.
 func (c *Assign) chooseUnits(o *Office, record uint32) ([]string, error) {
 	e := o.seats.Event(c.Nights[0].Event)
 	places := PlacesWithUnits(e, record)
@@ -151,8 +150,8 @@ func (c *Assign) chooseUnits(o *Office, record uint32) ([]string, error) {
 	return units, nil
 }
 
-// sortByPreference puts first the units that can be had for the most nights. Among these, the booking's own of last night come first,
-// and those of other bookings last, because their guests may not have left yet.
+// sortByPreference puts first the units that are free for the most nights. Among these, the booking's own of last night come
+// first, and those of other bookings last, because their occupants may not have left yet.
 func (c *Assign) sortByPreference(o *Office, units []string) {
 	nights := make(map[string]int, len(units))
 	for i, night := range c.Nights {

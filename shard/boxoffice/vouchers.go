@@ -12,20 +12,14 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file manages an event's voucher list. Vouchers are stored in two ways. A few can be in the event's settings, which the state
-// machine does not interpret. Any number can be in the voucher list, which overrides the settings and can withdraw their vouchers. A
-// hold with a voucher from the list stores a copy of the discount, so changing the list affects no existing hold.
-//
-// The list is a ledger: numbered records in copy-on-write pages, whose current generation is gen. A removed entry stays as an empty
-// record. A claim's "terms" carry the voucher as the engine has read it. The methods named list encode or decode.
-
 // MaxVoucherChanges is the maximum number of vouchers in one command.
 const MaxVoucherChanges = 1000
 
 // ErrTooManyVouchers means that an event's voucher list would exceed its limit.
 var ErrTooManyVouchers = errors.New("usher: the event has too many vouchers")
 
-// Voucher is an entry of an event's voucher list, or a change of one.
+// Voucher is an entry of an event's voucher list, or a change of one. The list overrides the vouchers in the event's settings,
+// and can withdraw them. A hold stores a copy of the discount, so changing the list affects no existing hold.
 type Voucher struct {
 	Code     string
 	Amount   int64 // minor units of Currency, if Percent is 0
@@ -38,7 +32,7 @@ type Voucher struct {
 	Withdrawn  bool
 }
 
-// Fields encodes or decodes the voucher, depending on the direction of f.
+// Fields implements [fields.Value].
 func (v *Voucher) Fields(f *fields.Fields) {
 	f.Text(&v.Code, MaxVoucher)
 	f.Bool(&v.InSettings)
@@ -89,7 +83,7 @@ func (v *Voucher) Discount() Discount {
 
 // Discount is what a voucher of the list takes off. The zero value means that the discount, if any, is in the event's settings.
 type Discount struct {
-	Listed  bool  // the voucher is from the list
+	Listed  bool
 	Amount  int64 // minor units, if Percent is 0
 	Percent uint32
 }
@@ -100,7 +94,7 @@ func (d *Discount) list(f *fields.Fields) {
 	f.U32(&d.Percent)
 }
 
-// listVouchers encodes or decodes changes of vouchers. Each is preceded by its length, so that it can get further fields.
+// listVouchers puts a length before each voucher, so that it can get further fields.
 func listVouchers(f *fields.Fields, list *[]Voucher) {
 	fields.List(f, list, MaxVoucherChanges, func(f *fields.Fields, v *Voucher) {
 		f.Limit(v.Code != "") // an empty element's length could be trimmed with the trailing zeros
@@ -108,10 +102,10 @@ func listVouchers(f *fields.Fields, list *[]Voucher) {
 	})
 }
 
-// vouchers is an event's voucher list, in the order in which the codes were added.
+// vouchers is an event's voucher list. A removed entry stays as an empty record.
 type vouchers struct {
 	ledger[Voucher]
-	byCode map[string]uint32 // record numbers
+	byCode map[string]uint32
 }
 
 func (l *vouchers) init() {
@@ -125,10 +119,9 @@ func (l *vouchers) init() {
 	}, nil)
 }
 
-// find returns the entry for a code, or nil if there is none.
 func (l *vouchers) find(code string) *Voucher { return l.get(l.byCode[code]) }
 
-// change adds, replaces or withdraws an entry. It reports whether that has made an invalid code valid, or a valid code invalid.
+// change reports whether the code has become valid or invalid.
 func (l *vouchers) change(gen uint64, v Voucher) bool {
 	n := l.byCode[v.Code]
 	wasValid := v.InSettings // without an entry, the settings decide
@@ -154,7 +147,6 @@ func (l *vouchers) remove(gen uint64, code string) {
 	}
 }
 
-// hasRoomFor reports whether the new codes among the changes fit within limit entries.
 func (l *vouchers) hasRoomFor(list []Voucher, limit uint32) bool {
 	fresh := 0
 	for i := range list {
@@ -165,7 +157,6 @@ func (l *vouchers) hasRoomFor(list []Voucher, limit uint32) bool {
 	return fresh == 0 || len(l.byCode)+fresh <= int(limit)
 }
 
-// dropOverrides removes the entries whose codes the settings have too.
 func (l *vouchers) dropOverrides(gen uint64) {
 	var codes []string
 	for _, v := range l.all() {
@@ -178,7 +169,6 @@ func (l *vouchers) dropOverrides(gen uint64) {
 	}
 }
 
-// agrees reports whether the terms of a new claim have what the list says about their voucher.
 func (l *vouchers) agrees(t *EventTerms) bool {
 	v := l.find(t.Voucher)
 	if v == nil {
@@ -190,7 +180,7 @@ func (l *vouchers) agrees(t *EventTerms) bool {
 func (l *vouchers) check() error {
 	for n, v := range l.all() {
 		if v.Code == "" {
-			continue // the entry was removed
+			continue
 		}
 		shouldBeRemoved := v.Withdrawn && !v.InSettings
 		if l.byCode[v.Code] != n || shouldBeRemoved {
@@ -213,7 +203,7 @@ var opChangeVouchers = opcode.Define[ChangeVouchers](opcode.Op{Number: 65, Since
 
 func (*ChangeVouchers) Op() *opcode.Op { return opChangeVouchers }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *ChangeVouchers) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
@@ -222,11 +212,10 @@ func (c *ChangeVouchers) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// Work estimates the cost of applying the command. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *ChangeVouchers) Work() int { return 1 + len(c.List) }
 
-// apply sets out.Count to the number of codes that were added or withdrawn. Changing a voucher that is also in the event's settings
-// counts as a new version of the settings.
+// apply sets out.Count to the number of codes that were added or withdrawn.
 func (c *ChangeVouchers) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		switch {
@@ -245,7 +234,6 @@ func (c *ChangeVouchers) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// changeVouchers applies changes to an event's list, and returns the number of codes that were added or withdrawn.
 func (o *Office) changeVouchers(event uint32, list []Voucher) (count uint32) {
 	for _, v := range list {
 		if v.Code != "" && o.write(event).vouchers.change(o.gen, v) {
@@ -266,7 +254,7 @@ func (o *Office) VoucherEntries(event uint32) int {
 // Voucher returns the entry of an event's voucher list for a code. Read-only.
 func (o *Office) Voucher(event uint32, code string) (v Voucher, listed bool) {
 	if o.VoucherEntries(event) == 0 {
-		return v, false // without reading the archive
+		return v, false
 	}
 	if found := o.read(event).vouchers.find(code); found != nil {
 		return *found, true

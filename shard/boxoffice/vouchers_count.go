@@ -9,13 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file counts the uses of vouchers in one event. The counts are derived from the event's "file" of box office records, mainly
-// from the terms (voucher and ticket types) that are stored for each hold and booking. They are kept up to date rather than computed
-// on demand, because anybody can repeat a claim with a used-up voucher at no cost.
-//
-// A "use" is one hold or booking with the voucher. A bundle is a booking over several events, or "nights", whose tickets can be
-// exchanged between the nights. A voucher with a Series also counts over all events of that series (vouchers_series.go). The file of
-// an ended event may be archived on disk, and then has no counts. A limit of 0 means no limit.
+// A "use" is one hold or booking with a voucher. The counts of uses are derived from the terms, and kept up to date, because
+// anybody can retry a claim with a used-up voucher at no cost.
 
 // Usage is how much of a voucher is in use.
 type Usage struct {
@@ -23,16 +18,14 @@ type Usage struct {
 	Tickets uint32 // their seats and places, including any that are for resale and can still be taken back
 }
 
-// refuseUse returns an error if too little is left of a voucher for a claim with these terms. replaced is the hold that the claim
-// replaces, or 0; that hold's own use of the voucher does not count. With ErrVoucherTooSmall, covered is how many tickets the
-// voucher covers. A limit of 0 means no limit.
+// refuseUse checks what is left of a voucher, as for refuseVoucher. A limit of 0 means no limit.
 func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	var used Usage
 	maxTickets := t.Limits.Tickets
 	if t.VoucherUses > 0 || maxTickets > 0 {
 		used = o.usage(t.Event, t.Voucher, replaced)
 	}
-	if t.Limits.Series != 0 && !t.Package.isLater() { // in a package, the first night checks the series' limits for all nights
+	if t.Limits.Series != 0 && !t.Package.isLater() { // a package's first night checks the series' limits for all nights
 		if covered, err := o.refuseSeriesUse(t, replaced); err != nil {
 			return covered, err
 		}
@@ -43,7 +36,6 @@ func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ er
 		return 0, ErrVoucherUsedUp
 	}
 
-	// The voucher covers at most PerUse tickets of one claim, and at most the tickets that are left of it.
 	covered = cmp.Or(t.Limits.PerUse, t.Tickets)
 	if maxTickets > 0 {
 		covered = min(covered, maxTickets-used.Tickets)
@@ -54,8 +46,6 @@ func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ er
 	return 0, nil
 }
 
-// usage returns how much of a voucher is in use in an event. exceptHold is a hold whose use is left out, or 0. A file in memory has
-// the counts ready; for an archived file they are computed.
 func (o *Office) usage(event uint32, code string, exceptHold uint32) Usage {
 	f := o.read(event)
 	if len(f.terms.byVoucher[code]) == 0 {
@@ -79,7 +69,6 @@ func (o *Office) usage(event uint32, code string, exceptHold uint32) Usage {
 	return total
 }
 
-// addUsage adds uses and tickets to one element of a map, or takes them away if they are negative. It returns the new value.
 func addUsage[K comparable](counts map[K]Usage, k K, uses, tickets int) Usage {
 	u := Usage{counts[k].Uses + uint32(uses), counts[k].Tickets + uint32(tickets)}
 	if u == (Usage{}) {
@@ -90,18 +79,16 @@ func addUsage[K comparable](counts map[K]Usage, k K, uses, tickets int) Usage {
 	return u
 }
 
-// voucherUse is a hold or a booking that uses a voucher. The zero value is no use.
+// voucherUse's zero value is no use.
 type voucherUse struct{ hold, bundle, tickets uint32 }
 
-// useOf returns how the hold or the booking of a record uses its voucher now.
 func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
 	if r.Booking != 0 {
 		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
 			tickets := inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
 			if b.Bundle != 0 {
-				// A ticket counts on the night that sold it, even after an exchange for another night. Old exchanges have not
-				// recorded where their tickets came from, so the count is capped at what this night has sold, plus what extensions
-				// of a stay have added (Granted).
+				// A ticket counts on the night that sold it. Old exchanges have recorded no origins, so the count is capped at
+				// what this night has sold, plus what extensions of a stay have added.
 				paid := f.paid.of(r.Booking)
 				tickets = min(paid.ticketsOfSale(tickets), inventory.People(r.more().Seats)+paid.Granted)
 			}
@@ -113,18 +100,17 @@ func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
 	return voucherUse{}
 }
 
-// voucherCounts holds the uses of an event's vouchers.
 type voucherCounts struct {
 	byCode    map[string]Usage
 	byRecord  map[uint32]voucherUse // what each record of terms has added to byCode
-	byBooking map[uint32][]uint32   // numbers of the records with a voucher
+	byBooking map[uint32][]uint32
 }
 
 func newVoucherCounts() *voucherCounts {
 	return &voucherCounts{make(map[string]Usage), make(map[uint32]voucherUse), make(map[uint32][]uint32)}
 }
 
-// countVouchers counts from scratch. It returns nil if no record has a voucher. Read-only.
+// countVouchers returns nil if no record has a voucher. Read-only.
 func (o *Office) countVouchers(f *file) *voucherCounts {
 	if len(f.terms.byVoucher) == 0 {
 		return nil
@@ -140,7 +126,7 @@ func (o *Office) countVouchers(f *file) *voucherCounts {
 	return c
 }
 
-// set replaces the use that record n of the terms contributes, and returns its previous use.
+// set replaces the use that record n of the terms contributes.
 func (c *voucherCounts) set(n uint32, r *termsRecord, use voucherUse) (was voucherUse) {
 	if r.Booking != 0 {
 		addTo(c.byBooking, r.Booking, n)
@@ -157,7 +143,7 @@ func (c *voucherCounts) set(n uint32, r *termsRecord, use voucherUse) (was vouch
 	return was
 }
 
-// recountUse must be called when record n of the terms has changed, or its hold or its booking. It is idempotent.
+// recountUse must be called when record n, its hold or its booking has changed. It is idempotent.
 func (f *file) recountUse(n uint32, r *termsRecord) {
 	if f.office == nil || r == nil || r.more().Voucher == "" {
 		return
@@ -168,14 +154,12 @@ func (f *file) recountUse(n uint32, r *termsRecord) {
 	use := f.useOf(f.office.seats.Event(f.event), r)
 	was := f.used.set(n, r, use)
 
-	// Replace the old use by the new use in the series' counts too.
 	if v := r.seriesVoucher(); v.series != 0 && use != was {
 		f.office.series.add(v, was, -1)
 		f.office.series.add(v, use, 1)
 	}
 }
 
-// recountUsesOf updates the counts after a booking has changed.
 func (f *file) recountUsesOf(booking uint32) {
 	if f.used == nil {
 		return
@@ -185,19 +169,17 @@ func (f *file) recountUsesOf(booking uint32) {
 	}
 }
 
-// countingVouchers is called after a change to an event. It returns the event's file if the caller must update its voucher counts,
-// and otherwise nil.
+// countingVouchers is like counting, for the counts of vouchers.
 func (o *Office) countingVouchers(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.used != nil:
 		return s.file
 	case s.archived != nil && s.archived.inSeries != nil:
-		o.write(event) // reloads the file, which counts from scratch and so includes the change
+		o.write(event)
 	}
 	return nil
 }
 
-// recountHoldsUse updates the counts after a hold has ended.
 func (o *Office) recountHoldsUse(event, hold uint32) {
 	if f := o.countingVouchers(event); f != nil {
 		n := f.terms.byHold.Get(uint64(hold))
@@ -205,14 +187,12 @@ func (o *Office) recountHoldsUse(event, hold uint32) {
 	}
 }
 
-// recountBookingsUse updates the counts after a booking has changed.
 func (o *Office) recountBookingsUse(event, booking uint32) {
 	if f := o.countingVouchers(event); f != nil {
 		f.recountUsesOf(booking)
 	}
 }
 
-// checkVoucherCounts verifies the counts of a file, which has none unless it is in memory.
 func (f *file) checkVoucherCounts() error {
 	if f.office == nil {
 		return nil

@@ -8,17 +8,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file counts a voucher's uses over a series of events, or "nights". The state does not know which events form a series, so
-// each use carries an identifier, VoucherLimits.Series, and the office adds up the uses in the records of all events, in memory or
-// archived. A bundle, which is one reservation over several nights, counts as one use.
+// The state does not know which events form a series, so each use of a voucher carries VoucherLimits.Series, and the office adds
+// up the uses of all events, in memory or archived.
 //
-// A "use" is one hold or booking with the voucher, and is found in the record of its terms (its voucher and ticket types). Each
-// event has a slot, which holds its "file" of such records in memory or archived on disk.
-//
-// Besides the exact counts, each event keeps a cheap upper bound of its uses. Older cluster versions decide on these bounds first,
-// and their logs must always apply with the same results.
+// Besides the exact counts, each event keeps a cheap upper bound of its uses. Older cluster versions decide on these bounds
+// first, and their logs must always apply with the same results.
 
-// seriesVoucher identifies a voucher of a series.
 type seriesVoucher struct {
 	series uint64
 	code   string
@@ -28,10 +23,9 @@ func (r *termsRecord) seriesVoucher() seriesVoucher {
 	return seriesVoucher{r.more().Series, r.more().Voucher}
 }
 
-// seriesCounts holds the uses of all series vouchers of the group.
 type seriesCounts struct {
-	total    map[seriesVoucher]Usage // the usage in the whole series, where a bundle is one use
-	byBundle map[bundleVoucher]Usage // each bundle's usage, where each of its nights is one use
+	total    map[seriesVoucher]Usage // a bundle is one use
+	byBundle map[bundleVoucher]Usage // each night is one use
 }
 
 type bundleVoucher struct {
@@ -43,30 +37,25 @@ func newSeriesCounts() seriesCounts {
 	return seriesCounts{make(map[seriesVoucher]Usage), make(map[bundleVoucher]Usage)}
 }
 
-// refuseSeriesUse returns an error if too little is left of a voucher in its series for a claim with these terms. replaced is the
-// hold that the claim replaces, or 0. With ErrVoucherTooSmall, covered is this event's proportional share of the tickets that are
-// left. A limit of 0 means no limit.
+// refuseSeriesUse is refuseUse for a series. covered is this event's proportional share of the tickets that are left.
 func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	voucher := seriesVoucher{t.Limits.Series, t.Voucher}
-	wanted := int(t.Tickets) + int(t.OtherNights) // the tickets of the claim on all its nights
+	wanted := int(t.Tickets) + int(t.OtherNights)
 	noUseLeft := func(uses int) bool { return t.VoucherUses > 0 && uses >= int(t.VoucherUses) }
 	tooFewTickets := func(used int) bool { return t.Limits.Tickets > 0 && used+max(wanted, 1) > int(t.Limits.Tickets) }
 
-	// Older cluster versions accept the claim if the upper bounds allow it, although the bounds miss the use by a package whose
-	// first night was deleted.
+	// Older cluster versions trust the upper bounds, although these miss the use by a package whose first night was deleted.
 	if o.seats.Version() < shard.LiveVouchersVersion {
 		if most := o.sumOfBounds(voucher); !noUseLeft(most.uses) && !tooFewTickets(most.tickets) {
 			return 0, nil
 		}
 	}
 
-	// Decide on the exact counts. If too few tickets are left, the voucher is "too small" as long as this event's share of them is
-	// at least one ticket, and otherwise it is used up.
 	used := o.seriesUsageWithout(voucher, t.Event, replaced)
 	ticketsLeft := int(t.Limits.Tickets) - int(used.Tickets)
 	share := ticketsLeft * int(t.Tickets) / max(wanted, 1)
 	switch {
-	case noUseLeft(int(used.Uses)): // used up
+	case noUseLeft(int(used.Uses)):
 	case !tooFewTickets(int(used.Tickets)):
 		return 0, nil
 	case share > 0:
@@ -75,8 +64,7 @@ func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32
 	return 0, ErrVoucherUsedUp
 }
 
-// seriesUsageWithout returns a voucher's usage in its series, leaving out one hold of an event and the rest of its bundle. hold may
-// be 0.
+// seriesUsageWithout leaves out one hold, which may be 0, and the rest of its bundle.
 func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 	e := o.seats.Event(event)
 	f := o.read(event)
@@ -86,9 +74,7 @@ func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
 	}
 
-	// Subtract the hold's own use, unless it was subtracted with its bundle above. own.hold is 0 if the record no longer uses the
-	// voucher, and there is then nothing to subtract. If the use belongs to a bundle that has the voucher on another night too, only
-	// its tickets are subtracted, because the bundle remains one use.
+	// Subtract the hold's own use, unless it went with its bundle. A bundle that has the voucher on another night too remains one use.
 	r := f.terms.of(hold)
 	if r == nil || r.seriesVoucher() != v {
 		return used
@@ -104,7 +90,6 @@ func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 	return used
 }
 
-// add adds a use (sign 1), or takes it away (sign -1).
 func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
 	if u.hold == 0 {
 		return
@@ -124,7 +109,6 @@ func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
 	addUsage(c.total, v, uses, tickets)
 }
 
-// addSlot adds all uses in an event's file (sign 1), or takes them away (sign -1).
 func (c seriesCounts) addSlot(s slot, sign int) {
 	switch {
 	case s.file != nil && s.file.used != nil:
@@ -156,7 +140,6 @@ func (o *Office) checkSeriesCounts() error {
 // seriesBound is an upper bound of what one event adds to a voucher's usage. It includes holds that have ended.
 type seriesBound struct{ uses, tickets int }
 
-// countInSeries adds a record to inSeries (sign 1), or takes it away (sign -1).
 func (t *terms) countInSeries(r *moreTerms, sign int) {
 	if r.Series == 0 || r.Tickets == 0 {
 		return
@@ -180,10 +163,10 @@ func (t *terms) countInSeries(r *moreTerms, sign int) {
 type archivedUses struct {
 	bounds map[seriesVoucher]seriesBound
 	uses   map[seriesVoucher][]voucherUse
-	digest uint64 // the event's hash when the uses were listed; its bookings can be cancelled while its file stays archived
+	digest uint64 // the event's digest when the uses were listed; its bookings can be cancelled while its file stays archived
 }
 
-// archiveUses collects the uses of series vouchers in a file that is about to be archived. It returns nil if there are none.
+// archiveUses returns nil if the file has no uses of series vouchers.
 func (o *Office) archiveUses(f *file) *archivedUses {
 	if len(f.terms.inSeries) == 0 {
 		return nil
@@ -219,7 +202,6 @@ func (o *Office) SeriesUsage(series uint64, code string) Usage {
 	return o.series.total[seriesVoucher{series, code}]
 }
 
-// sumOfBounds adds up the seriesBound of all events.
 func (o *Office) sumOfBounds(v seriesVoucher) (most seriesBound) {
 	for _, s := range o.slots {
 		b := s.seriesBound(v)

@@ -11,15 +11,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores an event's waiting list: the parties who want seats of a sold-out event, each with its criteria, a Wish. Seats
-// that come back are offered to the parties before any claim can see them: see waitlist_rounds.go. An offer is a hold like any
-// other.
+// Seats that come back are offered to the parties of the waiting list before any claim can see them (waitlist_rounds.go). An
+// offer is a hold like any other.
 //
 // After a round of offers, the free seats suit no waiting party, with these exceptions: parties at their own seat limit or their
-// network's, guests who may no longer buy, parties that must wait for the event's waiting room, and events that forbid leaving
-// single seats (orphans), where a claim can make the remaining seats suitable.
-//
-// A guest is a buyer without an account, whose "mark" names the IP network that they came from.
+// network's, guests who may no longer buy, parties that must wait for the event's waiting room, and events that forbid orphan
+// seats, where a claim can make the remaining seats suitable.
 
 // Errors of waiting lists.
 var (
@@ -60,7 +57,7 @@ var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8,
 
 func (*JoinWaitlist) Op() *opcode.Op { return opJoinWaitlist }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	c.Wish.list(f)
@@ -76,13 +73,13 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	c.Mark.List(f)
 }
 
-// Work estimates the cost of the command, which is that of searching for seats that suit the party.
+// Work implements [opcode.Costly]. The cost is that of a search for the party's seats.
 func (c *JoinWaitlist) Work() int {
 	return len(c.Wish.choices()) * (&shard.Claim{Items: []inventory.Item{{Best: c.Wish.best()}}}).Work()
 }
 
-// apply sets out.Number to the party's number. With ErrAlreadyWaiting, it is the number of the holder's existing party. With
-// ErrLimitExceeded and ErrVoucherTooSmall, out has the same details as for a claim.
+// apply sets out.Number to the party, or with ErrAlreadyWaiting to the holder's existing one. With ErrLimitExceeded and
+// ErrVoucherTooSmall, out is as for a claim.
 func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
@@ -93,16 +90,14 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 			Mark: c.Mark,
 		}
 		if o.isolated() {
-			// o.isolated is true in the cluster versions in which the list must respect the event's waiting room. Tell the room
-			// (o.queues) about the party, which takes its turn after everybody who is in the room now.
+			// The party takes its turn after everybody who is in the waiting room now.
 			party.Behind, party.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
 		out.Number = o.write(c.Event).waitlist.add(o.gen, party)
-		o.seats.WatchFreed(c.Event) // from now on, seats that come back start a round of offers
+		o.seats.WatchFreed(c.Event)
 	})
 }
 
-// refuse returns why the party cannot join, or nil.
 func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *shard.Result) error {
 	switch {
 	case e.Plan() == nil:
@@ -117,7 +112,6 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 		return inventory.ErrSaleOver
 	}
 
-	// The holder must not be waiting already, and the list must have room.
 	list := &o.read(c.Event).waitlist
 	if n := list.byHolder[string(c.Holder)]; n != 0 {
 		if status := list.get(n).status(e, now); status == PartyWaiting || status == PartyOffered {
@@ -150,7 +144,6 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	return o.refusePartyTerms(now, c.Event, &c.Terms, &partyRecord{Wish: c.Wish}, out)
 }
 
-// refuseHolder returns why the event's waiting room or its limit keeps the holder off the list, or nil.
 func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Result) (err error) {
 	current := e.HolderSeats(string(c.Holder))
 	limit := e.Rules().PerHolder
@@ -162,7 +155,7 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 		}
 	}
 
-	// An invitation can set a lower limit than the event's. out.Number then says what it is.
+	// An invitation can set a lower limit than the event's.
 	wanted := current + c.Wish.Quantity
 	invitationIsStricter := invitedSeats > 0 && invitedSeats < limit
 	if invitationIsStricter && wanted > invitedSeats {
@@ -180,7 +173,6 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 		return err
 	}
 
-	// The event may also belong to a tour, which is a set of events with one limit per holder.
 	return o.seats.RefuseTour(c.Event, c.Holder, &out.Outcome, shard.Gain{Event: c.Event, Places: int(c.Wish.Quantity)})
 }
 
@@ -194,13 +186,12 @@ var opLeaveWaitlist = opcode.Define[LeaveWaitlist](opcode.Op{Number: 36, Since: 
 
 func (*LeaveWaitlist) Op() *opcode.Op { return opLeaveWaitlist }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *LeaveWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Party)
 }
 
-// apply marks the party as having left, and releases its offer if it has one. It fails if the offer was booked, or is being paid.
 func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	party := o.read(c.Event).waitlist.get(c.Party)
 	if party == nil {
@@ -220,11 +211,11 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 		o.seats.Apply(now, &shard.Release{Event: c.Event, Hold: party.Hold, Token: e.Token(party.Hold)}, out)
 	case PartyLapsed:
 		if party.Hold != 0 {
-			return // its offer has ended, so nothing needs to change
+			return
 		}
 
-		// The sale has ended without an offer. The party must still leave, because it would wait again if the sale were extended.
-		// Older cluster versions did not do that, and their logs must apply as they did.
+		// The sale has ended without an offer. The party must still leave, or it would wait again if the sale were extended.
+		// Older cluster versions did not do that.
 		if o.seats.Version() < shard.TicketsVersion {
 			return
 		}
@@ -265,31 +256,29 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 // LastParty returns the number of an event's newest party, or 0 if there never was a party. Read-only.
 func (o *Office) LastParty(event uint32) uint32 { return o.read(event).waitlist.last() }
 
-// partyRecord is a party that is or was on a waiting list.
 type partyRecord struct {
 	Wish      Wish
 	Holder    []byte
-	Offer     int64 // how long an offer to the party lasts, ms
+	Offer     int64 // how long an offer lasts, ms
 	JoinedAt  int64 // unix ms, like the next two
 	LeftAt    int64 // 0 unless the party has left
 	OfferedAt int64
-	LastHold  uint32 // number of the event's newest hold when the party joined
-	Hold      uint32 // the hold that the party was offered, or 0
-	Booking   uint32 // the booking that the hold became, or 0
-	Behind    uint32 // the newest queue ticket of the event's waiting room when the party joined; the party comes after it
+	LastHold  uint32 // the event's newest hold when the party joined
+	Hold      uint32
+	Booking   uint32
+	Behind    uint32 // the waiting room's newest queue ticket when the party joined
 	OwnTicket uint32 // the holder's own queue ticket at that time, or 0
 
-	Salt []byte // identifies the era (the time between two restores) in which the party joined; nil unless EndEra has set it
+	Salt []byte // nil unless EndEra has set it
 
-	Terms       Terms // the ticket types and voucher for the offer. The voucher is not used before the offer
-	VoucherLost bool  // the voucher could not be used for the offer
-	TypesLost   bool  // some ticket types were not available for the offer
+	Terms       Terms // the voucher is not used before the offer
+	VoucherLost bool
+	TypesLost   bool
 	Contact     Contact
-	MaxPrice    *int64 // the price limit that the party joined with, or nil
+	MaxPrice    *int64
 	Mark        network.Mark
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *partyRecord) Fields(f *fields.Fields) {
 	r.Wish.list(f)
 	f.Bytes(&r.Holder, inventory.MaxHolderLen)
@@ -324,16 +313,15 @@ func (r *partyRecord) keptUntil() int64 {
 
 func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 
-// waitlist stores the parties of an event in a ledger: a table of numbered records in copy-on-write pages, whose current generation
-// the methods take as gen. Its maps are nil until the first party, to keep small events small.
+// waitlist's maps are nil until the first party, to keep small events small.
 type waitlist struct {
 	ledger[partyRecord]
-	byHolder  map[string]uint32       // a holder's newest party
-	byHold    map[uint32]uint32       // by the hold that was offered
-	waiting   []uint32                // the parties who wait, ascending
-	queues    map[Wish][]uint32       // the waiting parties, by their criteria
-	byNetwork map[network.ID][]uint32 // the waiting parties whose network is known; nil until there is such a party
-	rounds    ledger[round]           // at most one record: the progress of an unfinished round of offers
+	byHolder  map[string]uint32 // a holder's newest party
+	byHold    map[uint32]uint32
+	waiting   []uint32 // ascending
+	queues    map[Wish][]uint32
+	byNetwork map[network.ID][]uint32 // the waiting parties whose network is known
+	rounds    ledger[round]           // at most one record
 }
 
 func (w *waitlist) init() {
@@ -341,7 +329,6 @@ func (w *waitlist) init() {
 	w.rounds = newLedger(frameRound, func(uint32, *round) {}, nil)
 }
 
-// reindex updates the indexes for party n, which was stored or read from a snapshot.
 func (w *waitlist) reindex(n uint32, r *partyRecord) {
 	if w.byHolder == nil {
 		w.byHolder = make(map[string]uint32)
@@ -369,7 +356,7 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 	delete(w.byHold, r.Hold)
 }
 
-// merge moves the waiting parties of some categories to other categories. They keep their turns, which follow from their numbers.
+// merge moves waiting parties to other categories. They keep their turns, which follow from their numbers.
 func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	clear(w.queues) // filling them in order is faster than inserting into them
 	for _, n := range w.waiting {
@@ -383,7 +370,7 @@ func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	}
 }
 
-// noteSale stores which booking an offered hold has become, because the hold is forgotten before the booking.
+// noteSale stores an offer's booking, because the hold is forgotten before the booking.
 func (w *waitlist) noteSale(gen uint64, hold, booking uint32) {
 	if n := w.byHold[hold]; n != 0 {
 		r := *w.get(n)
@@ -392,10 +379,9 @@ func (w *waitlist) noteSale(gen uint64, hold, booking uint32) {
 	}
 }
 
-// EndEra must be called at a restore from a backup, before shard.State.BeginEra. An era is the time between two restores. Each era
-// has its own salt, which keeps its IDs from repeating those that were lost with the restore, so a party's era must stay known. The
-// number of the first hold after a party joined usually tells the era. That fails if no hold was made in the era after the party
-// joined, so EndEra stores the era's salt with such parties.
+// EndEra must be called at a restore from a backup, before shard.State.BeginEra. Each era, the time between two restores, has a
+// salt that keeps its IDs from repeating lost ones, so a party's era must stay known. The first hold after a party joined usually
+// tells it. EndEra stores the salt with the parties that no hold has followed.
 func (o *Office) EndEra() {
 	for event := range uint32(len(o.slots)) {
 		a := o.slots[event].archived
@@ -409,7 +395,6 @@ func (o *Office) EndEra() {
 	}
 }
 
-// saltParties stores the event's present salt with the parties who joined after its last hold.
 func (o *Office) saltParties(event uint32) {
 	var afterLastHold []uint32
 	for n, r := range o.read(event).waitlist.all() {
@@ -426,7 +411,6 @@ func (o *Office) saltParties(event uint32) {
 	}
 }
 
-// check verifies the parties, their indexes and the record of the round of offers.
 func (w *waitlist) check(e *inventory.Event) error {
 	waiting := 0
 	for n, r := range w.all() {

@@ -9,19 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file makes the offer to one party of a waiting list. An offer is a hold on seats that meet the party's criteria (its Wish),
-// with the terms (ticket types and voucher) that the party has asked for. waitlist_rounds.go decides whose turn it is.
-//
-// A voucher comes from the event's settings, which the state machine cannot read, or from its voucher list. f is the event's "file"
-// of box office records, and o.worked counts work against the budget of the log entry.
-
-// offer holds seats that suit a party for it, if there are any.
 func (o *Office) offer(now int64, f *file, party uint32) error {
 	record := *f.waitlist.get(party)
 	e := o.seats.Event(f.event)
 
-	// A guest, who is a buyer without an account, gets no offer if the event no longer sells to guests, or if the guest's IP
-	// network, which record.Mark names, would hold too many seats.
 	if !record.mayBeOffered(e) {
 		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
 	}
@@ -30,7 +21,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 		return inventory.ErrLimitExceeded
 	}
 
-	// Try the claims that would meet the criteria. The zero Reach stands for the seats of general sale.
+	// The zero Reach stands for general sale.
 	hold, work, err := record.Wish.hold(e, inventory.Reach{}, allowanceOf(e, record.Holder), func(it inventory.Item, out *shard.Result) {
 		o.seats.Offer(now, it, record.Holder, offerTTL(now, e, record.Offer), out)
 	})
@@ -45,7 +36,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	return err
 }
 
-// suits reports whether there are free seats that meet a party's criteria. The caller must have ended the event's expired holds.
+// suits reports whether free seats meet the criteria. The caller has ended expired holds.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
 	items, _ := w.items(e, inventory.Reach{}, allowanceOf(e, holder))
 	return slices.ContainsFunc(items, func(it inventory.Item) bool {
@@ -56,7 +47,6 @@ func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bo
 	})
 }
 
-// offerTTL returns the duration of an offer in ms: ttl, but not beyond the end of the sale, and within the limits of a hold.
 func offerTTL(now int64, e *inventory.Event, ttl int64) int64 {
 	if end := e.OffsaleAt(); end != 0 {
 		ttl = min(ttl, end-now)
@@ -64,7 +54,6 @@ func offerTTL(now int64, e *inventory.Event, ttl int64) int64 {
 	return min(max(ttl, inventory.MinTTL), inventory.MaxLongTTL)
 }
 
-// dropUnavailableTypes leaves a party only the ticket types that it can have now. Its other tickets get the standard price.
 func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 	if t := p.terms(); o.refuseTypes(now, event, t.Types, nil, checkDates, new(inventory.Outcome)) != nil {
 		t.Types = o.availableTypes(now, event, t.Types)
@@ -73,13 +62,11 @@ func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 	}
 }
 
-// noteOffer stores a party that has got a hold, gives the hold the party's terms, and notifies the feed. If the voucher can no
-// longer be used, the offer is made without it.
+// noteOffer stores a party that has got a hold. If the voucher can no longer be used, the offer is made without it.
 func (o *Office) noteOffer(now int64, f *file, party uint32, record partyRecord) {
 	asked := record.terms()
-	asked.Settings = 0 // the party may have joined under an older version of the settings
+	asked.Settings = 0 // the party may have joined under older settings
 
-	// Take the voucher's present discount and limits from the voucher list, and drop the voucher if it cannot be used.
 	if asked.Voucher != "" {
 		if v := f.vouchers.find(asked.Voucher); v != nil {
 			v.SetTerms(&asked)
@@ -98,7 +85,6 @@ func (o *Office) noteOffer(now int64, f *file, party uint32, record partyRecord)
 	o.seats.Notify(now, f.event, inventory.NewsOffered, party)
 }
 
-// terms returns the terms that the party has asked for, or the zero value.
 func (r *partyRecord) terms() (t EventTerms) {
 	if len(r.Terms.Events) > 0 {
 		t = r.Terms.Events[0]
@@ -107,7 +93,7 @@ func (r *partyRecord) terms() (t EventTerms) {
 	return t
 }
 
-// refusePartyTerms returns why a party cannot ask for these terms now, or nil. With an error, it sets out.Number and out.Count.
+// refusePartyTerms sets out.Number and out.Count with an error.
 func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *partyRecord, out *shard.Result) error {
 	if len(terms.Events) == 0 {
 		return nil
@@ -123,11 +109,8 @@ func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *part
 	return o.refuseTerms(now, &t, p.Hold, &out.Outcome)
 }
 
-// distrustSettings is called when the vouchers in the event's settings are rewritten. Waiting parties still have copies of the old
-// vouchers, and the state machine cannot read the settings to update these copies.
-//
-// So distrustSettings marks each copy as coming from the event's voucher list, by setting Discount.Listed. When the party gets an
-// offer, its voucher is looked up in that list, and is dropped if it is not there.
+// distrustSettings is called when the vouchers in the settings are rewritten. The state machine cannot read them to update the
+// waiting parties' copies. So it marks each copy as Listed, and the offer drops the voucher unless the list has it.
 func (w *waitlist) distrustSettings(gen uint64) {
 	for _, n := range w.waiting {
 		p := *w.get(n)
@@ -139,8 +122,8 @@ func (w *waitlist) distrustSettings(gen uint64) {
 	}
 }
 
-// SetPartyTerms replaces the ticket types and the voucher of a party that waits or has an offer. A hold's terms never change,
-// because a payment may have been computed from them. So an offer is replaced by a new hold with the same seats and expiry.
+// SetPartyTerms replaces the ticket types and the voucher of a party that waits or has an offer. As with ChangeHold, an offer is
+// replaced by a new hold with the same seats and expiry.
 type SetPartyTerms struct {
 	Event uint32
 	Party uint32
@@ -152,7 +135,7 @@ var opSetPartyTerms = opcode.Define[SetPartyTerms](opcode.Op{Number: 115, Since:
 
 func (*SetPartyTerms) Op() *opcode.Op { return opSetPartyTerms }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *SetPartyTerms) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Party)
@@ -181,14 +164,13 @@ func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// The party has an offer, which gets a new hold.
 		delete(f.waitlist.byHold, party.Hold)
 		party.Hold = o.seats.OfferAgain(now, c.Event, party.Hold)
 		o.noteOffer(now, f, c.Party, party)
 	})
 }
 
-// refuseChange returns why a party, which may be nil, cannot get other terms, or nil.
+// refuseChange accepts a nil r.
 func (r *partyRecord) refuseChange(e *inventory.Event, now int64) error {
 	if r == nil {
 		return ErrUnknownParty

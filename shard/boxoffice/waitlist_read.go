@@ -33,8 +33,7 @@ type Party struct {
 	Booking   uint32 // the booking that the party has made, or 0
 	Ahead     int    // PartyWaiting: how many parties joined earlier and still wait
 	FirstHold uint32 // the first hold after the party joined would have at least this number
-	// Salt identifies the era (the time between two restores) in which the party joined, if FirstHold does not tell the era.
-	// Otherwise it is nil. Callers must not change it.
+	// Salt identifies the party's era (see Office.EndEra) if FirstHold does not, and is otherwise nil. Callers must not change it.
 	Salt []byte
 
 	Terms       HoldTerms // the terms that the party has asked for; callers must not change them
@@ -107,7 +106,7 @@ func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int
 
 // WaitlistStamp returns a number that changes with the PartyStamp of any party, except when an offer ends. Read-only.
 func (o *Office) WaitlistStamp(event uint32, now int64) uint64 {
-	// The end of the sale changes the status of every waiting party, so the hash gets another seed then.
+	// The end of the sale changes the status of every waiting party.
 	if o.seats.Event(event).SaleOver(now) {
 		return o.read(event).waitlist.digest(1)
 	}

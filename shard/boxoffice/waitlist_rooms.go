@@ -1,10 +1,7 @@
 package boxoffice
 
-// An offer needs no admission, so the waiting list of an event with a waiting room follows the room's rules itself. A party
-// joins on the same conditions as a visitor, and takes its turn after everybody who was in the room at that moment.
-//
-// A party is one entry of a waiting list, and an offer is a hold for it. Offers are made in rounds, which go through the parties in
-// the order in which they joined. These rules apply only in cluster versions for which o.isolated is true.
+// An offer needs no admission, so the waiting list of an event with a waiting room follows the room's rules itself. A party joins
+// on the same conditions as a visitor, and takes its turn after everybody who was in the room at that moment.
 
 // Queues is what waiting lists must know of the waiting rooms. It is replicated by the same log as the office, and locked with
 // it. An event without a room sets no conditions.
@@ -23,7 +20,6 @@ type Queues interface {
 	TakeMoved() (event uint32, ok bool)
 }
 
-// noQueues is the Queues of an office that has none.
 type noQueues struct{}
 
 func (noQueues) RefuseParty(uint32, []byte, string) (uint32, error)             { return 0, nil }
@@ -40,12 +36,11 @@ func (o *Office) isBehindQueue(event uint32, p *partyRecord) bool {
 	return o.isolated() && o.queues.HoldsUp(event, p.Behind, p.OwnTicket)
 }
 
-// isUninvited reports whether a party's holder has lost the invitation, or never had one. The party keeps its position.
+// isUninvited reports whether a party's holder has no valid invitation.
 func (o *Office) isUninvited(event uint32, p *partyRecord) bool {
 	return o.isolated() && !o.queues.IsInvited(event, p.Holder)
 }
 
-// followQueues wakes the waiting lists whose waiting rooms have advanced.
 func (o *Office) followQueues(now int64) {
 	for event, ok := o.queues.TakeMoved(); ok; event, ok = o.queues.TakeMoved() {
 		o.wake(now, event)
@@ -65,6 +60,6 @@ func (o *Office) wake(now int64, event uint32) {
 	stoppedAt := w.get(r.Next)
 	stillHeldUp := stoppedAt != nil && stoppedAt.waits() && o.isBehindQueue(event, stoppedAt)
 	if !stillHeldUp {
-		o.seats.Own(event).NoteFreed() // starts a round, as if seats had come back
+		o.seats.Own(event).NoteFreed()
 	}
 }

@@ -10,14 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Whenever seats come back, a round offers the free seats to the parties of the waiting list that they suit, in the order in which
-// the parties joined. Parties with equal criteria (an equal Wish) form a queue. Nearly every round ends in the command that began
-// it. A round that uses up the work budget of its log entry is continued by the Step command, and until it ends nobody else gets
-// seats of the event.
+// Whenever seats come back, a round offers them to the waiting parties that they suit, in the order in which the parties joined.
+// Nearly every round ends in the command that began it. One that uses up the work budget of its log entry is continued by Step,
+// and until it ends nobody else gets seats of the event.
 //
-// A party is one entry of the list, and an offer is a hold for it. A queue of parties is not the event's waiting room. Only the
-// names roundBehindQueue and isBehindQueue refer to that room, whose buyers come before the parties who joined later
-// (waitlist_rooms.go).
+// Parties with an equal Wish form a queue. Only in roundBehindQueue and isBehindQueue does "queue" mean the event's waiting room.
 
 // ErrOffering means that seats of the event are still being offered to its waiting list. Nothing has changed, and the command
 // can be proposed again in a moment.
@@ -40,9 +37,9 @@ const (
 type round struct {
 	State roundState
 	Next  uint32 // the first party that has not had its turn
-	// A party whose number is below Next has had its turn. If it still waits, that normally means that no seats suit its queue, and
-	// the round ignores the queue. Skipped lists the exceptions: queues in which a party got no offer for a reason of its own, such
-	// as its holder's seat limit. The later parties of these queues still get their turns.
+	// A party below Next that still waits normally shows that no seats suit its queue, which the round then ignores. Skipped
+	// lists the queues in which a party got no offer for a reason of its own, such as its holder's limit, so that their later
+	// parties still get their turns.
 	Skipped []Wish
 }
 
@@ -54,7 +51,6 @@ const (
 	roundBehindQueue roundState = 2 // the round begins again when the event's waiting room no longer holds up party Next
 )
 
-// Fields encodes or decodes the record, depending on the direction of f.
 func (r *round) Fields(f *fields.Fields) {
 	fields.Enum(f, &r.State, roundBehindQueue)
 	f.U32(&r.Next)
@@ -66,7 +62,6 @@ func (r *round) Fields(f *fields.Fields) {
 
 func (r *round) keptUntil() int64 { return never }
 
-// round returns the only record of the ledger of rounds, which is empty until a round stops early.
 func (w *waitlist) round() round {
 	if r := w.rounds.get(1); r != nil {
 		return *r
@@ -76,7 +71,7 @@ func (w *waitlist) round() round {
 
 func (w *waitlist) setRound(gen uint64, r round) {
 	switch {
-	case r.State == 0 && w.round().State == 0: // the stored round has ended too, so there is nothing to write
+	case r.State == 0 && w.round().State == 0:
 	case w.rounds.last() == 0:
 		w.rounds.add(gen, r)
 	default:
@@ -92,8 +87,7 @@ func (o *Office) BeginEntry() {
 	o.swept = 0
 }
 
-// isolated reports whether the Raft group has reached the cluster version shard.IsolationVersion. Only from that version on do
-// rounds have a budget of work, and follow the rules of waiting rooms.
+// isolated reports whether rounds have a budget of work, and follow the rules of waiting rooms.
 func (o *Office) isolated() bool { return o.seats.Version() >= shard.IsolationVersion }
 
 // isAwaited reports whether a party waits for seats of an event that is on sale. An archived file has no such party.
@@ -126,7 +120,6 @@ func (o *Office) refuseWhileOffering(now int64, event uint32) error {
 	return nil
 }
 
-// serveFreed begins a round for each event with seats that have come back.
 func (o *Office) serveFreed(now int64) {
 	for event, ok := o.seats.TakeFreed(); ok; event, ok = o.seats.TakeFreed() {
 		if !o.isAwaited(now, event) {
@@ -135,8 +128,7 @@ func (o *Office) serveFreed(now int64) {
 		o.seats.EndExpired(now, event) // otherwise the search for one party would end holds, and free seats for a later party
 		f := o.write(event)
 
-		// Serve the round now if the entry has work to spare, and no earlier round is unfinished. Otherwise Step begins the round at
-		// the first party. Older cluster versions have no budget, and always serve the round now.
+		// A round that cannot be served now is begun by Step. Older cluster versions have no budget.
 		r := round{State: roundInterrupted}
 		canServeNow := !f.waitlist.interrupted() && o.worked < entryWork
 		if canServeNow || !o.isolated() {
@@ -146,7 +138,6 @@ func (o *Office) serveFreed(now int64) {
 	}
 }
 
-// continueRounds shares the work of one log entry among the rounds that were interrupted.
 func (o *Office) continueRounds(now int64) {
 	var files []*file
 	for f := range o.inMemory() {
@@ -157,7 +148,7 @@ func (o *Office) continueRounds(now int64) {
 	}
 	o.serveFreed(now)
 
-	// Each round gets an equal share of the work that is left. The first round always runs, so that every entry makes progress.
+	// The first round always runs, so that every entry makes progress.
 	for i, f := range files {
 		if !o.isAwaited(now, f.event) {
 			f.waitlist.setRound(o.gen, round{})
@@ -168,21 +159,18 @@ func (o *Office) continueRounds(now int64) {
 	}
 }
 
-// serve continues a round until it has used the given work, but for at least one turn, and returns the round's new state. A search
-// that fails for one party fails for all with the same criteria, so the number of failed searches depends on the number of queues,
-// and not on their lengths.
+// serve continues a round until it has used the given work, but for at least one turn. A search that fails for one party fails
+// for its whole queue, so the cost depends on the number of queues, not on their lengths.
 func (o *Office) serve(now int64, f *file, progress round, work int) round {
 	list := &f.waitlist
 
-	// skipped is the set of queues that stay in the round although one of their parties got no offer, because the reason lay with
-	// that party's holder. progress.Skipped lists them in a deterministic order, and may list queues that have dropped out since.
+	// progress.Skipped gives this set a deterministic order, and may list queues that have dropped out since.
 	skipped := make(map[Wish]bool, len(progress.Skipped))
 	for _, wish := range progress.Skipped {
 		skipped[wish] = true
 	}
 	progress.Skipped = slices.Clone(progress.Skipped)
 
-	// Give each party its turn, the earliest first. next holds the first remaining party of each queue.
 	next := o.firstInQueues(f, progress.Next, skipped)
 	limit := o.worked + work
 	for first := true; len(next) > 0; first = false {
@@ -190,7 +178,6 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 		record := list.get(party)
 		wish := record.Wish
 
-		// Stop before this party if the budget is used up, or if buyers in the waiting room come first.
 		budgetUsedUp := o.isolated() && o.worked >= limit
 		if budgetUsedUp && !first {
 			stillSkipped := slices.DeleteFunc(progress.Skipped, func(wish Wish) bool { return !skipped[wish] })
@@ -203,7 +190,7 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 		err := o.offerIfInvited(now, f, party, record)
 		o.worked++
 		switch err {
-		case nil: // the party has left its queue
+		case nil:
 		case inventory.ErrLimitExceeded: // the holder may have no more seats
 			if !skipped[wish] {
 				skipped[wish] = true
@@ -216,7 +203,6 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 			continue
 		}
 
-		// The queue is still worth trying, so its next party gets a turn.
 		queue := list.queues[wish]
 		if i, _ := slices.BinarySearch(queue, party+1); i < len(queue) {
 			heap.Push(&next, queue[i])
@@ -225,8 +211,7 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 	return round{}
 }
 
-// offerIfInvited tries to make an offer to a party. A holder who lacks an invitation gets the error of a holder at the seat limit,
-// because both are skipped and keep their position.
+// offerIfInvited treats a holder without an invitation like one at the seat limit: both are skipped, and keep their position.
 func (o *Office) offerIfInvited(now int64, f *file, party uint32, record *partyRecord) error {
 	if o.isUninvited(f.event, record) {
 		return inventory.ErrLimitExceeded
@@ -234,8 +219,7 @@ func (o *Office) offerIfInvited(now int64, f *file, party uint32, record *partyR
 	return o.offer(now, f, party)
 }
 
-// firstInQueues returns, for each queue that the free seats may suit, its first party with a number of at least from. It leaves out
-// the queues whose search has failed earlier in the round.
+// firstInQueues returns the first party, from the number from on, of each queue that the free seats may still suit.
 func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (next turns) {
 	e := o.seats.Event(f.event)
 	w := &f.waitlist
@@ -243,7 +227,7 @@ func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (nex
 		return nil
 	}
 
-	// Summarize the free places, to rule out queues without a search. With many queues it pays to count the seats by kind too.
+	// With many queues it pays to count the seats by kind too.
 	free := supplyOf(e)
 	if len(w.queues) > queuesToTally && free.seats > 0 {
 		free.tally = e.Plan().Tally(e.FreeFor(nil, 0))
@@ -254,7 +238,7 @@ func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (nex
 			continue
 		}
 
-		// If a party of this queue has had its turn and still waits, its search has failed, unless it was only skipped.
+		// If a party has had its turn and still waits, its search has failed, unless it was skipped.
 		i, _ := slices.BinarySearch(queue, from)
 		searchHasFailed := i > 0 && !skipped[wish]
 		if i < len(queue) && !searchHasFailed {
@@ -266,7 +250,6 @@ func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (nex
 	return next
 }
 
-// turns is a heap of parties, the earliest first.
 type turns []uint32
 
 func (t turns) Len() int           { return len(t) }

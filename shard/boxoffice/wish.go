@@ -11,11 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines the criteria of a waiting buyer, and turns them into claims. A category is a price class of the seat map.
-// Criteria number categories from 1, whereas the plan (the seat map's geometry) numbers the categories of its areas from 0. A
-// "choice" is one acceptable category, or 0 for any. An inventory.Reach says which places a claim may take: those of general sale,
-// or of a channel.
-
 // Wish holds the criteria of a party on a waiting list or in a waiting room. An offer is a hold that meets them: either seats, which
 // must be side by side unless Apart is set, or places in one standing area.
 type Wish struct {
@@ -28,7 +23,6 @@ type Wish struct {
 	Among      uint64    // if not 0, a bit mask of the categories that "any" stands for; bit 0 is category 1
 }
 
-// list encodes or decodes the original fields of the criteria.
 func (w *Wish) list(f *fields.Fields) {
 	f.U32(&w.Quantity)
 	f.U32(&w.Category)
@@ -37,7 +31,7 @@ func (w *Wish) list(f *fields.Fields) {
 	f.Bool(&w.Apart)
 }
 
-// listChoices lists the fields that need shard.RequestsVersion, and so come last in their command or record.
+// listChoices covers the fields that need shard.RequestsVersion, and so come last in their command or record.
 func (w *Wish) listChoices(f *fields.Fields) {
 	for i := range w.Fallbacks {
 		f.U32(&w.Fallbacks[i])
@@ -53,7 +47,7 @@ func (w *Wish) SetCategories(ranked []uint32) {
 	}
 }
 
-// choices returns Category and the fallbacks.
+// choices returns the acceptable categories in order, where 0 means any.
 func (w *Wish) choices() []uint32 {
 	all := append(make([]uint32, 0, 4), w.Category)
 	for i := 0; i < len(w.Fallbacks) && w.Fallbacks[i] != 0; i++ {
@@ -62,7 +56,7 @@ func (w *Wish) choices() []uint32 {
 	return all
 }
 
-// accepts reports whether a category satisfies one of the choices. The choice 0 accepts any category in Among.
+// accepts takes categories numbered from 1, whereas a plan's areas number them from 0.
 func (w *Wish) accepts(choice, category uint32) bool {
 	if choice == category {
 		return true
@@ -71,8 +65,7 @@ func (w *Wish) accepts(choice, category uint32) bool {
 	return choice == 0 && isAmong
 }
 
-// merged returns the criteria after a chart change has merged some categories; into maps their old numbers to the new. Among stays
-// as it is, because it was derived from prices.
+// merged follows a merge of categories. Among stays as it is, because it was derived from prices.
 func (w Wish) merged(into map[uint32]uint32) Wish {
 	ranked := w.choices()
 	for i, category := range ranked {
@@ -82,7 +75,6 @@ func (w Wish) merged(into map[uint32]uint32) Wish {
 	return w
 }
 
-// valid reports whether the numbers are in range, and the event's plan has the categories.
 func (w *Wish) valid(e *inventory.Event) bool {
 	switch {
 	case w.Quantity == 0 || w.Quantity > MaxParty:
@@ -101,14 +93,12 @@ func (w *Wish) valid(e *inventory.Event) bool {
 
 func (w *Wish) best() *seating.Best { return w.bestIn(w.Category) }
 
-// bestIn returns the request for the best available seats of one choice.
 func (w *Wish) bestIn(choice uint32) *seating.Best {
 	return &seating.Best{
 		Quantity: uint16(w.Quantity), Category: uint16(choice), Among: w.Among, Accessible: uint16(w.Accessible), Companion: uint16(w.Companion), Apart: w.Apart,
 	}
 }
 
-// canStand reports whether places in a standing area will do, which has no accessible or companion seats.
 func (w *Wish) canStand() bool { return w.Accessible+w.Companion == 0 }
 
 // Possible reports whether the criteria could be met if all seats were free. The event must have a plan.
@@ -121,7 +111,6 @@ func (w *Wish) Possible(e *inventory.Event) bool {
 	return w.possibleInSeats(e.Plan())
 }
 
-// possibleInSeats reports whether numbered seats could meet the criteria if all were free.
 func (w *Wish) possibleInSeats(p *seating.Plan) bool {
 	all := seating.NewSeatSet(p.Count())
 	for seat := range p.Count() {
@@ -133,13 +122,12 @@ func (w *Wish) possibleInSeats(p *seating.Plan) bool {
 	})
 }
 
-// acceptsArea reports whether places in an area would satisfy any choice.
 func (w *Wish) acceptsArea(a seating.PlanArea) bool {
 	return w.canStand() && slices.ContainsFunc(w.choices(), func(choice uint32) bool { return w.accepts(choice, uint32(a.Category)+1) })
 }
 
-// refuseProducts returns inventory.ErrProductLimit if the limits of products forbid a holder everything that meets the criteria, so
-// that the holder would wait in vain. The caller has ended expired holds. Read-only.
+// refuseProducts rejects a holder who would wait in vain, because the limits of products forbid everything that meets the
+// criteria. The caller has ended expired holds. Read-only.
 func (w *Wish) refuseProducts(e *inventory.Event, holder []byte, out *inventory.Outcome) error {
 	if e.HoldLimits().Products == nil {
 		return nil
@@ -160,17 +148,15 @@ func (w *Wish) refuseProducts(e *inventory.Event, holder []byte, out *inventory.
 	return e.RefuseProducts(holder, forbidden[:1], nil, out)
 }
 
-// allowance returns inventory.Event.ProductLeft of an area, for the buyer whose criteria are being met.
+// allowance returns inventory.Event.ProductLeft of an area for one buyer.
 type allowance = func(area uint32) int
 
-// allowanceOf returns the allowance of a holder whose ID is known.
 func allowanceOf(e *inventory.Event, holder []byte) allowance {
 	return func(area uint32) int { return e.ProductLeft(holder, area) }
 }
 
-// items returns the claims that would meet the criteria, the best first. For each category, these are a search for its seats, and
-// then places in its first area that has enough. It leaves out claims that cannot succeed. limited says whether it has passed over an
-// area only because of the buyer's allowance.
+// items returns the claims that may meet the criteria, the best first. limited says whether it has passed over an area only
+// because of the buyer's allowance.
 func (w *Wish) items(e *inventory.Event, reach inventory.Reach, left allowance) (items []inventory.Item, limited bool) {
 	places := e.PlacesByArea(reach)
 	for _, choice := range w.choices() {
@@ -191,8 +177,7 @@ func (w *Wish) items(e *inventory.Event, reach inventory.Reach, left allowance) 
 	return items, limited
 }
 
-// hold tries the claims that would meet the criteria until one is granted, and returns its hold. work is the cost of the attempts,
-// in the unit of entryWork, the budget of a log entry.
+// hold tries the claims until one is granted. work is in the unit of entryWork.
 func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, left allowance, claim func(inventory.Item, *shard.Result)) (hold uint32, work int, err error) {
 	work = len(w.choices()) * (e.Areas() / talliedInWork)
 	err = inventory.ErrSeatsUnavailable
@@ -236,7 +221,6 @@ func (s *supply) mayMeet(w *Wish) bool {
 	})
 }
 
-// mayHaveSeats returns false only if a search for the seats of one choice is bound to fail.
 func (s *supply) mayHaveSeats(w *Wish, choice uint32) bool {
 	if s.seats < w.Quantity {
 		return false
@@ -244,13 +228,11 @@ func (s *supply) mayHaveSeats(w *Wish, choice uint32) bool {
 	return s.tally == nil || !s.tally.RulesOut(w.bestIn(choice))
 }
 
-// hasPlaces reports whether standing places will do, and an area of one choice has enough of them.
 func (s *supply) hasPlaces(w *Wish, choice uint32) bool {
 	return w.canStand() && s.places[choice] >= w.Quantity
 }
 
-// work estimates the cost of trying one of the claims, in units of roughly a microsecond. Each constant named …InWork says how many
-// things can be scanned in one unit. The estimate assumes a search from scratch, because replicas differ in what they have cached.
+// work estimates the cost of a claim. It assumes a search from scratch, because replicas differ in what they have cached.
 func (w *Wish) work(e *inventory.Event, it *inventory.Item) int {
 	search := 0
 	if it.Best != nil {
