@@ -250,7 +250,7 @@ func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, err
 	return moves, err
 }
 
-// eventMove is what moving an event to an uploaded chart would do. Its lists are never null, and have at most maxListed entries.
+// eventMove has no null lists.
 type eventMove struct {
 	EventID      string                `json:"event_id"`
 	Possible     bool                  `json:"possible"`

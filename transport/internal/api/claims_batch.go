@@ -11,16 +11,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// During an on-sale nearly all calls are claims, which are requests for seats. Batches and websockets therefore bypass the route for
-// claims, and hand many of them to the engine at once. They pick the claims with IsQuickClaim, decode each with ReadClaim, and submit
-// them together with HoldAsync. These functions apply the same checks and limits as the route in claims.go.
-
-// HoldAsync submits many claims without waiting for their results. It calls done once for each claim, with the claim's original index.
-// An error in a result has yet to go through Refusal, which makes the
-// client's version of it.
+// HoldAsync submits many claims without waiting, and calls done once for each, with its original index. An error in a result has
+// yet to go through Refusal.
 //
-// callers is nil if all claims come from the caller in ctx. Otherwise it holds the context of each claim's caller.
-// HoldAsync overwrites both claims and callers, which is why done is also given the claim.
+// callers holds the context of each claim's caller, or is nil if all come from the caller in ctx. HoldAsync overwrites both
+// claims and callers.
 func (a *API) HoldAsync(ctx context.Context, callers []context.Context, claims []engine.HoldRequest,
 	done func(index int, claim *engine.HoldRequest, result engine.HoldResult)) {
 	type submission struct {
@@ -28,8 +23,7 @@ func (a *API) HoldAsync(ctx context.Context, callers []context.Context, claims [
 		charge        claimCharge
 	}
 
-	// Count each claim against its caller's rate limits. A claim over a limit is finished at once. The others move to the front of
-	// claims and callers, so that the engine gets slices without gaps.
+	// Claims within their limits move to the front, so that the engine gets slices without gaps.
 	submitted := make([]submission, 0, len(claims))
 	caller := engine.CallerFrom(ctx)
 	for i := range claims {
@@ -51,7 +45,6 @@ func (a *API) HoldAsync(ctx context.Context, callers []context.Context, claims [
 		submitted = append(submitted, submission{originalIndex: i, charge: charge})
 	}
 
-	// The engine reports each result by the claim's new index.
 	decided := func(index int, result engine.HoldResult) {
 		holdID := ""
 		if result.Err == nil {
@@ -83,8 +76,8 @@ func IsQuickClaim(method, target string, h request.Header, body string) bool {
 	return len(body) <= limits.SmallBody // a longer body may wait for memory
 }
 
-// ReadClaim decodes a claim and checks that it is within its caller's scope. The caller must already be authorized. ReadClaim returns
-// ErrNotAsync if the claim has to be recorded in the audit log, which only the route does.
+// ReadClaim decodes a claim and checks its scope. The caller must already be authorized. It returns ErrNotAsync if the claim has
+// to be audited, which only the route does.
 func ReadClaim(c *Request) (claim engine.HoldRequest, err error) {
 	claim = readClaim(c)
 	if err = c.Decoded(); err != nil {
@@ -96,5 +89,5 @@ func ReadClaim(c *Request) (claim engine.HoldRequest, err error) {
 	return claim, claimInScope(c, claim)
 }
 
-// ErrNotAsync means that a call cannot be batched, and must be served by its ordinary route.
+// ErrNotAsync means that a call must be served by its ordinary route.
 var ErrNotAsync = errors.New("usher: the call cannot be decided asynchronously")

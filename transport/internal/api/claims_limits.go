@@ -9,18 +9,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/botcheck"
 )
 
-// A claim, which is a request for seats, can be abused in two ways: to hold seats that are never bought, and to guess secret codes.
-// Those codes are vouchers, and the channel keys that open a presale. This file limits both. A claim is counted before the engine
-// decides it, so that many simultaneous claims cannot exceed a limit. What turns out to be harmless is refunded afterwards.
-
-// chargeClaim applies bot protection to a claim, and counts it against the caller's limits on holds and on guesses. Unless it returns an
-// error, the charge must be settled when the claim has been decided.
+// chargeClaim applies bot protection, and the limits on holds and on guessed codes. It counts in advance, so that simultaneous
+// claims cannot exceed a limit. Unless it fails, the charge must be settled when the claim has been decided.
 func (a *API) chargeClaim(ctx context.Context, caller engine.Caller, claim *engine.HoldRequest) (charge claimCharge, err error) {
-	// If this caller has to prove that it is not a bot, verify its solution to the challenge.
 	if a.People.Asks(caller, botcheck.Hold) {
 		eventID := claim.EventID
 		if len(claim.Items) > 0 {
-			eventID = claim.Items[0].EventID // in a claim for several events, the first event's challenge counts for all
+			eventID = claim.Items[0].EventID // the first event's challenge counts for all
 		}
 		if err := a.People.Check(ctx, botcheck.Hold, claim.HolderID, eventID); err != nil {
 			return charge, err
@@ -38,13 +33,12 @@ func (a *API) chargeClaim(ctx context.Context, caller engine.Caller, claim *engi
 	return charge, err
 }
 
-// claimCharge is what a claim has been charged. Its functions refund the charges that the claim's result does not justify.
 type claimCharge struct {
 	settleHold  func(holdID string)
 	settleGuess func(error) // nil if no voucher or channel key was counted
 }
 
-// settle takes the claim's result. holdID is "" if the claim was rejected.
+// settle refunds what the result does not justify. holdID is "" if the claim was rejected.
 func (c claimCharge) settle(holdID string, err error) {
 	c.settleHold(holdID)
 	if c.settleGuess != nil {
@@ -52,14 +46,13 @@ func (c claimCharge) settle(holdID string, err error) {
 	}
 }
 
-// guess counts a claim's vouchers and channel keys against the caller's limit on wrong guesses. The caller must call settle with the
-// engine's error, which may be nil. settle itself is nil if nothing was counted.
+// guess counts a claim's vouchers and channel keys against the limit on wrong guesses. settle must be called with the engine's
+// error, and is nil if nothing was counted.
 func (a *API) guess(caller engine.Caller, claim *engine.HoldRequest) (settle func(error), err error) {
 	if !hasSecretCode(claim) || !a.Limiter.Limits(caller) {
 		return nil, nil
 	}
 
-	// A claim is one guess, unless it tries several keys as alternatives.
 	alternativeKeys, keysDiffer := countAlternativeKeys(claim)
 	reportWrong, err := a.Limiter.Guess(caller, max(alternativeKeys, 1))
 	if err != nil {
@@ -68,15 +61,14 @@ func (a *API) guess(caller engine.Caller, claim *engine.HoldRequest) (settle fun
 
 	return func(err error) {
 		provenWrong := errors.Is(err, engine.ErrUnknownVoucher) || errors.Is(err, engine.ErrUnknownChannel)
-		// A claim with alternatives has only one result, which does not show whether each of its keys was right. So its keys count as
-		// wrong guesses. The exception is a claim that was granted and has the same key in every alternative: that key must be right.
+		// The one result of a claim with alternatives does not show which keys were right. They count as wrong, unless the claim
+		// was granted and all have the same key.
 		provenRight := err == nil && !keysDiffer
 		possiblyWrong := alternativeKeys > 0 && !provenRight
 		reportWrong(provenWrong || possiblyWrong)
 	}, nil
 }
 
-// hasSecretCode reports whether the claim or one of its items has a voucher or a channel key.
 func hasSecretCode(claim *engine.HoldRequest) bool {
 	for i := range claim.Items {
 		if claim.Items[i].Voucher != "" || claim.Items[i].ChannelKey != "" {
@@ -86,8 +78,7 @@ func hasSecretCode(claim *engine.HoldRequest) bool {
 	return claim.Voucher != "" || claim.ChannelKey != ""
 }
 
-// countAlternativeKeys examines a claim with AnyOf, whose items are alternatives. It returns the number of distinct channel keys in the
-// items, and whether any two items differ in their key, counting a missing key as different. For other claims it returns 0 and false.
+// countAlternativeKeys counts the channel keys of a claim with AnyOf. For differ, a missing key counts as different.
 func countAlternativeKeys(claim *engine.HoldRequest) (distinct int, differ bool) {
 	if !claim.AnyOf {
 		return 0, false
@@ -105,8 +96,7 @@ func countAlternativeKeys(claim *engine.HoldRequest) (distinct int, differ bool)
 	return len(keys), differ
 }
 
-// countGuess runs a call that tries a voucher or a channel key, either of which may be "". A wrong code counts against the same
-// limit as in a claim.
+// countGuess applies a claim's limit on wrong codes to another call. Either code may be "".
 func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call func() error) error {
 	settle, err := a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: voucher, ChannelKey: channelKey})
 	if err != nil {

@@ -9,12 +9,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// When a claim (a request for seats) is refused because its seats are taken, the response can suggest alternatives: groups of seats
-// that are still free. A search for them looks at every seat, which takes about a millisecond for a stadium. So when many callers are
-// refused at once, only some get alternatives. Most suggestions would be taken a moment later anyway.
+// A search for alternatives to taken seats looks at every seat, which takes about a millisecond for a stadium. So in a rush only
+// some refusals get them. Most suggestions would be taken a moment later anyway.
 
-// Refusal returns the error for the client of a claim that the engine has rejected with err. To an error about taken seats it adds the
-// list of alternatives, which is empty if search is false or if none are found. A stock has none. Any other error is returned unchanged.
+// Refusal returns the client's version of a claim's error. An error about taken seats gets a list of alternatives, which is empty
+// unless search is set.
 func (a *API) Refusal(ctx context.Context, claim engine.HoldRequest, err error, search bool) error {
 	var taken *engine.SeatsUnavailableError
 	if !errors.As(err, &taken) {
@@ -26,7 +25,7 @@ func (a *API) Refusal(ctx context.Context, claim engine.HoldRequest, err error, 
 		kind = problem.OutOfStock
 	}
 
-	// Most refusals of a rush get no alternatives. Their JSON is written directly, which is faster than encoding a map.
+	// Most refusals of a rush take this path, which is faster than encoding a map.
 	if !search {
 		if document, ok := response.AppendTaken(nil, err); ok {
 			return &problem.Problem{Kind: kind, Detail: problem.Trimmed(err), Cause: err, Document: document}
@@ -48,10 +47,10 @@ func (a *API) Refusal(ctx context.Context, claim engine.HoldRequest, err error, 
 	return refusal
 }
 
-// MaySearch reports whether a claim that was refused with err gets alternatives. Each call that returns true counts against the rate of
-// searches. It is separate from Refusal so that a caller knows beforehand whether Refusal will wait for the engine.
+// MaySearch reports whether a refused claim gets alternatives, and counts the search. It is separate from Refusal so that a
+// caller knows beforehand whether Refusal will wait for the engine.
 func (a *API) MaySearch(claim engine.HoldRequest, err error) bool {
-	// Alternatives are only for named seats at one event. For a package or a span of several nights, they would be free on only one.
+	// Alternatives for several nights would be free on only one.
 	hasSeveralNights := claim.Package != "" || claim.Through != ""
 	if len(claim.SeatIDs) == 0 || hasSeveralNights {
 		return false
@@ -64,5 +63,5 @@ func (a *API) MaySearch(claim engine.HoldRequest, err error) bool {
 const (
 	alternativesGiven     = 3  // groups of seats in one response
 	alternativesPerSecond = 50 // searches, for the whole server
-	alternativesAtOnce    = 10 // the burst of searches that the rate allows
+	alternativesAtOnce    = 10
 )

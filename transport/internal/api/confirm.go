@@ -13,12 +13,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// IsConfirmPath reports whether a request's target has the form of POST /v1/reservations/{hold_id}/confirm.
 func IsConfirmPath(target string) bool {
 	return strings.HasPrefix(target, ClaimPath+"/") && strings.HasSuffix(target, "/confirm")
 }
 
-// confirmRequest is the decoded form of POST /v1/reservations/{hold_id}/confirm.
 type confirmRequest struct {
 	engine.ConfirmRequest
 	with serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking] // nil if it is decided alone

@@ -8,14 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// This file decodes the claims, changes and quotes of the counter, where staff sell in person. Each is the ordinary request with
-// the privileges of staff added. A channel holds places that are not on general sale, such as those of a presale.
-//
-// The counter has routes of its own, instead of extra fields in a claim, because shops forward their buyers' claims with the
-// shop's key. Buyers could then set those fields.
+// The counter, where staff sell in person, has routes of its own instead of extra fields in a claim. Shops forward their buyers'
+// claims with the shop's key, so buyers could set such fields.
 
-// readCounterClaim decodes a claim of staff at the counter, who may sell from channels without their keys, override the event's
-// rules and waive fees. The request is recorded in the audit log.
 func readCounterClaim(c *Request) engine.HoldRequest {
 	c.Uses(dispatch.Override)
 	channels := c.Query().Texts("channel") // the query must be read before the body
@@ -27,7 +22,6 @@ func readCounterClaim(c *Request) engine.HoldRequest {
 	return r
 }
 
-// readCounterChange decodes a change of a hold, with the same privileges as a claim at the counter.
 func readCounterChange(c *Request) engine.HoldChange {
 	c.Uses(dispatch.Override)
 	channels := c.Query().Texts("channel")
@@ -53,8 +47,7 @@ func readCounterQuote(c *Request) engine.QuoteRequest {
 // maxWaivedFees is how many fees an event can have.
 const maxWaivedFees = 20
 
-// readWaivedFees returns the names of the fees that are not to be charged, and adds them to the request's entry in the audit log. The
-// names are sorted and unique, so that a retry which lists them in another order counts as the same request.
+// readWaivedFees sorts the names, so that a retry which lists them in another order counts as the same request.
 func readWaivedFees(c *Request) []string {
 	body := c.Body()
 	if !body.Has("waive_fees") {
@@ -66,8 +59,8 @@ func readWaivedFees(c *Request) []string {
 	return names
 }
 
-// counterChangeReply responds to a change of a hold. A change replaces the hold with a new hold that has another ID. The audit log
-// records the response's Location, and so connects the new hold to the old hold and to the fees that were waived for it.
+// counterChangeReply sets Location because a change gives the hold a new ID. The audit log records it, and so connects the new
+// hold to the old one and to its waived fees.
 func counterChangeReply(h engine.Hold) Response {
 	res := holdReply(h)
 	res.Location = ClaimPath + "/" + h.HoldID

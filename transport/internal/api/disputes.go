@@ -9,8 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for disputes, also called chargebacks: a buyer has contested a payment with their bank.
-
 func (a *API) disputeRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, a.Backend.Office.RecordDispute, bookingReply),
@@ -18,7 +16,6 @@ func (a *API) disputeRoutes() []Route {
 	}
 }
 
-// readDispute decodes what staff record about a dispute of a booking's payment: that it is open, won or lost.
 func readDispute(c *Request) ledger.DisputeRequest {
 	body := c.Body()
 	r := ledger.DisputeRequest{
@@ -30,7 +27,6 @@ func readDispute(c *Request) ledger.DisputeRequest {
 	return r
 }
 
-// readDisputeQuery decodes a request for a page of the disputes that the caller may see.
 func readDisputeQuery(c *Request) ledger.DisputeQuery {
 	q := c.Query()
 	query := ledger.DisputeQuery{EventID: q.Text("event_id"), Status: payment.DisputeStatus(q.Text("status")), Scope: c.Caller.Identity}
@@ -39,7 +35,6 @@ func readDisputeQuery(c *Request) ledger.DisputeQuery {
 	return query
 }
 
-// disputesInScope checks that the caller may see the event by which the list is filtered, if there is such a filter.
 func disputesInScope(c *Request, q ledger.DisputeQuery) error {
 	return scope.CheckFilter(c.Caller.Identity, q.EventID)
 }

@@ -16,15 +16,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes that are used at the door: a booking's signed tickets and their QR codes, the lists of attendees, and
-// check-ins, which record that a ticket was scanned. A pass is one code for the same seat on several nights.
-
-// doorRoutes returns the routes for signed tickets and check-ins. Office.Guests lists
-// an event's attendees.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. Long allows a long upload or download. ForOrderLinks also admits the limited token in the link to a buyer's order.
 func (a *API) doorRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.listTickets, dispatch.OK).Costly().ForOrderLinks(),
@@ -41,7 +32,6 @@ func (a *API) doorRoutes() []Route {
 	}
 }
 
-// bookingTickets lists all tickets and passes of a booking.
 type bookingTickets struct {
 	Items  []engine.SignedTicket `json:"items"`
 	Passes []boxoffice.Pass      `json:"passes,omitempty"`
@@ -56,7 +46,6 @@ func (a *API) listTickets(ctx context.Context, bookingID string) (all bookingTic
 	return all, err
 }
 
-// checkinInScope hides a check-in from a caller who is limited to other events.
 func (a *API) checkinInScope(c *Request, checkinID string) error {
 	if !c.Caller.Identity.Limited() {
 		return nil
@@ -73,7 +62,6 @@ func ticketKeys(keys []engine.TicketKey) Response {
 	return Response{Status: http.StatusOK, Header: http.Header{"Cache-Control": {"public, max-age=3600"}}, Value: map[string]any{"keys": keys}}
 }
 
-// readCheckin decodes the scan of a ticket at a door.
 func readCheckin(c *Request) engine.CheckinRequest {
 	body := c.Body()
 	r := engine.CheckinRequest{Ticket: body.Text("ticket"), Door: body.TextOrEmpty("door"), EventID: body.OptionalText("event_id")}
@@ -81,7 +69,7 @@ func readCheckin(c *Request) engine.CheckinRequest {
 		r.ScannedAt = *at
 	}
 	r.Exit = body.Flag("exit", false)
-	c.Uses(dispatch.CheckIn) // for the audit log
+	c.Uses(dispatch.CheckIn)
 	r.IdempotencyKey = c.IdempotencyKey()
 	return r
 }
@@ -103,8 +91,7 @@ const (
 	maxCodeSize     = 4096
 )
 
-// codeRequest asks for the QR code of a ticket or a pass, as an image of the type media. size is in pixels, and applies only to
-// PNG.
+// codeRequest asks for a QR code. size is in pixels, and applies only to PNG.
 type codeRequest struct {
 	ticket, media string
 	size          int
@@ -115,7 +102,6 @@ func readCodeRequest(c *Request) codeRequest {
 	return codeRequest{c.Path("ticket"), c.Format(response.TypeSVG, response.TypePNG), size}
 }
 
-// signedText returns what the QR code of a ticket or a season pass contains.
 func (a *API) signedText(ctx context.Context, text string) (string, error) {
 	if _, ok := boxoffice.PassID(text); ok {
 		p, err := a.Backend.Office.PassByText(ctx, text)
@@ -125,7 +111,6 @@ func (a *API) signedText(ctx context.Context, text string) (string, error) {
 	return t.Signed, err
 }
 
-// drawCode draws the QR code of a ticket or a season pass.
 func (a *API) drawCode(ctx context.Context, r codeRequest) (Response, error) {
 	text, err := a.signedText(ctx, r.ticket)
 	if err != nil {
@@ -152,7 +137,6 @@ func readDoorListQuery(c *Request) boxoffice.DoorListQuery {
 	return query
 }
 
-// readAttendeeQuery decodes a request for an event's attendees, whom the engine's API calls guests.
 func readAttendeeQuery(c *Request) exportRequest[boxoffice.GuestQuery] {
 	q := c.Query()
 	query := boxoffice.GuestQuery{EventID: c.Path("event_id")}
@@ -170,12 +154,9 @@ func readAttendeeQuery(c *Request) exportRequest[boxoffice.GuestQuery] {
 	return exportRequest[boxoffice.GuestQuery]{query: query, Format: format}
 }
 
-// attendeesPerPage is how many attendees an export reads at once.
 const attendeesPerPage = 1000
 
-// listAttendees responds with a page of an event's valid tickets as JSON, or with all of them in another format.
 func (a *API) listAttendees(ctx context.Context, r exportRequest[boxoffice.GuestQuery]) (Response, error) {
-	// JSON is one page. For the other formats, choose the headers: HTML is shown in the browser, and the rest are saved as files.
 	contentType := r.Media + "; charset=utf-8"
 	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
@@ -188,7 +169,6 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[boxoffice.Guest
 		header = http.Header{"Content-Security-Policy": {exports.AttendeesPolicy}}
 	}
 
-	// Choose the layout, and stream the attendees page by page. A readable sheet has names instead of IDs.
 	event, err := a.Backend.Event(ctx, r.query.EventID)
 	if err != nil {
 		return Response{}, err

@@ -10,28 +10,25 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file holds the helpers of routes that return a list either as one page of JSON or as a whole file, such as CSV or XLSX.
-
 // listRequest is a request for one page of a list as JSON, or for all of it in another format.
 type listRequest[Query any] struct {
 	query Query
 	media string
 }
 
-// exportRequest is a request for a list that package exports can write.
 type exportRequest[Query any] struct {
 	query Query
 	exports.Format
-	entries bool // only for bookings: export a row for each payment and refund, instead of each ticket
+	entries bool // for bookings: a row for each payment and refund, not each ticket
 }
 
-// download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the client sees
-// that the file is incomplete. what names the content in the log. Package dispatch limits how many downloads run at once.
+// download streams a file. If write fails after the first byte, the connection is dropped, so that the client sees that the file
+// is incomplete.
 func (a *API) download(what, contentType string, header http.Header, write func(io.Writer) error) Response {
 	return Response{Type: contentType, Stream: func(w http.ResponseWriter, r *http.Request) error {
 		body := response.NewStream(w, contentType, header)
 
-		// A download can outlast the caller's credentials, so the stream can check them again.
+		// A download can outlast the caller's credentials.
 		body.Allowed = func() error { return a.Reauthenticate(r.Context()) }
 		err := write(body)
 		switch {
@@ -44,7 +41,6 @@ func (a *API) download(what, contentType string, header http.Header, write func(
 	}}
 }
 
-// downloadSheet responds with a CSV or XLSX file of this name.
 func (a *API) downloadSheet(name string, f exports.Format, write func(io.Writer) error) Response {
 	contentType := f.Media
 	if contentType == response.TypeCSV {
@@ -53,7 +49,6 @@ func (a *API) downloadSheet(name string, f exports.Format, write func(io.Writer)
 	return a.download(name, contentType, attachment(name, f.Media), write)
 }
 
-// readFormat reads which of the offered formats a list is to have.
 func readFormat(c *Request, offers ...string) exports.Format {
 	f := exports.Format{Media: c.Format(offers...), BOM: c.Query().Flag("bom"), Readable: c.Query().Flag("readable")}
 	if f.Readable && !f.IsSheet() {
@@ -65,7 +60,6 @@ func readFormat(c *Request, offers ...string) exports.Format {
 	return f
 }
 
-// attachment returns the header that makes a browser save a CSV, XLSX or NDJSON file under this name.
 func attachment(name, media string) http.Header {
 	extension := ".ndjson"
 	switch media {
@@ -77,10 +71,8 @@ func attachment(name, media string) http.Header {
 	return http.Header{"Content-Disposition": {`attachment; filename="` + strings.ReplaceAll(name, ":", "-") + extension + `"`}}
 }
 
-// csvWithHeader is the content type of CSV whose first line names the columns.
 const csvWithHeader = response.TypeCSV + "; charset=utf-8; header=present"
 
-// readPaging reads the page of a list. Only JSON has pages.
 func readPaging(c *Request, media string) (after string, limit int) {
 	after, limit = c.Query().Page()
 	c.Consistency()
@@ -91,8 +83,6 @@ func readPaging(c *Request, media string) (after string, limit int) {
 	return after, limit
 }
 
-// downloadCodes responds with all pages of an event's vouchers or invitations as CSV. what names the list, open writes its header,
-// and page returns the items after a cursor.
 func downloadCodes[T any](a *API, what, eventID string, open func(io.Writer) (codelist.Writer[T], error),
 	page func(after string) (items []T, next string, err error),
 ) Response {

@@ -11,15 +11,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for drafts. A draft is the unfinished work on a chart that an editor saves: its design, which is a
-// JSON document, and its pictures.
-
 const (
 	maxDraft     = draft.MaxDesignBytes + draft.MaxPicturesBytes + 1<<20 // bytes of a body
-	draftTimeout = 2 * time.Minute                                       // how long the body may take to arrive
+	draftTimeout = 2 * time.Minute
 )
 
-// draftRoutes returns the routes for drafts of charts. Even reads need the permission Make, because a draft is not published.
+// draftRoutes needs access.Make even for reads, because a draft is not published.
 func (a *API) draftRoutes() []Route {
 	const path = "/v1/charts/{chart_id}/draft"
 	drafts := a.Backend.Office.Drafts()
@@ -31,12 +28,11 @@ func (a *API) draftRoutes() []Route {
 	}
 }
 
-// wholeDraft responds with a draft, and splices the design into the JSON exactly as it is stored. The JSON encoder would copy the
-// design twice, and write six bytes for each < in it.
+// wholeDraft splices the stored design into the JSON. The encoder would copy it twice, and write six bytes for each < in it.
 func wholeDraft(d draft.WithDesign) Response {
 	head, _ := json.Marshal(d.Draft) // strings, numbers and times of the log can always be encoded
 
-	// The body is three pieces: the draft's own fields without their closing brace, the design, and the encoded pictures.
+	// The draft's own fields and the design go before the encoded pictures.
 	res := dispatch.OK(map[string]any{"pictures": d.Pictures})
 	res.Chunks = [][]byte{append(head[:len(head)-1], `,"design":`...), d.Design}
 	return res
@@ -54,7 +50,7 @@ func readDraftDeletion(c *Request) draft.Deletion {
 	return draft.Deletion{ChartID: c.Path("chart_id"), IfRevision: c.Query().Text("if_revision"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-// readDraftSave decodes a draft to save. The body can be large, so the caller's scope is checked before it is read.
+// readDraftSave checks the scope before it reads the body, which can be large.
 func readDraftSave(c *Request) draft.Save {
 	save := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
 	c.Deny(scope.Chart(c, save))
@@ -65,7 +61,6 @@ func readDraftSave(c *Request) draft.Save {
 		return save
 	}
 
-	// Decode the fields of the uploaded document.
 	body := request.ReadObject(text)
 	for _, name := range []string{"name", "edited"} { // required, though "" and false are valid
 		if !body.Has(name) {

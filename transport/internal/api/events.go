@@ -18,16 +18,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes that create, change, cancel and delete events, and that move an event to another chart. A
-// cancellation and a move can be dry runs, which respond with what would happen and change nothing. The cached reads of events are
-// in events_read.go.
-
-// eventRoutes returns the routes for events.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. currentForKnownCallers keeps responses to callers with credentials from being
-// served stale by shared caches.
 func (a *API) eventRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Engine.DeleteEvent)
 	return []Route{
@@ -42,7 +32,6 @@ func (a *API) eventRoutes() []Route {
 	}
 }
 
-// readSpec decodes the settings of a new event.
 func readSpec(c *Request) engine.EventSpec {
 	spec := request.EventSpec(c.BodyOf(request.MaxList))
 	if spec.Limits != nil && spec.Limits.IsEmpty() {
@@ -61,7 +50,6 @@ func readEventDeletion(c *Request) engine.EventDeletion {
 	return engine.EventDeletion{EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-// warnedEvent is an event with the warnings to read before its sale begins.
 type warnedEvent struct {
 	engine.Event
 	Warnings []chart.Problem `json:"warnings"` // never null
@@ -75,7 +63,7 @@ func eventCreated(e engine.Event) Response {
 	return dispatch.Created("/v1/events/"+url.PathEscape(e.EventID), withWarnings(e))
 }
 
-// readChange reads a change of an event's settings: a JSON merge patch (RFC 7396) with if_version beside the settings.
+// readChange reads a JSON merge patch (RFC 7396), with if_version beside the settings.
 func readChange(c *Request) engine.EventChange {
 	body := c.BodyOf(request.MaxList)
 	r := engine.EventChange{EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey()}
@@ -83,12 +71,11 @@ func readChange(c *Request) engine.EventChange {
 	r.Override = readOverride(c, body.Flag("override", false))
 	patch := request.EventPatch(body)
 
-	// The engine compares a retry with the original request. It cannot compare the function Change, so it compares the patch's text.
+	// The engine cannot compare a retry's Change with the original's, so it compares the patch's text.
 	r.Fingerprint = string(patch.Text())
 	r.Vouchers = patch.VoucherCodes()
 
-	// The engine calls Change with the current settings. It calls it again if they change before the write, and not at all for a
-	// retry whose result is already stored.
+	// The engine calls Change again if the settings change before the write, and not at all for a retry whose result is stored.
 	matches := c.Precondition() // checks the header If-Match
 	r.Change = func(spec *engine.EventSpec) error {
 		if err := matches(); err != nil {
@@ -101,14 +88,11 @@ func readChange(c *Request) engine.EventChange {
 
 func eventChanged(e engine.Event) Response { return dispatch.OK(response.Event(e)) }
 
-// dryRunnable is a request that may be only a dry run. The flag dry_run is a field of the body.
 type dryRunnable[T any] struct {
 	request T
 	dryRun  bool
 }
 
-// readDryRun reports whether a request is a dry run. A dry run is left out of the audit log and, as a costly request, waits for its turn
-// at a CPU.
 func readDryRun(c *Request, body *request.Fields) bool {
 	dryRun := body.Flag("dry_run", false)
 	if dryRun {
@@ -118,7 +102,6 @@ func readDryRun(c *Request, body *request.Fields) bool {
 	return dryRun
 }
 
-// previewedEvent is the response to a dry run: the event as it is, and what would happen to it.
 type previewedEvent struct {
 	engine.Event
 	DryRun       bool                  `json:"dry_run"`
@@ -127,7 +110,6 @@ type previewedEvent struct {
 	Warnings     []chart.Problem       `json:"warnings,omitzero"`
 }
 
-// previewed responds to a dry run. It adds the event in its current state to the predicted effects in p.
 func (a *API) previewed(ctx context.Context, eventID string, p previewedEvent) (Response, error) {
 	event, err := a.Backend.Event(ctx, eventID)
 	p.Event = response.Event(event)
@@ -135,7 +117,6 @@ func (a *API) previewed(ctx context.Context, eventID string, p previewedEvent) (
 	return dispatch.OK(p), err
 }
 
-// readChartChange reads which chart an event moves to.
 func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	body := c.Body()
 	r := engine.ChartChange{
@@ -144,7 +125,6 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	}
 	r.Override = readOverride(c, body.Flag("override", false))
 
-	// The request can map the old names in the chart to new names, and set prices.
 	renames := func(field string) map[string]string {
 		if !body.Has(field) {
 			return nil
@@ -164,7 +144,6 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	return dryRunnable[engine.ChartChange]{r, readDryRun(c, body)}
 }
 
-// changeChart moves an event to another chart, or previews that move.
 func (a *API) changeChart(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
 	if !r.dryRun {
 		event, err := a.Engine.ChangeChart(ctx, r.request)
@@ -183,20 +162,18 @@ func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 	dryRun := readDryRun(c, body)
 	r.Reason = body.Text("reason")
 	r.KeepBookings = !body.Flag("refund", true)
-	c.IdempotencyKey()  // any is accepted, because a retry changes nothing
-	c.Because(r.Reason) // for the audit log
+	c.IdempotencyKey() // any is accepted, because a retry changes nothing
+	c.Because(r.Reason)
 	return dryRunnable[engine.EventCancellation]{r, dryRun}
 }
 
-// cancelEvent cancels an event, or previews that. A cancellation responds with 202,
-// because the refunds are still in flight.
+// cancelEvent responds with 202, because the refunds are still in flight.
 func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancellation]) (Response, error) {
 	if !r.dryRun {
 		event, err := a.Engine.CancelEvent(ctx, r.request)
 		return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
 	}
 
-	// If the bookings are kept, nothing is refunded, and effects stays empty.
 	effects := preview.Cancellation{Refunds: []preview.Refunds{}}
 	if !r.request.KeepBookings {
 		var err error
@@ -208,7 +185,6 @@ func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancell
 	return a.previewed(ctx, r.request.EventID, previewedEvent{Cancellation: &effects})
 }
 
-// readVenueFilter decodes a request for a page of venues.
 func readVenueFilter(c *Request) (f boxoffice.VenueFilter) {
 	c.Consistency()
 	f.After, f.Limit = c.Query().Page()

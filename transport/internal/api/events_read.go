@@ -14,14 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file serves the reads of one event and of a page of events. Both are cached: each want function decodes a request into a
-// response.Wanted, whose Now returns the resource's current state, whose Read renders the body if the cache has none for that state,
-// and whose Head sets the ETag and other headers.
-//
-// The default consistency level, engine.Stale, reads this node's replica. Only such responses may be kept by shared caches, such as a
-// CDN.
-
-// wantEvents reads a request for a page of events, by date.
 func (a *API) wantEvents(c *Request) *response.Wanted {
 	q := c.Query()
 	c.Consistency()
@@ -62,7 +54,7 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 	return want
 }
 
-// needsScan reports whether a filter selects by something that the index of events does not cover: names, statuses or charts.
+// needsScan reports whether a filter selects by something that the index of events does not cover.
 func needsScan(f *engine.EventFilter) bool {
 	byName := f.Query != ""
 	byStatus := f.Status != "" || f.Unpublished
@@ -70,11 +62,9 @@ func needsScan(f *engine.EventFilter) bool {
 	return byName || byStatus || byChart
 }
 
-// cheapEvents is the longest page of events that does not count as a costly read; see dispatch.Route.Costly.
 const cheapEvents = 100
 
-// pageState returns the cache state of a page of events: a hash of everything that the page shows. own says that the events were
-// selected by the caller's scope, which makes the page private.
+// pageState hashes everything that a page shows. A page that was selected by the caller's scope (own) is private.
 func pageState(page *engine.EventPage, own bool) (state response.State) {
 	state.Private = own
 	hash := sha256.New()
@@ -91,17 +81,14 @@ func pageState(page *engine.EventPage, own bool) (state response.State) {
 	return state
 }
 
-// stateOf returns the state by which an event's response is cached. Staff and some buyers see more of an event's settings than the public
-// does. If e is their fuller view of the event, e.Audience is set, and the response is private. e.Uniform is true if the event looks the
-// same to every caller.
+// stateOf makes the fuller view of an event, which staff and some buyers get, private.
 func stateOf(e *engine.Event) response.State {
 	return response.State{Name: settingsTag(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }
 
-// settingsTag returns the piece of an event's ETag that covers everything except its seats. The event's other fields follow from the
-// fields that are used here.
+// settingsTag covers everything in an event except its seats. The other fields follow from those used here.
 func settingsTag(e *engine.Event) string {
-	tag := e.Epoch // changes when a backup is restored, after which version numbers can repeat
+	tag := e.Epoch // version numbers can repeat after a restore
 	if e.SettingsVersion > 1 {
 		tag += "." + response.Itoa(uint64(e.SettingsVersion))
 	}
@@ -127,7 +114,6 @@ func settingsTag(e *engine.Event) string {
 	return tag
 }
 
-// eventsWanted returns what requests for events and for lists of them have in common.
 func eventsWanted(name string, level engine.Consistency) *response.Wanted {
 	caching := response.Revalidated
 	if level != engine.Stale { // a CDN may give one response to all requests that arrive while it revalidates
@@ -142,7 +128,6 @@ func eventsWanted(name string, level engine.Consistency) *response.Wanted {
 	}
 }
 
-// wantEvent reads a request for one event.
 func (a *API) wantEvent(c *Request) *response.Wanted {
 	eventID := dispatch.ReadID("event_id")(c)
 	level := engine.ConsistencyFrom(c.Context())
@@ -187,9 +172,8 @@ func (a *API) wantEvent(c *Request) *response.Wanted {
 // cdnCaching is the header of RFC 9213, in its canonical form.
 const cdnCaching = "Cdn-Cache-Control"
 
-// shareBriefly lets shared caches keep a response for a second, for callers without credentials. The header cdnCaching is for Cloudflare,
-// which without it would raise the max-age in Cache-Control to four hours:
-// https://developers.cloudflare.com/cache/concepts/cdn-cache-control/
+// shareBriefly lets shared caches keep a response for a second, for callers without credentials. Without cdnCaching, Cloudflare
+// would raise the max-age in Cache-Control to four hours: https://developers.cloudflare.com/cache/concepts/cdn-cache-control/
 func shareBriefly(h http.Header) {
 	h.Set("Cache-Control", "max-age=0, s-maxage=1") // with "public", gateways would give their copies to staff
 	h.Set(cdnCaching, "max-age=1")

@@ -18,19 +18,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves the feed: the bookings, ordered by their last change. A shop follows it to keep its own copy of them. A request
-// may wait for the next change (long polling).
-
 const maxFeedWait = 30 // seconds
 
 func (a *API) feedRoutes() []Route {
 	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.None, readFeedQuery, a.getFeed, dispatch.AsIs).Costly()}
 }
 
-// readFeedQuery decodes a request for a page of the feed. It rejects a request that acts for one holder, because the feed shows
-// all holders. With the flag news, the feed also has notifications that are not about bookings.
+// readFeedQuery rejects a request that acts for one holder, because the feed shows all holders.
 func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
-	// ActFor("") sets c.Caller.Holder to the buyer (holder) whom the request's header or token names, if there is one.
 	if c.ActFor("") && c.Caller.Holder != "" {
 		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "the list has the bookings of all holders, but " + dispatch.HolderHeader + " names one"})
 	}
@@ -45,14 +40,12 @@ func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
 	return listRequest[engine.FeedQuery]{query, media}
 }
 
-// getFeed responds with the bookings that have changed, for shops that keep a copy of them.
 func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Response, error) {
 	page, err := a.feed(ctx, r.query)
 	if err != nil {
 		return Response{}, err
 	}
 
-	// Convert the items to the form in which the API shows them.
 	shown := make([]engine.FeedItem, 0, len(page.Items)) // never null in JSON
 	for _, it := range page.Items {
 		it.At = it.At.UTC()
@@ -64,7 +57,6 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	}
 	page.Items = shown
 
-	// Link to the next page, with the same options.
 	next := url.Values{"after": {page.Next}}
 	if r.query.Limit != 0 {
 		next.Set("limit", strconv.Itoa(r.query.Limit))
@@ -85,7 +77,6 @@ type feedItemJSON struct {
 
 type plainFeedItem engine.FeedItem
 
-// encodeFeed returns a page as JSON, or its items as NDJSON.
 func encodeFeed(page *engine.FeedPage, media string) ([]byte, error) {
 	items := make([]feedItemJSON, len(page.Items))
 	for i := range page.Items {
@@ -106,13 +97,12 @@ func encodeFeed(page *engine.FeedPage, media string) ([]byte, error) {
 	return lines.Bytes(), err
 }
 
-// feed asks the engine for a page. When the server stops, waiting callers get engine.ErrClosed.
+// feed gives waiting callers engine.ErrClosed when the server stops.
 func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage, error) {
 	if query.Wait == 0 {
 		return a.ownFeedPage(ctx, query)
 	}
 
-	// Wait for the page in a context that is cancelled if the server stops.
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan struct{})
@@ -128,7 +118,6 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	cancel()
 	<-ended
 
-	// If the stop has interrupted the wait, say so. Otherwise check that the caller may still see the result.
 	select {
 	case <-a.Stopping:
 		if err != nil {
@@ -145,8 +134,8 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	return page, nil
 }
 
-// ownFeedPage reads the next page. For a caller with a limited scope, it skips the pages that are empty before the feed's end. Their
-// items were replaced by later changes, and may have been other callers' bookings, which must not end this caller's long poll.
+// ownFeedPage skips empty pages before the feed's end for a caller with a limited scope. Their items were replaced by later
+// changes, and may have been other callers' bookings, which must not end this caller's long poll.
 func (a *API) ownFeedPage(ctx context.Context, q engine.FeedQuery) (engine.FeedPage, error) {
 	callersCursor := q.After
 	deadline := time.Now().Add(q.Wait)

@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for guests, who are buyers without an account. The cluster signs a guest's token itself. A guest can
-// confirm their mail address with a code that is mailed to them, or get a token by opening a mailed link.
-
-// GuestRotationPath is the pattern at which the guests' secret is replaced.
 const GuestRotationPath = "/v1/guests/secret/rotate"
 
 func (a *API) guestRoutes() []Route {
@@ -33,7 +29,7 @@ func (a *API) guestRoutes() []Route {
 	}
 }
 
-// tokenIssued responds with a credential. It forbids caching, whatever an application's middleware has set.
+// tokenIssued forbids caching, whatever an application's middleware has set.
 func tokenIssued[T any](v T) Response {
 	return Response{Status: http.StatusCreated, Header: http.Header{"Cache-Control": {"no-store"}}, Value: v}
 }
@@ -46,8 +42,7 @@ func readGuest(c *Request) guest.Request {
 	}
 }
 
-// guestToken issues a guest's token. A mailed code is short enough to be guessed, so a request that presents one (r.Confirms) counts
-// against the caller's limit on guesses, unless it succeeds or is malformed.
+// guestToken limits the attempts at a mailed code, which is short enough to be guessed.
 func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, error) {
 	if r.RefreshToken == "" { // a guest who returns may only want to see an order
 		if err := needAddress(ctx); err != nil {
@@ -63,9 +58,8 @@ func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, err
 	}
 	t, err := a.Backend.Office.GuestToken(ctx, r)
 
-	// Limiter.Code has counted the guess in advance. Every error except a malformed request keeps it counted, because even an unrelated
-	// error can reveal that the code was wrong. For example, the node catches up with the leader only after a wrong code, so an error
-	// about a missing quorum shows that the code was wrong.
+	// Even an unrelated error keeps the guess counted, because it can reveal that the code was wrong. For example, only a wrong
+	// code makes the node catch up with the leader, which can fail for lack of a quorum.
 	_, malformed := errors.AsType[*engine.InvalidError](err)
 	if err == nil || malformed {
 		refund()
@@ -92,14 +86,12 @@ func readGuestCode(c *Request) guest.CodeRequest {
 	return r
 }
 
-// sendGuestCode mails a confirmation code. The engine calls Permit, which applies the bot check and the limit on mails.
 func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Challenge, error) {
 	if err := needAddress(ctx); err != nil {
 		return guest.Challenge{}, err
 	}
 	r.Permit = func() error {
-		// a.People is the bot protection. Its challenge is bound to the recipient's mailbox, so the caller must solve a new challenge for
-		// each address.
+		// The challenge is bound to the mailbox, so each address needs a new one.
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), mail.Mailbox(r.Email), r.EventID); err != nil {
 			return err
 		}
@@ -110,8 +102,7 @@ func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Cha
 
 func readMailedLink(c *Request) string { return c.Body().Text("link") }
 
-// defaultGuestOverlap is how long the old secret stays valid after a rotation. It is long, because buyers open a mailed link
-// months after they have bought.
+// defaultGuestOverlap is long, because buyers open a mailed link months after they have bought.
 const defaultGuestOverlap = 365 * 24 * time.Hour
 
 func readGuestRotation(c *Request) guest.Rotation {
@@ -123,16 +114,13 @@ func readGuestRotation(c *Request) guest.Rotation {
 	return r
 }
 
-// readSaleQuery decodes the staff's request to check whether an event is ready for sale to guests. It adds what only the server
-// knows: how it authenticates callers, and whether it sees their addresses.
 func (a *API) readSaleQuery(c *Request) guest.SaleQuery {
 	c.Consistency()
 	return guest.SaleQuery{EventID: c.Path("event_id"), Trusting: a.TrustsCallers || a.OwnAuth, HiddenAddresses: a.cameThroughUntrustedProxy(c)}
 }
 
-// cameThroughUntrustedProxy guesses whether a proxy hides the addresses of buyers from the server. It judges by c, a request of staff.
-// There are two signs. The caller's address may be unknown. Or it may be a private address while no proxy is trusted, which suggests a
-// proxy that adds no forwarding header.
+// cameThroughUntrustedProxy guesses, from a request of staff, whether a proxy hides buyers' addresses. A private address while no
+// proxy is trusted suggests a proxy that adds no forwarding header.
 func (a *API) cameThroughUntrustedProxy(c *Request) bool {
 	from := c.Caller.Address
 	if !from.IsValid() {
@@ -141,8 +129,6 @@ func (a *API) cameThroughUntrustedProxy(c *Request) bool {
 	return from.IsPrivate() && !a.TrustsProxies
 }
 
-// guestLanguage returns the language that the request names. If it names none and the caller is a guest, it returns the browser's
-// language.
 func guestLanguage(c *Request, named string) string {
 	if named == "" && c.Caller.Identity.IsGuest() {
 		return browserLanguage(c)
@@ -152,7 +138,7 @@ func guestLanguage(c *Request, named string) string {
 
 var firstLanguage = regexp.MustCompile(`^([A-Za-z]{2,3}(?:-[A-Za-z0-9]{1,8}){0,3}) *(?:[,;]|$)`)
 
-// browserLanguage returns the first tag in Accept-Language, which browsers sort by preference; "" if it has none.
+// browserLanguage takes the first tag in Accept-Language, which browsers sort by preference.
 func browserLanguage(c *Request) string {
 	if m := firstLanguage.FindStringSubmatch(request.First(c.Header.Values("Accept-Language"))); m != nil {
 		return m[1]

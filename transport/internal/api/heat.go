@@ -12,17 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file serves an event's heat report, which says which seats and sections buyers compete for most.
-//
-// There are two caches. heatReports keeps each event's latest report, and the response cache keeps its encoded forms. For the
-// response cache, Now returns the time of the latest report as its version, and Read encodes that report.
-
 const (
-	// heatFresh is how long a report is used before a new one is made.
-	heatFresh = time.Second
-	// heatSeats is how many of the hottest seats a report names if the request has no ?seats=.
-	heatSeats = 20
-	// maxHeatReports bounds the reports in memory. Each has up to 200 seats and all sections.
+	heatFresh      = time.Second
+	heatSeats      = 20
 	maxHeatReports = 256
 )
 
@@ -30,9 +22,7 @@ func (a *API) heatRoutes() []Route {
 	return []Route{a.cached("/v1/events/{event_id}/heat", a.wantHeat)}
 }
 
-// wantHeat reads a request for how contested an event's seats are. All callers share one report, which is made at most
-// once a second. Caches may keep the response for a second. It has no ETag, because other nodes have other counts at
-// the same moment.
+// wantHeat sets no ETag, because other nodes have other counts at the same moment.
 func (a *API) wantHeat(c *Request) *response.Wanted {
 	q := c.Query()
 	given := q.Has("seats")
@@ -67,18 +57,17 @@ func (a *API) wantHeat(c *Request) *response.Wanted {
 // heatReports caches the latest report of each event. A cached report lists as many seats as any request may ask for.
 type heatReports struct {
 	mu      sync.Mutex
-	byEvent map[string]*heatReport // by event ID, only for events that exist; at most maxHeatReports
-	first   map[string]*heatReport // events whose first report is being made; kept apart, so that unknown IDs cannot fill byEvent
+	byEvent map[string]*heatReport // only events that exist
+	first   map[string]*heatReport // first reports in the making, kept apart so that unknown IDs cannot fill byEvent
 }
 
-// heatReport is the latest report of one event. The first caller that needs a newer one makes it while the others wait.
+// A heatReport is renewed by the first caller that needs it, while the others wait.
 type heatReport struct {
 	mu     sync.Mutex
 	made   time.Time // zero: never
 	report heat.Report
 }
 
-// heatReader is [engine.Engine.Heat].
 type heatReader func(ctx context.Context, eventID string, seats int) (heat.Report, error)
 
 // get returns a report that is at most heatFresh old, and when it was made. Callers share the report and must not
@@ -99,7 +88,6 @@ func (h *heatReports) get(ctx context.Context, read heatReader, eventID string) 
 	return slot.report, slot.made, nil
 }
 
-// slot returns the entry that all callers for an event share, whether there is such an event or not.
 func (h *heatReports) slot(eventID string) *heatReport {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -117,8 +105,8 @@ func (h *heatReports) slot(eventID string) *heatReport {
 	return slot
 }
 
-// keep is called after an attempt to make a report. It removes the slot from h.first, and adds it to h.byEvent if the event
-// exists. If h.byEvent is full, keep empties it first; the events that are in use are soon added again.
+// keep moves a slot from h.first to h.byEvent if the event exists. A full h.byEvent is emptied, since the events in use are soon
+// added again.
 func (h *heatReports) keep(eventID string, slot *heatReport, exists bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the two routes that import bookings from another system. One takes the bookings as JSON. The other takes a
-// spreadsheet (imports_file.go). Both report a result for each booking.
-
-// importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, a.importAll, dispatch.Items),
@@ -27,7 +23,6 @@ func (a *API) importRoutes() []Route {
 // maxImportBody is the most bytes of an import: 1,000 bookings with long orders.
 const maxImportBody = 8 << 20
 
-// readImport decodes an import of bookings in JSON. A decoder returns no error: c remembers the first invalid input.
 func readImport(c *Request) engine.ImportRequest {
 	body := c.BodyOf(maxImportBody)
 	body.AtMost("items", engine.MaxImport)
@@ -84,7 +79,6 @@ func optionalAmount(body *request.Fields) *engine.Money {
 	return &m
 }
 
-// importedItem is the result for one booking.
 type importedItem struct {
 	OrderReference string              `json:"order_reference"`
 	Status         engine.ImportStatus `json:"status"`
@@ -93,7 +87,6 @@ type importedItem struct {
 	Warning        string              `json:"warning,omitempty"`
 }
 
-// importError says why an item was not imported.
 type importError struct {
 	Code   string `json:"code"` // as in a problem document, like detail
 	Detail string `json:"detail"`
@@ -108,7 +101,7 @@ func importInScope(c *Request, r engine.ImportRequest) error {
 	return nil
 }
 
-// itemInScope checks the events that an item names. The engine checks those between the ends of a span.
+// itemInScope leaves the events between the ends of a span to the engine.
 func itemInScope(c *Request, item *engine.ImportItem) error {
 	events := []string{item.EventID, cmp.Or(item.Through, item.EventID)}
 	for _, night := range item.LaterNights {
@@ -117,7 +110,6 @@ func itemInScope(c *Request, item *engine.ImportItem) error {
 	return scope.CheckEvents(c.Caller.Identity, events...)
 }
 
-// importAll returns a result for each item, in their order.
 func (a *API) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
 	results, err := a.Engine.ImportBookings(ctx, r)
 	if err != nil {

@@ -15,16 +15,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file imports bookings from another system's spreadsheet. Package bookinglist converts its rows to the items of an import,
-// and the query says how to understand the columns. The response reports how the file was read, and a result for each booking. A
-// dry run imports nothing. An override lets the import break the event's rules.
-
 // maxFileTickets bounds the memory and the response for one file. It is more than the largest stadiums have.
 const maxFileTickets = 120_000
 
-// bookingFile is a request with a file of bookings as its body.
 type bookingFile struct {
-	*bookinglist.List // the bookings in the file, with the problems and warnings from reading it
+	*bookinglist.List
 
 	dryRun   bool
 	override bool
@@ -32,7 +27,6 @@ type bookingFile struct {
 	intercepted *engine.ImportRequest // the whole file, as an interceptor has left it; nil without one
 }
 
-// request returns the import of the bookings from index from up to to.
 func (f *bookingFile) request(from, to int) engine.ImportRequest {
 	if f.intercepted != nil {
 		r := *f.intercepted
@@ -48,9 +42,7 @@ func (f *bookingFile) request(from, to int) engine.ImportRequest {
 
 var errRowsChanged = errors.New("usher: Config.Intercept has changed the number of bookings in a file, so the results would not match its rows")
 
-// readBookingFile decodes an upload, and converts the rows of its spreadsheet to bookings.
 func (a *API) readBookingFile(c *Request) bookingFile {
-	// Read the options in the query, and check the scope before the file is read.
 	q := c.Query()
 	file := bookingFile{dryRun: q.Flag("dry_run"), override: readOverride(c, q.Flag("override"))}
 	options := bookinglist.Options{
@@ -72,7 +64,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 		c.Deny(scope.CheckEvents(c.Caller.Identity, options.EventID))
 	}
 
-	// Read the file. Its rows may name events, which are looked up only if they are in the caller's scope.
+	// Events that the rows name are looked up only if they are in the caller's scope.
 	data, about, ok := readUpload(c)
 	if !ok {
 		return file
@@ -89,7 +81,6 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	}
 	options.Series = bookinglist.SeriesOf(c.Context(), a.Engine)
 
-	// Parse the bookings, and turn an ambiguous or oversized file into a problem document.
 	var err error
 	file.List, err = bookinglist.ReadContext(c.Context(), data, options)
 	if p := unclearFile(err, readingOf(file.List)); p != nil {
@@ -110,7 +101,6 @@ func fileInScope(c *Request, r bookingFile) error {
 	return nil
 }
 
-// importFile imports the bookings of a file. Its response also lists the problems that were found in reading the file.
 func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, error) {
 	if file.intercepted != nil && len(file.intercepted.Items) != len(file.Bookings) {
 		return nil, errRowsChanged
@@ -125,12 +115,11 @@ func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, 
 		Items:    make([]importedRow, 0, len(file.Bookings)),
 	}
 
-	// Grouped holds the problems of the rows that could not be read, with similar problems merged.
 	for _, group := range file.Grouped {
 		out.Problems = append(out.Problems, chart.Problem{Where: group.Where, Problem: group.Problem})
 	}
 
-	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
+	// If a batch fails, the earlier ones stay imported.
 	for len(out.Items) < len(file.Bookings) {
 		from := len(out.Items)
 		to := from + bookinglist.Batch(file.Bookings[from:], engine.MaxImport)
@@ -152,7 +141,6 @@ func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, 
 	return out, nil
 }
 
-// importedFile says how a file was read, and what became of its bookings.
 type importedFile struct {
 	Sheet  string   `json:"sheet,omitempty"`
 	Sheets []string `json:"sheets,omitempty"`
@@ -163,7 +151,7 @@ type importedFile struct {
 	Items    []importedRow   `json:"items"`
 }
 
-// readingOf describes how a file's columns were understood, in the form that the responses to all uploads share. list may be nil.
+// readingOf accepts a nil list.
 func readingOf(list *bookinglist.List) codelist.Reading {
 	if list == nil {
 		return codelist.Reading{}
@@ -175,7 +163,6 @@ func readingOf(list *bookinglist.List) codelist.Reading {
 	return codelist.Reading{Columns: columns, Guessed: list.Guessed, Sheet: list.Sheet, Sheets: list.Sheets}
 }
 
-// importedRow is the result for a booking in a file, with enough of the booking for a preview.
 type importedRow struct {
 	Where   string               `json:"where"`
 	EventID string               `json:"event_id"`

@@ -12,12 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes with which a venue connects its own systems. Webhooks are messages from Usher to the venue's shop. A
-// message that could not be delivered is kept as a dead letter, which can be retried or dropped. Origins are the websites whose pages may
-// call the API for the venue.
-
-// integrationRoutes returns the routes for a venue's own webhooks and origins. Reading them takes the same permission as
-// changing them, because URLs often contain tokens.
+// integrationRoutes needs access.Make even for reads, because URLs often contain tokens.
 func (a *API) integrationRoutes() []Route {
 	const webhooks, webhook, origins = "/v1/venues/{venue_id}/webhooks", "/v1/venues/{venue_id}/webhooks/{webhook_id}", "/v1/venues/{venue_id}/origins"
 	service := a.Backend.Integrations
@@ -50,11 +45,7 @@ func readWebhookDeletion(c *Request) integration.Ref {
 	return webhookRef(c)
 }
 
-// webhookPatch holds the settings of a webhook that a request gives. A field is nil if the request does not give it.
-//
-// If news is true, the webhook also gets notifications about events. If imported is true, it also gets the bookings that were imported
-// from another system. One booking can cover events at several venues. The webhook gets that booking only if otherVenues lists every other
-// venue in it.
+// webhookPatch has nil for each setting that the request does not give.
 type webhookPatch struct {
 	integration.Ref
 	url            *string
@@ -113,7 +104,7 @@ func webhookCreated(w integration.Webhook) Response {
 	return res
 }
 
-// withSecret responds with a webhook that includes its secret. It forbids caching, whatever an application's middleware has set.
+// withSecret forbids caching, whatever an application's middleware has set.
 func withSecret(w integration.Webhook) Response {
 	return Response{Status: http.StatusOK, Header: http.Header{"Cache-Control": {"no-store"}}, Value: w}
 }
@@ -125,8 +116,7 @@ func readWebhookPatch(c *Request) webhookPatch {
 	return p
 }
 
-// changeWebhook applies a patch. The caller's scope must include every venue whose bookings the webhook will then receive, because
-// the caller can choose its URL.
+// changeWebhook needs every venue of the resulting webhook in the caller's scope, because the caller can choose its URL.
 func (a *API) changeWebhook(ctx context.Context, p webhookPatch) (integration.Webhook, error) {
 	return a.Backend.Integrations.ChangeWebhook(ctx, p.Ref, func(s *integration.Settings) error {
 		p.apply(s)
@@ -134,7 +124,6 @@ func (a *API) changeWebhook(ctx context.Context, p webhookPatch) (integration.We
 	})
 }
 
-// defaultOverlap is how long a webhook's old secret stays in use after a rotation, unless the request says otherwise.
 const defaultOverlap = 24 * time.Hour
 
 func readRotation(c *Request) integration.Rotation {
@@ -152,7 +141,6 @@ func readDeadLetterQuery(c *Request) integration.DeadLetterQuery {
 	return q
 }
 
-// readDeadLetterChoice decodes which dead letters to retry or to drop: all, or those with the given IDs.
 func readDeadLetterChoice(c *Request) integration.Choice {
 	body := c.Body()
 	which := integration.Choice{Ref: webhookRef(c), All: body.Flag("all", false)}

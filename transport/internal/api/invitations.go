@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for the invitations of an event's waiting room. An invitation is a code that a buyer presents when
-// they join. Staff upload invitations as a list, download them, and withdraw them one by one.
-
 func (a *API) invitationRoutes() []Route {
 	const path = "/v1/events/{event_id}/room/invitations"
 	return []Route{
@@ -25,7 +22,6 @@ func (a *API) invitationRoutes() []Route {
 	}
 }
 
-// invitationOf names an invitation to an event's waiting room.
 type invitationOf struct{ event, code string }
 
 func readInvitation(c *Request) invitationOf {
@@ -37,14 +33,12 @@ func (a *API) withdrawInvitation(ctx context.Context, r invitationOf) (dispatch.
 	return dispatch.None{}, a.Engine.Rooms().WithdrawInvitation(ctx, r.event, r.code)
 }
 
-// newInvitations is a request that adds a list of invitations.
 type newInvitations struct {
 	codeListUpload[engine.Invitation]
 	request engine.InviteRequest
 }
 
-// readInvitations decodes an uploaded list of invitations. The query's ?seats= is the limit for invitations that have none of
-// their own.
+// readInvitations applies ?seats= to invitations without a limit of their own.
 func readInvitations(c *Request) newInvitations {
 	seats := int(c.Query().Integer("seats", 1, engine.MaxInvitationSeats))
 	r := readCodeList(c, codelist.Invitations)
@@ -54,14 +48,12 @@ func readInvitations(c *Request) newInvitations {
 	return newInvitations{r, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key}}
 }
 
-// invited is the response to a list of invitations.
 type invited struct {
 	engine.Invited
 	codelist.Reading
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
-// invite adds invitations, with the list's codes or with generated ones.
 func (a *API) invite(ctx context.Context, r newInvitations) (invited, error) {
 	got, err := a.Engine.Rooms().Invite(ctx, r.request)
 	return invited{got, r.Reading, r.Warnings}, r.Explain(err) // Explain adds the location in the file
@@ -74,7 +66,6 @@ func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
 	return r
 }
 
-// listInvitations responds with a page of invitations as JSON, or with all of them as CSV.
 func (a *API) listInvitations(ctx context.Context, r listRequest[engine.InvitationQuery]) (Response, error) {
 	if r.media == response.TypeJSON {
 		page, err := a.Engine.Rooms().Invitations(ctx, r.query)

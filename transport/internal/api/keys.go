@@ -10,10 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes that list, create and revoke API keys, and that read the audit log, which records the changes that
-// operators make.
-
-// KeyRoutes returns the routes for API keys and for the audit log. The operations listener serves them too.
+// KeyRoutes are served by the operations listener too.
 func (a *API) KeyRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, dispatch.ReadNothing, a.listKeys, dispatch.Items).Costly(),
@@ -27,7 +24,7 @@ func (a *API) listKeys(ctx context.Context, _ dispatch.None) ([]access.Key, erro
 	return a.Backend.Keys.Keys(ctx)
 }
 
-// readNewKey reads a request for a key. It needs no idempotency key: a key that was made twice can be revoked.
+// readNewKey needs no idempotency key: a key that was made twice can be revoked.
 func readNewKey(c *Request) access.NewKey {
 	body := c.Body()
 	n := access.NewKey{Name: body.Text("name"), Role: access.Role(body.Text("role"))}
@@ -42,11 +39,11 @@ func readNewKey(c *Request) access.NewKey {
 			body.Refuse("expires_at", err.Error())
 		}
 	}
-	c.IdempotencyKey() // checked, but not used
+	c.IdempotencyKey()
 	return n
 }
 
-// keyCreated responds with a new key, including its secret. It forbids caching, whatever an application's middleware has set.
+// keyCreated forbids caching of the secret, whatever an application's middleware has set.
 func keyCreated(k access.Created) Response {
 	res := dispatch.Created("/v1/keys/"+k.KeyID, k)
 	res.Header = http.Header{"Cache-Control": {"no-store"}}

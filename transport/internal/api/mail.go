@@ -11,14 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for the mail that Usher sends to buyers: its status and failures, sending it again, and the request
-// of a buyer who wants the links to their orders.
-
-// mailRoutes returns the routes for mail.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU.
 func (a *API) mailRoutes() []Route {
 	office := a.Backend.Office
 	return []Route{
@@ -48,7 +40,6 @@ func readMailRetry(c *Request) struct{} {
 	return struct{}{}
 }
 
-// retryMail sends the failed mail again, and returns the number of messages.
 func (a *API) retryMail(ctx context.Context, _ struct{}) (int, error) {
 	return a.Backend.Office.RetryMail(ctx)
 }
@@ -58,14 +49,13 @@ func readResend(c *Request) mail.Resend {
 }
 
 func readOrderSearch(c *Request) mail.OrderSearch {
-	// Skip the usual check that the venue in the path exists and is in the caller's scope: anybody may ask about any venue.
+	// Anybody may ask about any venue, so skip the check that it exists and is in scope.
 	c.SubjectFound = true
 	body := c.Body()
 	c.IdempotencyKey() // checked, but not used: nothing is stored
 	return mail.OrderSearch{VenueID: c.Path("venue_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}
 }
 
-// sendOrderLinks mails a buyer the links to their orders at a venue, subject to the rate limit on mailed links.
 func (a *API) sendOrderLinks(ctx context.Context, q mail.OrderSearch) (struct{}, error) {
 	if err := needAddress(ctx); err != nil {
 		return struct{}{}, err

@@ -15,10 +15,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes that change a booking's tickets. A move gives the booking other seats, ticket types or events, and
-// may need a payment for the difference. A reissue replaces the tickets' codes. A preview says what a move or a cancellation would
-// do.
-
 func (a *API) moveRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Engine.PreviewMove, dispatch.OK),
@@ -28,7 +24,6 @@ func (a *API) moveRoutes() []Route {
 	}
 }
 
-// moveBooking moves a booking. If the payment of the difference is still pending, it returns the unchanged booking with that payment.
 func (a *API) moveBooking(ctx context.Context, r engine.MoveRequest) (moved, error) {
 	b, err := a.Engine.MoveBooking(ctx, r)
 	pending, paying := errors.AsType[*engine.PaymentPendingError](err)
@@ -39,8 +34,7 @@ func (a *API) moveBooking(ctx context.Context, r engine.MoveRequest) (moved, err
 	return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 }
 
-// moveInScope checks that the booking is in the caller's scope, and so are the events that it moves to: EventID, Through and
-// Nights. EventIDs needs no check, because it only selects among the events that the booking has, before or after the move.
+// moveInScope need not check EventIDs, which only selects among the booking's events, before or after the move.
 func moveInScope(c *Request, r engine.MoveRequest) error {
 	err := cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
 	for _, night := range r.Nights {
@@ -49,8 +43,7 @@ func moveInScope(c *Request, r engine.MoveRequest) error {
 	return err
 }
 
-// unaudited wraps the decoder of a change for use by its preview. A preview changes nothing, so it must stay out of the audit log. The
-// decoder can mark the request for that log, as it does for an override of a rule, so the mark is removed after it has run.
+// unaudited keeps a preview out of the audit log, even if the change's decoder marks the request for it.
 func unaudited[In any](read func(*Request) In) func(*Request) In {
 	return func(c *Request) In {
 		defer c.SkipAudit()
@@ -58,13 +51,12 @@ func unaudited[In any](read func(*Request) In) func(*Request) In {
 	}
 }
 
-// readMove decodes a move: the events that it concerns, the new seats and ticket types, and the payment of the difference.
 func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	move := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	move.EventID = body.OptionalText("event_id")
-	move.EventIDs = readNights(body) // limits the move to some events of a booking for several events
+	move.EventIDs = readNights(body)
 	move.Through = body.OptionalText("through")
 	move.Nights = request.StayNights(body)
 	move.Seats, move.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
@@ -72,13 +64,11 @@ func readMove(c *Request) engine.MoveRequest {
 	move.Areas = request.OptionalObjects(body, "areas", readAreaMove)
 	move.Seller, move.IfRevision = body.OptionalText("seller"), body.OptionalText("if_revision")
 
-	// A channel holds places that are not on general sale. The audit log records their use as an override.
 	move.Channel = body.OptionalText("channel")
 	if move.Channel != "" {
 		c.Uses(dispatch.Override)
 	}
 
-	// The engine can choose the best available seats. That search takes enough CPU to count as costly.
 	if body.Has("best") || body.Has("best_for") {
 		move.Best = request.Best(body.Object("best"))
 		move.BestFor = body.Texts("best_for")
@@ -88,11 +78,10 @@ func readMove(c *Request) engine.MoveRequest {
 		move.PaymentOptions = body.Raw("payment")
 		move.PaymentMethod = body.Inner("payment", move.PaymentOptions).Text("method")
 	}
-	c.ActFor(holder) // if the request names a buyer, only that buyer's booking can be moved
+	c.ActFor(holder)
 	return move
 }
 
-// readTexts reads an optional object whose values are strings, and returns nil if it is absent. read decodes each value.
 func readTexts(body *request.Fields, name string, read func(*request.Fields, string) string) map[string]string {
 	if !body.Has(name) {
 		return nil
@@ -117,13 +106,12 @@ func readAreaMove(o *request.Fields) engine.AreaMove {
 	return engine.AreaMove{AreaID: o.Text("area_id"), ToAreaID: o.Text("to_area_id"), Quantity: int(o.Integer("quantity", 1, engine.MaxSeatsPerHold))}
 }
 
-// moved is the result of a move: the booking with its new seats or, while the difference is being paid, as it still is.
+// moved is the booking with its new seats or, while the difference is being paid, as it still is.
 type moved struct {
 	engine.Booking
-	Payment *engine.HoldPayment `json:"payment,omitempty"` // nil unless the payment is in progress
+	Payment *engine.HoldPayment `json:"payment,omitempty"`
 }
 
-// movedReply responds 200 with the booking, or 202 while the payment is in progress.
 func movedReply(b moved) Response {
 	if b.Payment == nil {
 		return renderBooking(http.StatusOK, "", b.Booking)

@@ -7,8 +7,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// networkRoutes returns the routes with which staff list and remove what guests have taken of an event, by network. A guest is a
-// buyer without an account, and a network is an IPv4 address or an IPv6 prefix.
 func (a *API) networkRoutes() []Route {
 	const path = "/v1/events/{event_id}/networks"
 	admin := a.Engine.Admin()

@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for a booking's order, which is what a shop stores with it: its own reference, the buyer's address,
-// names and metadata. An erasure removes such personal data.
-
-// orderRoutes returns the routes for what shops store with their orders, and for erasing it.
 func (a *API) orderRoutes() []Route {
 	return []Route{
 		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, a.Engine.ChangeBooking, bookingReply),
@@ -23,8 +19,7 @@ func (a *API) orderRoutes() []Route {
 	}
 }
 
-// readErasure decodes a request to erase personal data. Unlike other decoders of a holder_id, it does not make the request act for
-// that holder (ActFor), because the audit log would then name the person who is to be erased.
+// readErasure does not call ActFor, because the audit log would then name the person who is to be erased.
 func readErasure(c *Request) engine.EraseRequest {
 	body := c.Body()
 	return engine.EraseRequest{
@@ -36,7 +31,6 @@ func erasureReply(r engine.Erasure) Response {
 	return Response{Status: http.StatusAccepted, Location: "/v1/erasures/" + r.ErasureID, Value: r}
 }
 
-// readOrder reads what a shop stores with a booking.
 func readOrder(body *request.Fields) engine.OrderDetails {
 	d := engine.OrderDetails{OrderReference: body.TextOrEmpty("order_reference"), Email: body.TextOrEmpty("email"), BuyerName: body.TextOrEmpty("buyer_name")}
 	d.Language = body.TextOrEmpty("language")
@@ -48,8 +42,7 @@ func readOrder(body *request.Fields) engine.OrderDetails {
 	return d
 }
 
-// readNames returns the names on the tickets, by seat_id. A name that is null becomes "". isNull reports whether the field "names"
-// itself is null, which in a patch removes all names.
+// readNames turns a null name into "". isNull is for the whole field, which in a patch removes all names.
 func readNames(body *request.Fields) (names map[string]string, isNull bool) {
 	inner, isNull := innerOrNull(body, "names")
 	for _, id := range inner.Names() {
@@ -61,8 +54,7 @@ func readNames(body *request.Fields) (names map[string]string, isNull bool) {
 	return names, isNull
 }
 
-// readMetadata returns the order's metadata, whose keys the sender chooses. Numbers keep their digits. isNull reports whether the
-// field "metadata" itself is null, which in a patch removes all metadata.
+// readMetadata keeps the digits of numbers. isNull is as for readNames.
 func readMetadata(body *request.Fields) (fields map[string]any, isNull bool) {
 	inner, isNull := innerOrNull(body, "metadata")
 	for _, key := range inner.Names() {
@@ -74,7 +66,7 @@ func readMetadata(body *request.Fields) (fields map[string]any, isNull bool) {
 	return fields, isNull
 }
 
-// innerOrNull returns the object in a field. If the field is null, or not given, the object is empty.
+// innerOrNull returns an empty object for a field that is null or absent.
 func innerOrNull(body *request.Fields, name string) (inner *request.Fields, null bool) {
 	raw := body.Any(name)
 	null = string(raw) == "null"
@@ -84,7 +76,6 @@ func innerOrNull(body *request.Fields, name string) (inner *request.Fields, null
 	return body.Inner(name, raw), null
 }
 
-// textOrNull returns a string field, "" if it is null.
 func textOrNull(f *request.Fields, name string) (text string) {
 	if raw := f.Any(name); raw != nil && json.Unmarshal(raw, &text) != nil { // null leaves the text as it is
 		f.Refuse(name, "must be a string or null")

@@ -15,13 +15,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for packages. A package is a set of events, its nights, that are sold together with the same seat at one
-// price, such as a season ticket. Its seat map combines the maps of all its nights.
-
 const packagePath = "/v1/events/{event_id}/packages/{name}"
 
-// packageRoutes returns the routes for packages. They check only the scope of {event_id}. The engine knows the package's other
-// nights, and checks their scope.
+// packageRoutes checks only the scope of {event_id}. The engine checks the other nights.
 func (a *API) packageRoutes() []Route {
 	e := a.Engine
 	return []Route{
@@ -33,8 +29,7 @@ func (a *API) packageRoutes() []Route {
 	}
 }
 
-// shareWithVisitors lets shared caches keep a response only if it is for a visitor, a caller without credentials, at the default
-// consistency level (engine.Stale). Callers with credentials may see more nights, packages and ticket types.
+// shareWithVisitors shares only responses to callers without credentials. Others may see more nights, packages and ticket types.
 func shareWithVisitors(c *Request, res Response) (Response, error) {
 	identity := c.Caller.Identity // nil for a trusted caller
 	isVisitor := identity != nil && identity.Role == access.Nobody
@@ -54,8 +49,6 @@ func readPackage(c *Request) engine.PackageChange {
 	return engine.PackageChange{EventID: c.Path("event_id"), Name: c.Path("name"), PackageSpec: request.Package(c.Body())}
 }
 
-// wantPackageSeats decodes a request for a package's public seat map, which buyers' pages poll, and describes it to the response
-// cache.
 func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	q := engine.PackageSeatsQuery{EventID: dispatch.ReadID("event_id")(c), Name: c.Path("name")}
 	req := seatsRequest{packed: readSeatsFormat(c.Query()) == "packed", level: engine.ConsistencyFrom(c.Context())}
@@ -64,18 +57,15 @@ func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	})
 }
 
-// nightsReader reads the combined seat map of several nights, as the caller in ctx. The nights are those of a package or of a span, which
-// is a sequence of consecutive events such as a hotel stay. With versionOnly it leaves out the seats, which is cheap.
+// nightsReader reads the combined seat map of a package or a span. With versionOnly it leaves out the seats, which is cheap.
 type nightsReader func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error)
 
-// The values of a nightsReader's argument versionOnly.
 const (
 	onlyVersion = true
 	wholeMap    = false
 )
 
-// wantNightsSeats describes the seat map of a package or a span to the response cache. The cache calls Now on each request to find
-// the map's current version, and Read if it has no body for that version. subject names the map in the cache.
+// wantNightsSeats caches the map under the name subject.
 func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsReader) *response.Wanted {
 	want := req.wanted(subject)
 	want.Now = func(ctx context.Context) (response.State, error) {
@@ -95,15 +85,13 @@ func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsRead
 	return want
 }
 
-// nightsSeats reads the combined seat map of several nights, and its state for the cache. One of the nights may be unpublished, so that
-// callers without credentials (visitors) cannot read the map. The state is then marked private.
+// nightsSeats marks the state private if visitors cannot read the map, as when a night is unpublished.
 func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bool) (*engine.SeatMap, response.State, error) {
 	seatMap, err := read(ctx, versionOnly)
 	if err != nil {
 		return nil, response.State{}, err
 	}
 
-	// Unless the caller is a visitor, read the version again as a visitor. If that fails, the map is private.
 	identity := scope.Of(ctx) // nil for a trusted caller
 	isVisitor := identity != nil && identity.Role == access.Nobody
 	hiddenFromVisitors := false
@@ -120,8 +108,7 @@ func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bo
 // maxHeaderAreas keeps the header near the 4 KB that proxies allow by default.
 const maxHeaderAreas = 500
 
-// freePlaces returns the value of the header Usher-Areas: the number of free places in each area, separated by commas. It returns ""
-// if there are too many areas.
+// freePlaces returns the header Usher-Areas, or "" if there are too many areas.
 func freePlaces(areas []engine.AreaCount) string {
 	if len(areas) > maxHeaderAreas {
 		return ""
@@ -133,8 +120,6 @@ func freePlaces(areas []engine.AreaCount) string {
 	return strings.Join(free, ",")
 }
 
-// readPackageChannel decodes a request for a package's seat map as the buyers of a channel, such as a presale, see it. The request
-// gives the channel's key, or names a channel that the caller may use without a key.
 func readPackageChannel(c *Request) engine.PackageSeatsQuery {
 	r := readChannel(c)
 	if name := c.Body().OptionalText("channel"); name != "" {
@@ -145,8 +130,6 @@ func readPackageChannel(c *Request) engine.PackageSeatsQuery {
 	return engine.PackageSeatsQuery{EventID: r.EventID, Name: c.Path("name"), ChannelKey: r.ChannelKey, Channels: r.Channels}
 }
 
-// packageChannelSeats returns a package's seat map for a channel. A wrong channel key counts against the caller's limit on
-// guesses.
 func (a *API) packageChannelSeats(ctx context.Context, q engine.PackageSeatsQuery) (m *engine.SeatMap, err error) {
 	err = a.tryChannelKey(ctx, q.EventID, q.ChannelKey, func() (err error) {
 		m, err = a.Engine.PackageSeats(ctx, q)

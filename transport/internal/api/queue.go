@@ -15,17 +15,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes that buyers use in a waiting room. A buyer joins and gets a queue ticket, with which they read their
-// position, leave, or set a request for seats. When their turn comes, the position includes an admission token. A shop with its own
-// pages can name a return URL to send the admitted buyer to, and can verify the admission.
-
-// The patterns at which holders join a queue, and read their position.
 const (
 	JoinPath     = "/v1/events/{event_id}/queue"
 	PositionPath = "/v1/queue/{ticket}"
 )
 
-// QueuePermission is the permission that joining and reading a position need.
 const QueuePermission = access.Buy
 
 func (a *API) queueRoutes() []Route {
@@ -40,8 +34,6 @@ func (a *API) queueRoutes() []Route {
 	}
 }
 
-// ticketPosition is the response about a queue ticket. The embedded engine.Place has the ticket itself, its state and position, and New,
-// which says that this request has created the ticket.
 type ticketPosition struct {
 	engine.Place
 	returnURL string // where to send the buyer once admitted; "" if the request names none
@@ -50,21 +42,19 @@ type ticketPosition struct {
 func (p *ticketPosition) appendJSON(to []byte) []byte {
 	to = response.AppendPosition(to, &p.Place)
 	if p.returnURL != "" && p.State == engine.QueueAdmitted {
-		// Reopen the JSON object, by dropping its closing brace, to add a field.
+		// Reopen the JSON object to add a field.
 		to = append(response.AppendString(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
 	}
 	return to
 }
 
-// joinRequest is the decoded form of a join.
 type joinRequest struct {
 	engine.JoinRequest
 	returnURL string
-	guessed   func(error) // nil unless the join tries a channel key; takes the join's error, so that a wrong key counts against a limit
+	guessed   func(error) // takes the join's error; nil unless the join tries a channel key
 }
 
-// readJoin reads a request to join the queue. It needs no idempotency key: a holder who joins again keeps the same
-// position.
+// readJoin needs no idempotency key: a holder who joins again keeps the same position.
 func readJoin(c *Request) joinRequest {
 	body := c.Body()
 	join := joinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
@@ -83,15 +73,13 @@ func readJoin(c *Request) joinRequest {
 	join.Email = body.TextOrEmpty("email")
 	join.Language = body.TextOrEmpty("language")
 
-	// The language matters only if the buyer can be mailed. For a buyer without an account, it defaults to the browser's language.
+	// The language matters only if the buyer can be mailed.
 	identity := c.Caller.Identity
 	tokenHasEmail := identity != nil && identity.Email != ""
 	if join.Email != "" || tokenHasEmail {
 		join.Language = guestLanguage(c, join.Language)
 	}
 
-	// A channel, such as a presale, can have a line of its own.
-	// Choose the line: by a channel's key, by a channel's name, or else by the channels in the caller's token.
 	switch {
 	case body.Has("channel_key"):
 		join.ChannelKey = body.Text("channel_key")
@@ -106,8 +94,6 @@ func readJoin(c *Request) joinRequest {
 	return join
 }
 
-// joinInScope checks that the caller may join for this holder, at these events, in this tier and in this channel. Only a backend
-// may join on behalf of a visitor's IP address.
 func joinInScope(c *Request, r joinRequest) error {
 	identity := c.Caller.Identity
 	if r.VisitorAddress.IsValid() && identity != nil && !identity.May(access.Run) {
@@ -117,7 +103,6 @@ func joinInScope(c *Request, r joinRequest) error {
 		scope.CheckTier(identity, r.Tier), scope.CheckChannel(identity, r.Channel))
 }
 
-// join puts a buyer in the waiting room, and returns their position.
 func (a *API) join(ctx context.Context, r joinRequest) (ticketPosition, error) {
 	if err := a.checkJoin(ctx, &r); err != nil {
 		return ticketPosition{}, err
@@ -129,20 +114,16 @@ func (a *API) join(ctx context.Context, r joinRequest) (ticketPosition, error) {
 	return ticketPosition{p, r.returnURL}, err
 }
 
-// checkJoin runs the checks that precede a join: the return URL, the bot check, the rate limit, and the limit on wrong channel keys.
-// It sets r.guessed if the join tries a channel key.
 func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return err
 	}
 
-	// A shop's backend may join on behalf of a visitor of its site. The limits and the bot check then apply to the visitor's IP address.
 	if r.VisitorAddress.IsValid() {
 		ctx = asVisitor(ctx, r.HolderID, r.VisitorAddress)
 	}
 
-	// a.People, the bot protection, can be enabled for joins and for holds separately. A join that requests seats or tries a channel key
-	// must not evade the check of holds, so anyBotCheck selects whichever of the two is enabled.
+	// A join that requests seats or tries a channel key must not evade the bot check of holds.
 	action := botcheck.Join
 	if r.Request != nil || r.ChannelKey != "" {
 		action = a.anyBotCheck(ctx)
@@ -156,7 +137,7 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	return err
 }
 
-// checkJoiner applies the bot check and the rate limit of joins, which also limits the guessing of invitations.
+// checkJoiner's rate limit also limits the guessing of invitations.
 func (a *API) checkJoiner(ctx context.Context, action botcheck.Action, holderID, eventID string) error {
 	if err := a.People.Check(ctx, action, holderID, eventID); err != nil {
 		return err
@@ -164,7 +145,6 @@ func (a *API) checkJoiner(ctx context.Context, action botcheck.Action, holderID,
 	return a.Limiter.Join(engine.CallerFrom(ctx))
 }
 
-// joinReply responds 201 with a new position, or 200 with the position that the holder already has.
 func joinReply(p ticketPosition) Response {
 	r := dispatch.Rendered(http.StatusCreated, "/v1/queue/"+p.Ticket, p.appendJSON)
 	if !p.New {
@@ -182,7 +162,7 @@ func takeoverInScope(c *Request, r engine.TakeoverRequest) error {
 	return cmp.Or(scope.CheckEvents(c.Caller.Identity, r.EventID), scope.CheckHolder(c.Caller.Identity, r.HolderID))
 }
 
-// takeOver gives a holder an anonymous guest's places. It counts against the rate limit of joins. The guest has passed their bot check.
+// takeOver needs no bot check, because the guest has passed theirs.
 func (a *API) takeOver(ctx context.Context, r engine.TakeoverRequest) ([]engine.Place, error) {
 	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
 		return nil, err
@@ -199,7 +179,7 @@ func readTicket(c *Request) ticketRequest {
 	return ticketRequest{c.Path("ticket"), c.Query().Text("return_url")}
 }
 
-// position returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
+// position gives the admission token to anyone who has the ticket.
 func (a *API) position(ctx context.Context, r ticketRequest) (ticketPosition, error) {
 	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {
@@ -208,7 +188,6 @@ func (a *API) position(ctx context.Context, r ticketRequest) (ticketPosition, er
 	return ticketPosition{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
 }
 
-// checkPosition checks that the event of a position is in the caller's scope, and that it allows the return URL.
 func (a *API) checkPosition(ctx context.Context, eventID, returnURL string) error {
 	if !scope.Of(ctx).Reaches(eventID) {
 		return engine.ErrUnknownTicket
@@ -225,18 +204,16 @@ func readLeave(c *Request) string {
 	return c.Path("ticket")
 }
 
-// readNewRequest decodes the seats that a waiting buyer wants to have held when their turn comes.
 func readNewRequest(c *Request) engine.RequestChange {
 	return engine.RequestChange{Ticket: c.Path("ticket"), Request: request.SeatRequest(c.Body())}
 }
 
-// readWithdrawal decodes the withdrawal of a buyer's request for seats, which is a change without a Request.
 func readWithdrawal(c *Request) engine.RequestChange {
 	return engine.RequestChange{Ticket: readLeave(c)}
 }
 
-// setRequest sets or withdraws a waiting buyer's request for seats. The change counts against the rate limit of joins, because it
-// is a write that everybody in line can make. A request leads to a hold, so it also needs the bot check of holds.
+// setRequest is rate-limited like a join, because everybody in line can make this write. A request leads to a hold, so it needs
+// the bot check of holds.
 func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (ticketPosition, error) {
 	caller := engine.CallerFrom(ctx)
 	if r.Request != nil && a.People.Asks(caller, botcheck.Hold) {
@@ -255,7 +232,7 @@ func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (ticketPos
 	return ticketPosition{Place: p}, err
 }
 
-// readAdmission reads an admission to verify. It needs no idempotency key: a session begins only once.
+// readAdmission needs no idempotency key: a session begins only once.
 func readAdmission(c *Request) engine.VerifyRequest {
 	body := c.Body()
 	return engine.VerifyRequest{
@@ -272,14 +249,11 @@ func admissionInScope(c *Request, r engine.VerifyRequest) error {
 	return scope.CheckEvents(c.Caller.Identity, r.EventID)
 }
 
-// verified is the response for a valid admission. An invalid one gets a problem document.
 type verified struct {
 	Valid bool `json:"valid"`
 	engine.VerifiedAdmission
 }
 
-// admissionReply tells a shop that uses Usher's waiting room whether an admission is valid now. The engine checks the room's current state in the
-// log, instead of relying on what the token says. If the request has the flag start, the admission's session begins.
 func admissionReply(v engine.VerifiedAdmission) Response {
 	v.ExpiresAt = v.ExpiresAt.UTC()
 	v.ServerTime = v.ServerTime.UTC()

@@ -11,14 +11,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway forwards its buyers' requests to a node over one connection, which brings hundreds of joins and reads of queue positions
-// at once. JoinAll and ReadPositions take these requests through the same steps as their routes do, but with one call of the engine
-// for the whole batch. No step for a single buyer may block, because that would delay the others. A request that would have to wait
-// is handed back with ErrNotAsync, and is then served by its ordinary route.
+// A gateway brings hundreds of joins and reads of queue positions at once. JoinAll and ReadPositions take them through the steps
+// of their routes, with one call of the engine. No step for a single buyer may block, because that would delay the others, so a
+// request that would have to wait is handed back with ErrNotAsync.
 
-// Respond receives the response to request i of a batch, or its error. The error is [ErrNotAsync] if the request has had no effect
-// and must be served by its ordinary route. The request is not used afterwards. Respond is called once for each request, from any
-// goroutine.
+// Respond is called once for each request of a batch, from any goroutine. [ErrNotAsync] means that request i has had no effect
+// and must be served by its ordinary route. The request is not used afterwards.
 type Respond func(i int, res Response, err error)
 
 // IsQuickJoin reports whether a request is for JoinAll. A long body may wait for memory, and only the route checks If-Match.
@@ -43,15 +41,12 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	type pending struct {
 		index     int // in all
 		returnURL string
-		// guessed is set if the join presents the key of a presale. It must be called with the join's result, because a caller may
-		// try only a limited number of wrong keys.
-		guessed func(error)
+		guessed   func(error)
 	}
 	sent := make([]pending, 0, len(all))
 	callers := make([]context.Context, 0, len(all))
 	joins := make([]engine.JoinRequest, 0, len(all))
 
-	// Decode and check each request, and collect the joins that may go ahead. Reaches reports whether the caller may access the event.
 	public := a.isPublicHere(ctx, eventID)
 	for i, c := range all {
 		if c == nil {
@@ -71,7 +66,6 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 		joins = append(joins, r.JoinRequest)
 	}
 
-	// Make all joins in one call. k is an index into the collected joins.
 	a.Engine.JoinEach(ctx, callers, joins, func(k int, p engine.Place, err error) {
 		if sent[k].guessed != nil {
 			sent[k].guessed(err)
@@ -90,7 +84,7 @@ func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 	return err == nil
 }
 
-// readQuickJoin decodes and checks a join for a published event in the caller's scope.
+// readQuickJoin requires a published event in the caller's scope.
 func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	solution := request.First(c.Header.Values(botcheck.Header))
 	// A backend gets no bot challenge itself, but it can forward a visitor's solution. A solution that only another service can verify
@@ -116,8 +110,7 @@ func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	return r, err
 }
 
-// forReturnURL returns the context for checking a request's return URL. It makes checkReturn read the event from this replica,
-// without waiting for the leader.
+// forReturnURL makes checkReturn read this replica, without waiting for the leader.
 func forReturnURL(c *Request, returnURL string) context.Context {
 	if returnURL == "" {
 		return c.Context()
@@ -128,7 +121,6 @@ func forReturnURL(c *Request, returnURL string) context.Context {
 // ReadPositions serves reads of queue positions with one call of the engine. The requests must already be authenticated and
 // authorized. It skips nil requests.
 func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond) {
-	// Decode the requests. The three lists are parallel, and indexes holds each request's index in all.
 	indexes := make([]int, 0, len(all))
 	tickets := make([]string, 0, len(all))
 	returnURLs := make([]string, 0, len(all))
@@ -146,7 +138,6 @@ func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond
 		returnURLs = append(returnURLs, r.returnURL)
 	}
 
-	// Read all positions in one call. k is an index into the three lists.
 	a.Engine.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
 		i := indexes[k]
 		returnURL := returnURLs[k]

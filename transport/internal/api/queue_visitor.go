@@ -8,9 +8,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A backend, such as a gate in front of a website, can join a queue for a visitor whom it knows only by a cookie. Anybody can get
-// any number of cookies, so the backend sends the visitor's IP address along. The visitor is then limited like a guest, instead of
-// being trusted like the backend.
+// A backend can join a queue for a visitor whom it knows only by a cookie. Anybody can get any number of cookies, so the backend
+// sends the visitor's IP address, and the visitor is limited like a guest.
 
 var errVisitorAddress = fmt.Errorf("%w: only a backend's key may give a visitor_address", engine.ErrForbidden)
 

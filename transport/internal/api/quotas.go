@@ -10,8 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for a venue's quota, the limits on what it may use of the cluster, and for its current usage.
-
 func (a *API) quotaRoutes() []Route {
 	quotas := a.Engine.Admin().Quotas()
 	return []Route{
@@ -29,7 +27,7 @@ func readQuotaChange(c *Request) quota.Change {
 		number, _ := value.(json.Number)
 		limit, err := number.Int64() // fails for any value but a whole number
 		switch {
-		case !given: // the limit stays as it is
+		case !given:
 		case value == nil:
 			r.Limits[name] = quota.Default
 		case err != nil || limit < 0 || limit > request.MaxExact:

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for renewals. A package is a season's events, sold together with the same seat. A renewal is a long
-// hold of that package for a subscriber of the season before. Staff start the renewals of a package, and list their status.
-
 func (a *API) renewalRoutes() []Route {
 	const path = packagePath + "/renewals"
 	return []Route{
@@ -23,7 +20,6 @@ func (a *API) renewalRoutes() []Route {
 	}
 }
 
-// readRenewals decodes a request to offer the package in the path to the subscribers of an earlier package, which the body names.
 func readRenewals(c *Request) renewal.Request {
 	body := c.Body()
 	return renewal.Request{
@@ -32,12 +28,11 @@ func readRenewals(c *Request) renewal.Request {
 	}
 }
 
-// renewalsInScope checks the two events that the request names. The engine checks the other nights of both seasons.
+// renewalsInScope leaves the other nights of both seasons to the engine.
 func renewalsInScope(c *Request, r renewal.Request) error {
 	return scope.CheckEvents(c.Caller.Identity, r.EventID, r.FromEventID)
 }
 
-// startRenewals responds with 202 and a report, or with 200 for a dry run.
 func (a *API) startRenewals(ctx context.Context, r renewal.Request) (Response, error) {
 	report, err := a.Backend.Office.StartRenewals(ctx, r)
 	if r.DryRun {
@@ -57,7 +52,6 @@ func readRenewalQuery(c *Request) (r exportRequest[renewal.Query]) {
 	return r
 }
 
-// listRenewals responds with a page of the report as JSON, or with all subscribers as a sheet.
 func (a *API) listRenewals(ctx context.Context, r exportRequest[renewal.Query]) (Response, error) {
 	if !r.IsSheet() {
 		report, err := a.Backend.Office.Renewals(ctx, r.query)

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for the sales reports of an event or a venue, and for an event's attendance. Each report is served as
-// JSON, or as a CSV or XLSX file.
-
 func (a *API) reportRoutes() []Route {
 	s := a.Backend.Office.Reports()
 	return []Route{
@@ -28,14 +25,12 @@ func (a *API) reportRoutes() []Route {
 	}
 }
 
-// reportRequest asks for a report in some format.
 type reportRequest[Query any] struct {
 	query Query
 	exports.Format
-	file string // the name of the CSV or XLSX file, without its extension
+	file string // without its extension
 }
 
-// newReportRequest reads the format of a report. The file's name is made of the words in name that are not empty, joined by hyphens.
 func newReportRequest[Query any](c *Request, q Query, name ...string) reportRequest[Query] {
 	c.Consistency()
 	file := strings.Join(strings.Fields(strings.Join(name, " ")), "-")
@@ -56,7 +51,6 @@ func readEventSales(c *Request) reportRequest[report.EventQuery] {
 
 const maxTop = 10_000
 
-// readTop returns ?top=, which limits the number of items in a report. It returns 0 if the request sets no limit.
 func readTop(c *Request, f exports.Format) int {
 	top := c.Query().Integer("top", 1, maxTop)
 	if top != 0 && f.IsSheet() {
@@ -73,8 +67,6 @@ func readVenueSales(c *Request) reportRequest[report.VenueQuery] {
 	return r
 }
 
-// respondWithReport returns the handler of a report's route. get makes the report, and write writes it if the request asks for a
-// CSV or XLSX file.
 func respondWithReport[Query, Result any](
 	a *API, get func(context.Context, Query) (Result, error), write func(exports.Format, io.Writer, *Result) error,
 ) func(context.Context, reportRequest[Query]) (Response, error) {

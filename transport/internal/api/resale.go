@@ -7,8 +7,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// resaleRoutes returns the routes by which buyers give tickets back for resale, see their status, and withdraw them again. The
-// routes also accept the token of an order link, which is valid for only that booking.
 func (a *API) resaleRoutes() []Route {
 	const path = "/v1/bookings/{booking_id}/resale"
 	return []Route{
@@ -18,14 +16,12 @@ func (a *API) resaleRoutes() []Route {
 	}
 }
 
-// readGiveBack decodes which tickets to offer for resale. They are selected in the same way as in a cancellation.
 func readGiveBack(c *Request) engine.ResaleRequest {
 	r, _ := readSelection(c)
 	return r
 }
 
-// readTakeBack reads which tickets to withdraw from resale. The request has no body, so its query names at most one ticket. If it
-// names none, all tickets are withdrawn.
+// readTakeBack reads at most one ticket from the query. If it names none, all are withdrawn.
 func readTakeBack(c *Request) engine.ResaleRequest {
 	q := c.Query()
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id")}
@@ -41,8 +37,8 @@ func readTakeBack(c *Request) engine.ResaleRequest {
 	if id := q.Text("ticket_id"); id != "" {
 		r.TicketIDs = []string{id}
 	}
-	r.Override = readOverride(c, q.Flag("override")) // staff may override the event's rules, which the audit log records
-	c.ActFor(q.Text("holder_id"))                    // if the request names a buyer, the booking must be that buyer's
+	r.Override = readOverride(c, q.Flag("override"))
+	c.ActFor(q.Text("holder_id"))
 	r.IdempotencyKey = c.IdempotencyKey()
 	return r
 }

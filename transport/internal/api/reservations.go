@@ -15,15 +15,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for holds, which the HTTP API calls reservations: listing, reading, changing, extending and releasing
-// them. It also serves quotes, which price a claim without making it, and the counter's variants of these routes, for staff who sell
-// in person. The claim itself is in claims.go, and the decoders for the counter are in counter_holds.go.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. ForRenewalLinks also admits the limited token in the link for renewing a season
-// ticket.
-
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
 	return []Route{
@@ -42,8 +33,6 @@ func (a *API) reservationRoutes() []Route {
 	}
 }
 
-// readHoldQuery decodes a request for a page of the holds of one holder (buyer). ActFor sets c.Caller.Holder from the query, the token or
-// a header, and returns false if they disagree.
 func readHoldQuery(c *Request) engine.HoldQuery {
 	q := c.Query()
 	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {
@@ -59,7 +48,6 @@ func holdsInScope(c *Request, q engine.HoldQuery) error {
 	return cmp.Or(scope.CheckHolder(c.Caller.Identity, q.HolderID), scope.CheckFilter(c.Caller.Identity, q.EventID))
 }
 
-// listHolds returns one page of the holds that match q and are in the caller's scope.
 func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (engine.HoldPage, error) {
 	q.Scope = scope.Of(ctx)
 	page, err := a.Engine.Holds(ctx, q)
@@ -67,8 +55,7 @@ func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (engine.HoldPag
 	return page, err
 }
 
-// inItems returns a hold's items, which are its shares in each of its events. For a hold of a single event the engine returns no
-// items, so inItems makes one. It is for callers whose request has listed items.
+// inItems returns a hold's items. For a single event the engine returns none, so inItems makes one.
 func inItems(h engine.Hold) []engine.HoldItem {
 	if len(h.Items) > 0 {
 		return h.Items
@@ -78,7 +65,6 @@ func inItems(h engine.Hold) []engine.HoldItem {
 	}}
 }
 
-// pricedHold is a hold with the components of its amount.
 type pricedHold struct {
 	engine.Hold
 	Price *pricing.Price `json:"price,omitempty"`
@@ -94,7 +80,6 @@ func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) 
 	return h, err
 }
 
-// readQuote decodes a claim that is only to be priced. Its holder is optional.
 func readQuote(c *Request) engine.QuoteRequest {
 	r := request.Quote(c.Body())
 	if c.Caller.Holder != "" || c.Body().Has("holder_id") {
@@ -117,11 +102,9 @@ func quoteInScope(c *Request, r engine.QuoteRequest) error {
 	return claimInScope(c, engine.HoldRequest{EventID: r.EventID, HolderID: r.HolderID})
 }
 
-// quote prices a claim. It applies a claim's bot check and limit on guesses, so that a quote is not a cheaper way to try vouchers
-// and keys.
+// quote applies a claim's bot check and limit on guesses, so that it is not a cheaper way to try vouchers and keys.
 func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
-	// NeedsAdmission is true if the quote reveals more than the public prices: whether a code is right, or which seats are best. a.People
-	// is the bot protection.
+	// The quote may reveal whether a code is right, or which seats are best.
 	if r.NeedsAdmission() {
 		if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
 			return q, err
@@ -134,7 +117,6 @@ func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote,
 	return q, err
 }
 
-// readHoldChange decodes a change of a hold's seats, ticket types or voucher.
 func readHoldChange(c *Request) engine.HoldChange {
 	change := request.HoldChange(c.Body())
 	change.HoldID = c.Path("hold_id")
@@ -151,7 +133,6 @@ func readHoldChange(c *Request) engine.HoldChange {
 		return change // a buyer can do nothing that is audited
 	}
 
-	// Mark the request for the audit log if it uses reserved ticket types, or if the hold is unusually long.
 	if h, err := c.Backend.HoldByID(c.Context(), change.HoldID); err == nil {
 		for _, it := range inItems(h) {
 			auditReservedTypes(c, it.EventID, change.Tickets)
@@ -163,16 +144,13 @@ func readHoldChange(c *Request) engine.HoldChange {
 	return change
 }
 
-// changeHold replaces a hold with a changed hold. It applies a claim's bot check and limit on guesses. Afterwards the new hold counts
-// against the caller's limit on holds, in place of the old hold.
 func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
 	h, err = a.Backend.HoldByID(ctx, r.HoldID)
 	if err == nil {
 		err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 	}
 
-	// An offer is a hold that a waiting list has made for a buyer. Changing it sends the shop a message, so the change is
-	// rate-limited, by the limit on joining a queue.
+	// Changing a waiting list's offer sends the shop a message, so it is rate-limited like a join.
 	if err == nil && h.IsOffer() {
 		err = a.Limiter.Join(engine.CallerFrom(ctx))
 	}
@@ -194,8 +172,6 @@ func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hol
 	return h, err
 }
 
-// readExtend decodes the extension of a hold, which needs the hold's fencing token. That is a number that increases with each grant of a
-// seat, and so exposes a holder who has lost the seat. A hold for several events has a token for each.
 func readExtend(c *Request) engine.ExtendRequest {
 	body := c.Body()
 	r := engine.ExtendRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}
@@ -206,7 +182,6 @@ func readExtend(c *Request) engine.ExtendRequest {
 	return r
 }
 
-// extend makes the hold expire ttl_seconds from now.
 func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, error) {
 	h, err := a.Engine.Extend(ctx, r)
 	if r.FencingTokens != nil {
@@ -215,8 +190,7 @@ func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, 
 	return h, err
 }
 
-// readAccept decodes a holder's acceptance of a hold that a waiting room has offered. It needs no idempotency key: accepting twice
-// changes nothing.
+// readAccept needs no idempotency key: accepting twice changes nothing.
 func readAccept(c *Request) engine.AcceptRequest {
 	return engine.AcceptRequest{HoldID: c.Path("hold_id"), HolderID: c.Claimant()}
 }
@@ -242,7 +216,6 @@ func readFence(c *Request) fenceRequest {
 	return fenceRequest{c.Path("hold_id"), token}
 }
 
-// fenced tells another system that the fencing token it was shown is the newest one.
 type fenced struct {
 	Valid        bool              `json:"valid"` // always true: otherwise the response is a problem
 	HoldID       string            `json:"hold_id"`
@@ -253,9 +226,8 @@ type fenced struct {
 	ServerTime   time.Time         `json:"server_time"`
 }
 
-// fence is for systems that are about to act for a holder (print, ship, open a gate). It confirms that the seats still
-// belong to the hold with this token. It checks the log, not this replica's memory. The response is true only for the
-// moment and is never cached.
+// fence confirms from the log, not this replica's memory, that the seats still belong to the hold with this token. The response
+// is true only for the moment, and is never cached.
 func (a *API) fence(ctx context.Context, r fenceRequest) (fenced, error) {
 	h, err := a.Engine.Fence(ctx, r.holdID, r.token)
 	if err != nil {

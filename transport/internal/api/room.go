@@ -16,10 +16,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes of an event's waiting room as a whole. Staff read and change its settings, and follow the sale. Everybody
-// may read its progress and its draw, the verifiable lottery that orders the buyers who came before the opening (the entrants).
-
-// roomRoutes returns the routes of an event's waiting room and of its sale's figures, for operators, and of its draw and progress, for everybody.
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	return []Route{
@@ -36,8 +32,6 @@ func (a *API) roomRoutes() []Route {
 	}
 }
 
-// readHealthReport decodes a shop's report of how many requests it has served, and how many of them were slow. The waiting room
-// paces its admissions by these reports.
 func readHealthReport(c *Request) engine.HealthReport {
 	body := c.Body()
 	return engine.HealthReport{
@@ -47,15 +41,12 @@ func readHealthReport(c *Request) engine.HealthReport {
 	}
 }
 
-// readLine decodes a request about one line (queue) of a waiting room, and returns the event's ID. A room has a general line, and may
-// have another for each channel, such as a presale.
+// readLine returns the event's ID, and puts the line that ?line= names into the request's context.
 func readLine(c *Request) string {
 	c.Consistency()
 	return readLineOnly(c)
 }
 
-// readLineOnly is like readLine, for a request that takes no ?consistency=. c.Line puts the line that ?line= names into the request's
-// context, where the engine finds it.
 func readLineOnly(c *Request) string {
 	c.Line()
 	return c.Path("event_id")
@@ -66,13 +57,11 @@ func readSummaryQuery(c *Request) onsale.SummaryQuery {
 	return onsale.SummaryQuery{EventID: c.Path("event_id"), Minutes: int(c.Query().Integer("minutes", 1, onsale.MaxMinutes))}
 }
 
-// onSale is the body of the response with a sale's figures.
 type onSale struct {
 	boxoffice.OnSale
 	StaleSeconds int `json:"stale_seconds,omitempty"` // rounded up
 }
 
-// onSale adds to a sale's figures whether they may be old.
 func (a *API) onSale(ctx context.Context, eventID string) (onSale, error) {
 	sale, err := a.Backend.Office.OnSale(ctx, eventID)
 	if err != nil {
@@ -92,8 +81,7 @@ type roomChange struct {
 	engine.RoomChange
 }
 
-// readRoomChange reads which settings to change. Retrying a request changes nothing, except that rotate_key makes
-// another key.
+// readRoomChange reads a change that is safe to retry, except that rotate_key makes another key.
 func readRoomChange(c *Request) roomChange {
 	c.Line()
 	body := c.Body()
@@ -110,11 +98,10 @@ func readRoomChange(c *Request) roomChange {
 	if body.Has("message") {
 		change.Message = new(body.TextOrEmpty("message"))
 	}
-	c.Because(auditReason(change)) // sets the reason in the audit log
+	c.Because(auditReason(change))
 	return roomChange{c.Path("event_id"), change}
 }
 
-// auditReason returns all that a change says to buyers, for the audit log.
 func auditReason(change engine.RoomChange) string {
 	if change.Message == nil {
 		return change.Reason

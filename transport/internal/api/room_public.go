@@ -14,15 +14,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file serves what everybody may know about a waiting room. Its draw is the verifiable lottery that orders the buyers who
-// came before the opening (the entrants). Its progress document shows how the queue moves and what is left. The routes are listed
-// in room.go.
-
-// drawFresh lets caches keep a finished draw for an hour. Only restoring a backup can change it.
+// drawFresh is for a finished draw, which only restoring a backup can change.
 const drawFresh = "public, max-age=3600"
 
-// drawReply responds with what everybody may know about the draw. Before the draw that is the hash of its seed; afterwards,
-// everything needed to reproduce it.
 func drawReply(draw engine.Draw) Response {
 	draw.At = response.UTC(draw.At)
 	r := dispatch.OK(draw)
@@ -32,13 +26,11 @@ func drawReply(draw engine.Draw) Response {
 	return r
 }
 
-// DrawChunkPath is the pattern of the chunks in which a draw is published.
 const DrawChunkPath = "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}"
 
 var drawChunkHeader = http.Header{"Cache-Control": {response.Immutable}}
 
-// drawChunk responds with a chunk of a draw. It does not use the cache: a chunk takes microseconds to build, and keeping thousands
-// would evict seat maps and charts.
+// drawChunk does not use the cache: a chunk takes microseconds to build, and thousands would evict seat maps and charts.
 func (a *API) drawChunk(c *Request) (Response, error) {
 	if err := c.Decoded(); err != nil {
 		return Response{}, err
@@ -57,15 +49,13 @@ func (a *API) drawChunk(c *Request) (Response, error) {
 	return Response{Status: http.StatusOK, Type: "application/octet-stream", Header: drawChunkHeader, Body: data}, nil
 }
 
-// entrants streams the draw's entrants as CSV.
 func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 	header := attachment("entrants", response.TypeCSV)
 	header.Set("Cache-Control", drawFresh)
 	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Backend.WriteEntrants(ctx, eventID, w) }), nil
 }
 
-// wantProgress describes a line's progress document to the response cache, which calls Now to find the current version, and Read
-// if it has no body for that version. The engine gives all callers the same document for a second.
+// wantProgress relies on the engine, which gives all callers the same document for a second.
 func (a *API) wantProgress(c *Request) *response.Wanted {
 	eventID := c.Path("event_id")
 	lineID := c.Line()
@@ -74,8 +64,8 @@ func (a *API) wantProgress(c *Request) *response.Wanted {
 		if err != nil {
 			return nil, response.State{}, err
 		}
-		// The cache needs one number that grows whenever the document changes. document.Version is not enough, because it does not cover
-		// how many seats are left. So add the document's time. Neither number ever decreases, so the sum grows when either does.
+		// document.Version does not cover how many seats are left, so add the document's time. Neither number ever decreases, so
+		// the sum grows when either does.
 		state, err := a.withStale(ctx, eventID, response.State{Name: document.Epoch, Version: document.Version + uint64(document.ServerTime.UnixMilli())})
 		return document, state, err
 	}

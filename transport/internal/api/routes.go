@@ -30,7 +30,6 @@ func New(c Config) *API {
 	return a
 }
 
-// coreRoutes returns the routes for seats, holds, bookings and waiting rooms.
 func (a *API) coreRoutes() []Route {
 	return slices.Concat(
 		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(), a.stockRoutes(),
@@ -39,7 +38,6 @@ func (a *API) coreRoutes() []Route {
 	)
 }
 
-// boxOfficeRoutes returns the routes for what happens before and after a sale.
 func (a *API) boxOfficeRoutes() []Route {
 	return slices.Concat(
 		a.venueRoutes(), a.seriesRoutes(), a.draftRoutes(), a.voucherRoutes(), a.importRoutes(), a.counterRoutes(), a.webhookRoutes(),
@@ -58,8 +56,8 @@ func (a *API) adminRoutes() []Route {
 // Routes returns the routes under /v1, except those for websockets and batches.
 func (a *API) Routes() []Route { return a.routes }
 
-// Table returns the routes of a node. A gateway uses the list to learn which requests to forward to nodes; see
-// [dispatch.Route.Relayed]. The routes are built on an engine that was never opened, so their handlers must not be called.
+// Table returns a node's routes, from which a gateway learns what to forward. Their engine was never opened, so their handlers
+// must not be called.
 func Table() []Route {
 	return New(Config{Backend: backend.Of(new(engine.Engine))}).routes
 }

@@ -12,32 +12,25 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file serves an event's seat map, either as JSON or packed into bytes. Responses are cached by the epoch and the version of
-// the seats. The version counts seat changes, and the epoch changes when a backup is restored.
-
 const packedType = "application/vnd.usher.seats"
 
-// SeatsPath is the pattern of seat maps.
 const SeatsPath = "/v1/events/{event_id}/seats"
 
 func (a *API) seatRoutes() []Route { return []Route{a.cached(SeatsPath, a.wantSeats)} }
 
-// seatsRequest is a request for an event's seats.
 type seatsRequest struct {
 	eventID    string
-	through    string // for a map of consecutive events, such as a hotel stay, the last event; otherwise ""
+	through    string // the last event of a span, or ""
 	section    string // "" for all
 	minVersion uint64 // wait until the seats have this version; 0 does not wait
-	packed     bool   // send bytes instead of JSON
-	negotiated bool   // only Accept says whether the response is packed
-	versions   bool   // also send the version of each seat and area
+	packed     bool
+	negotiated bool // only Accept says whether the response is packed
+	versions   bool // also send the version of each seat and area
 	level      engine.Consistency
 }
 
-// wantSeats decodes a request for a seat map, which is what browsers ask for most often, and describes its response to the cache.
-//
-// At the default consistency (engine.Stale), shared caches may keep the response for a second. The exception is a request that chooses
-// between JSON and bytes only by its Accept header. A CDN that ignores Vary could then give JSON to a page that expects bytes.
+// wantSeats lets shared caches keep a seat map for a second at the default consistency, unless only Accept chooses its format. A
+// CDN that ignores Vary could then give JSON to a page that expects bytes.
 func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
 	if req.through != "" {
@@ -49,8 +42,7 @@ func (a *API) wantSeats(c *Request) *response.Wanted {
 	return want
 }
 
-// wanted describes a seat map to the cache: its name, content type and headers. The caller adds Now, which finds the current state,
-// and Read, which renders the body. subject names the map in the cache.
+// wanted leaves Now and Read to the caller. subject names the map in the cache.
 func (req *seatsRequest) wanted(subject string) *response.Wanted {
 	want := &response.Wanted{
 		Type: response.TypeJSON,
@@ -100,7 +92,7 @@ func readSeatsRequest(c *Request) seatsRequest {
 	req.level = engine.ConsistencyFrom(c.Context())
 	acceptsPacked := c.Accepted(response.TypeJSON, packedType) == packedType
 	req.packed = format == "packed"
-	if format == "" { // the Accept header decides
+	if format == "" {
 		req.packed = acceptsPacked
 		req.negotiated = req.section == "" && !req.versions // only JSON has a section or versions, so these leave no choice
 	}
@@ -121,8 +113,7 @@ func readSeatsFormat(q *request.Query) string {
 	return format
 }
 
-// form returns the two pieces that tell this response from others in the ETag and in the cache: the name of its format, and a
-// suffix for its section, which is empty for the whole map.
+// form returns what tells this response from others in the ETag and in the cache.
 func (req *seatsRequest) form() (form, section string) {
 	if req.section != "" {
 		section = fmt.Sprintf(".%x", req.section) // in hex, because it may contain characters that an ETag may not
@@ -136,7 +127,6 @@ func (req *seatsRequest) form() (form, section string) {
 	return "json", section
 }
 
-// seatsState returns the current state of the seats. It first waits for the version that the request names.
 func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State, error) {
 	if req.level == engine.Stale && req.minVersion == 0 {
 		return a.eventState(ctx, req.eventID, req.level)
@@ -148,7 +138,6 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State
 		return state, err
 	}
 
-	// This replica is behind the requested version, so wait for it.
 	m, err := a.Backend.SeatMap(within, req.eventID, req.minVersion)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		return state, &problem.Problem{Kind: problem.NotReached, Detail: fmt.Sprintf("version %d has not been reached within %v; the event is at %d",
@@ -160,7 +149,6 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State
 	return a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
 }
 
-// readSeats reads this replica's memory, and makes the response's body.
 func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, response.State, error) {
 	read := a.Backend.SeatMap
 	if req.versions {
@@ -178,7 +166,6 @@ func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, respons
 	return a.renderSeats(req, m, state)
 }
 
-// renderSeats returns a map in the format of the request, and its state with the body's cuts.
 func (a *API) renderSeats(req *seatsRequest, m *engine.SeatMap, state response.State) (body []byte, _ response.State, _ error) {
 	if req.packed {
 		return m.Packed, state, nil

@@ -17,15 +17,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for a series: events that belong together, such as the run of a play. Each event is a night. The
-// routes return the series' calendar, apply one change to many nights, and copy an event.
-
-// seriesRoutes returns the routes of a series. A route that changes many nights has the same path suffix, permission and body as
-// the route that changes a single event.
+// seriesRoutes gives a change of many nights the same path suffix, permission and body as that of a single event.
 func (a *API) seriesRoutes() []Route {
 	const path = "/v1/events/{event_id}/series"
 
-	// change defines a route that selects nights by the query, and calls read to decode what to do to them.
 	change := func(method, rest string, permission access.Right, read func(*Request, *seriesChange)) Route {
 		return dispatch.Define(method, path+rest, permission, scope.Event, func(c *Request) seriesChange {
 			r := readNightFilter(c)
@@ -37,8 +32,7 @@ func (a *API) seriesRoutes() []Route {
 		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Office.Calendar, dispatch.OK).Costly().Then(shareCalendar),
 		change("PATCH", "", access.Make, readSeriesSettings),
 
-		// This route blocks seats on many nights. ShiftUntil gives each night its own end of the block. For example, if the request's end
-		// is two hours before the event in the path starts, each night's block ends two hours before that night starts.
+		// ShiftUntil ends each night's block at the same offset from its start as for the event in the path.
 		change("POST", "/seats", access.Run, func(c *Request, r *seriesChange) {
 			r.ShiftUntil = c.Query().Flag("shift_until")
 			r.Block = new(readBlock(c))
@@ -65,8 +59,6 @@ func readCalendarQuery(c *Request) boxoffice.CalendarQuery {
 	return r
 }
 
-// shareCalendar lets shared caches keep a calendar for a second, unless it includes unpublished events, asks for more than the default
-// consistency (engine.Stale), or is for a caller with credentials.
 func shareCalendar(c *Request, res Response) (Response, error) {
 	if c.URL.Query().Has("unpublished") || engine.ConsistencyFrom(c.Context()) != engine.Stale {
 		return private(res), nil
@@ -76,16 +68,14 @@ func shareCalendar(c *Request, res Response) (Response, error) {
 	return currentForKnownCallers(c, res)
 }
 
-// seriesChange is the decoded form of a change of many nights.
 type seriesChange struct {
 	engine.SeriesChange
-	file voucherList // the uploaded list, for its warnings and to locate errors; zero unless vouchers change
+	file voucherList // zero unless vouchers change
 }
 
 var weekdayNames = []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}
 
-// readNightFilter begins a seriesChange with the nights that it applies to. They are selected in the query, so that the audit log
-// records them.
+// readNightFilter reads the nights from the query, so that the audit log records them.
 func readNightFilter(c *Request) (r seriesChange) {
 	q := c.Query()
 	r.Nights = engine.NightFilter{EventIDs: q.Texts("night"), From: q.Text("from"), To: q.Text("to"), ShowTime: q.Text("show_time")}
@@ -103,8 +93,7 @@ func readNightFilter(c *Request) (r seriesChange) {
 	return r
 }
 
-// readPatch reads a JSON merge patch of the settings of {event_id}. It returns the change that applies the patch, and the patch
-// itself, whose fields the caller can examine. The change does not check If-Match, which is left to package dispatch.
+// readPatch reads a JSON merge patch of an event's settings. If-Match is left to package dispatch.
 func readPatch(c *Request, body *request.Fields) (engine.EventChange, request.EventDocument) {
 	patch := request.EventPatch(body)
 	return engine.EventChange{
@@ -112,7 +101,6 @@ func readPatch(c *Request, body *request.Fields) (engine.EventChange, request.Ev
 	}, patch
 }
 
-// readSeriesSettings decodes a patch of the settings of many nights. It rejects the settings that differ from night to night.
 func readSeriesSettings(c *Request, r *seriesChange) {
 	const why = "differs from night to night: use it for one event at a time"
 	body := c.BodyOf(request.MaxList)
@@ -125,8 +113,7 @@ func readSeriesSettings(c *Request, r *seriesChange) {
 	}
 }
 
-// readEventCopy decodes a request to copy an event. The body patches the copy's settings, and must give its date. The patch may
-// name another venue, so the scope is checked once it has been applied.
+// readEventCopy checks the scope after the patch has been applied, because it may name another venue.
 func readEventCopy(c *Request) engine.EventCopy {
 	body := c.BodyOf(request.MaxList)
 	caller := c.Caller.Identity
@@ -161,9 +148,8 @@ type changedNight struct {
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
-// changeSeries applies a change to the selected nights, and returns a result for each. A merge patch can only be checked against
-// each night's settings, so an invalid request fails night by night. If it fails in the same way for every night, changeSeries
-// returns that as one error.
+// changeSeries returns a result for each night. A merge patch can only be checked against each night's settings, so a request
+// that is invalid in the same way for all of them is turned into one error here.
 func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
 	res, err := a.Engine.ChangeSeries(ctx, r.SeriesChange)
 	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
@@ -189,7 +175,6 @@ func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, 
 	return out, err
 }
 
-// isSameBadRequest reports whether there are problems, and all of them are a 400 with the same detail.
 func isSameBadRequest(problems []*problem.Problem) bool {
 	for _, p := range problems {
 		if p.Status != http.StatusBadRequest || p.Detail != problems[0].Detail {

@@ -11,11 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves the availability and the seat map of a span: consecutive events that are sold together with the same seat, such
-// as the nights of a hotel stay. A request names the first event in its path, and the last in the parameter "through".
-
-// spanRoutes returns the route for a span's availability. shareWithVisitors lets shared caches keep the responses to callers without
-// credentials.
 func (a *API) spanRoutes() []Route {
 	const path = "/v1/events/{event_id}/series/availability"
 	return []Route{
@@ -28,7 +23,6 @@ func readSpan(c *Request) engine.SpanQuery {
 	return engine.SpanQuery{EventID: c.Path("event_id"), Through: c.Query().Text("through")}
 }
 
-// wantSpanSeats describes the seat map of a span to the response cache. It rejects the options that only one event's map has.
 func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
 	switch q := c.Query(); {
 	case req.versions:
@@ -40,8 +34,7 @@ func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
 		return a.Engine.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: req.eventID, Through: req.through, VersionOnly: versionOnly})
 	})
 
-	// There are more possible spans than the cache can keep, so many requests need rendering. Long makes such a request wait for its
-	// turn at a CPU.
+	// There are more possible spans than the cache can keep, so many requests need rendering.
 	want.Long = true
 	return want
 }

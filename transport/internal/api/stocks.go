@@ -13,12 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// StockPath is the pattern of a stock's levels.
 const StockPath = "/v1/stocks/{stock_id}"
 
-// stockRoutes returns the routes for counts. All else about a stock is served by the routes of events.
-//
-// Levels are public, because an event shows the same numbers for its areas. An adjustment needs the permission to make events: it
+// stockRoutes makes levels public, because an event shows the same numbers for its areas. An adjustment needs access.Make: it
 // changes a capacity, and can create the stock, its items and their prices.
 func (a *API) stockRoutes() []Route {
 	return []Route{
@@ -30,13 +27,11 @@ func (a *API) stockRoutes() []Route {
 	}
 }
 
-// ofStock is a request of the engine, with the stock that the path names.
 type ofStock[T any] struct {
 	stockID string
 	request T
 }
 
-// readAdjustment returns the decoder for a path that names the stock or the event in this wildcard.
 func readAdjustment(wildcard string) func(*Request) ofStock[engine.Adjustment] {
 	return func(c *Request) ofStock[engine.Adjustment] {
 		rejectBuyer(c)
@@ -76,7 +71,7 @@ func (a *API) stocks(ctx context.Context, filter engine.EventFilter) (engine.Eve
 	return page, err
 }
 
-// wantLevels describes a stock's levels to the cache. Every change of a level advances the version, and a new item begins an epoch.
+// wantLevels relies on every change of a level advancing the version, and a new item beginning an epoch.
 func (a *API) wantLevels(c *Request) *response.Wanted {
 	stockID := dispatch.ReadID("stock_id")(c)
 	level := engine.ConsistencyFrom(c.Context())

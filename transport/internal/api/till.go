@@ -16,19 +16,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for tills. A till is the money that one seller has taken and paid out at the counter. Its report
-// covers a period of time, and a closing ends a period and records what the seller has counted.
-
 const defaultTillLimit, maxLimit = 100, 1000
 
-// tills serves the reports and closings of tills.
 type tills struct {
 	*till.Service
 	api *API
 }
 
-// tillRoutes returns the routes of tills. They need no scope of their own, because the service
-// reads only the caller's events.
+// tillRoutes needs no scope checks, because the service reads only the caller's events.
 func (a *API) tillRoutes() []Route {
 	t := tills{till.New(a.Backend.Office.Reports(), a.Backend.Keys), a}
 	return []Route{
@@ -39,11 +34,10 @@ func (a *API) tillRoutes() []Route {
 	}
 }
 
-// tillQuery asks for a report or for closings.
 type tillQuery struct {
-	till.Span // the seller and the period
+	till.Span
 	exports.Format
-	limit   int  // the most entries or closings to return; 0 means all
+	limit   int  // 0 means all
 	entries bool // a sheet has a row for each payment and payout, instead of totals
 }
 
@@ -89,7 +83,6 @@ func readTillClose(c *Request) till.CloseRequest {
 	return r
 }
 
-// parseTime parses a field's RFC 3339 time, and calls refuse if it is invalid. An empty text gives the zero time.
 func parseTime(refuse func(field, problem string), field, text string) time.Time {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil && text != "" {
@@ -100,9 +93,8 @@ func parseTime(refuse func(field, problem string), field, text string) time.Time
 
 func tillClosed(c till.Closing) Response { return dispatch.Created("", c) }
 
-// report responds with the report of a till, as JSON or as a sheet.
 func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
-	// The limit applies to the report's entries. A sheet of totals needs none of them.
+	// The limit applies to entries, which a sheet of totals does not need.
 	limit := cmp.Or(q.limit, math.MaxInt)
 	if q.IsSheet() && !q.entries {
 		limit = 0
@@ -114,7 +106,6 @@ func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
 	return t.reportSheet(ctx, q, &r)
 }
 
-// closings responds with the closings of a till, newest first, as JSON or as a sheet.
 func (t tills) closings(ctx context.Context, q tillQuery) (Response, error) {
 	all, err := t.Closings(ctx, q.Seller)
 	endsTooLate := func(c till.Closing) bool { return !q.To.IsZero() && c.To.After(q.To) }

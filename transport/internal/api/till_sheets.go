@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 )
 
-// This file sends the reports and closings of a till, which is one seller's money at the counter, as CSV or XLSX files.
-
-// reportSheet responds with a till's report as CSV or XLSX. q.Readable selects the layout for people, with names and local times.
 func (t tills) reportSheet(ctx context.Context, q tillQuery, r *till.Report) (Response, error) {
 	zone, err := t.zoneOf(ctx, q, r.Span)
 	if err != nil {
@@ -47,15 +44,14 @@ func (t tills) closingsSheet(ctx context.Context, q tillQuery, all []till.Closin
 	}), nil
 }
 
-// zoneOf returns the time zone for a sheet's times. That is UTC unless the sheet is readable. A till has no zone of its own, so a
-// readable sheet uses the zone of the event of the till's last entry.
+// zoneOf returns UTC unless the sheet is readable. A till has no zone of its own, so a readable sheet uses that of the event of
+// the till's last entry.
 func (t tills) zoneOf(ctx context.Context, q tillQuery, span till.Span) (*time.Location, error) {
 	if !q.Readable {
 		return time.UTC, nil
 	}
 	r, err := t.ReportUpTo(ctx, span, 1)
 
-	// If the period has no entries, search all earlier time too.
 	earliest := time.Unix(1, 0)
 	isEmpty := err == nil && len(r.Entries) == 0
 	if isEmpty && r.From.After(earliest) {

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// unitRoutes returns the routes of a hotel's front desk.
 func (a *API) unitRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/assign", access.Run, scope.Booking, readAssign, a.Engine.Assign, bookingReply),

@@ -8,9 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// guardUnpublished keeps the responses about an unpublished event out of shared caches. Only the event's staff get such a response,
-// but public routes normally allow caching. If the route is public and about an event, it is wrapped so that the response is marked
-// private unless the event is published. Any other route is returned unchanged.
+// guardUnpublished keeps a public route's responses about an unpublished event, which only its staff get, out of shared caches.
 func (a *API) guardUnpublished(route Route) Route {
 	wildcard := "event_id"
 	if route.Pattern == StockPath {
@@ -28,7 +26,6 @@ func (a *API) guardUnpublished(route Route) Route {
 	})
 }
 
-// private returns a response that no cache may keep.
 func private(res Response) Response {
 	res.Header = res.Header.Clone()
 	if res.Header == nil {
@@ -50,5 +47,4 @@ func (w privateWriter) Write(data []byte) (int, error) {
 	return w.ResponseWriter.Write(data)
 }
 
-// Unwrap is for http.ResponseController.
 func (w privateWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

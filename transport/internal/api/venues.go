@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for a venue's public profile, such as its name and address, and for its logo. Both reads are cached:
-// Now returns the resource's current state, Read renders it, and Head sets its headers.
-
 func (a *API) venueRoutes() []Route {
 	const profile, logo = "/v1/venues/{venue_id}", "/v1/venues/{venue_id}/logo"
 	office := a.Backend.Office
@@ -32,8 +29,6 @@ func (a *API) venueRoutes() []Route {
 	}
 }
 
-// wantProfile describes a venue's profile to the response cache. A profile has the same caching headers as an event (eventsWanted). At
-// the default consistency level, engine.Stale, shareBriefly also lets shared caches keep it for a second.
 func (a *API) wantProfile(c *Request) *response.Wanted {
 	id := dispatch.ReadID("venue_id")(c)
 	level := engine.ConsistencyFrom(c.Context())
@@ -80,8 +75,6 @@ func readProfile(c *Request) venue.Profile {
 
 var errNoLogo = &problem.Problem{Kind: problem.NotFound, Detail: "the venue has no logo, or none with this sha256"}
 
-// wantLogo describes a venue's logo to the response cache. A URL with ?sha256= names one version of the logo, and may be cached
-// forever.
 func (a *API) wantLogo(c *Request) *response.Wanted {
 	id := c.Path("venue_id")
 	sum := c.Query().Text("sha256")
@@ -122,7 +115,7 @@ type logoUpload struct {
 // maxLogoUpload is far above a logo's limit, so that the engine can say what is wrong with a phone's photo.
 const maxLogoUpload = 8 << 20 // bytes
 
-// readLogo reads an uploaded logo. Its format is later detected from its content, so any Content-Type is accepted except a form's.
+// readLogo accepts any Content-Type except a form's, since the format is detected from the content.
 func readLogo(c *Request) logoUpload {
 	r := logoUpload{venueID: readChangedVenue(c)}
 	if strings.HasPrefix(request.First(c.Header.Values("Content-Type")), "multipart/") {

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for an event's vouchers, which are codes that give a discount. Vouchers are added and withdrawn by
-// uploading a list, which may be a spreadsheet. A dry run reports how the list was read, and stores nothing.
-
 func (a *API) voucherRoutes() []Route {
 	const path = "/v1/events/{event_id}/vouchers"
 	return []Route{
@@ -36,7 +33,6 @@ func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
 	return r
 }
 
-// listVouchers responds with a page of vouchers as JSON, or with all of them as CSV.
 func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuery]) (Response, error) {
 	if r.media == response.TypeJSON {
 		page, err := a.Engine.ListVouchers(ctx, r.query)
@@ -49,11 +45,8 @@ func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuer
 	}), nil
 }
 
-// voucherList is a decoded upload of vouchers. It has the EventID, the vouchers (Items), the idempotency key (Key), and a description of
-// how the file was read (Reading and Warnings). Its method Explain adds the location in the file to an error about one voucher.
 type voucherList = codeListUpload[pricing.CodedVoucher]
 
-// newVouchers is a request that adds a list of vouchers.
 type newVouchers struct {
 	voucherList
 	request   engine.VoucherAddition
@@ -61,7 +54,7 @@ type newVouchers struct {
 	unchecked bool // the dry run only reads the list, which may still lack its discounts
 }
 
-// readNewVouchers decodes a list of vouchers to add. The query gives defaults for the cells that a spreadsheet lacks.
+// readNewVouchers takes defaults for missing cells from the query.
 func (a *API) readNewVouchers(c *Request) newVouchers {
 	q := c.Query()
 	dryRun, unchecked := q.Flag("dry_run"), q.Flag("unchecked")
@@ -72,8 +65,7 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		c.SkipAudit() // a user sends many dry runs while mapping the columns
 	}
 
-	// The event's currency is looked up only if the spreadsheet has amounts. That happens before the route's scope check, so the
-	// lookup checks the scope itself.
+	// This lookup runs before the route's scope check, so it checks the scope itself.
 	currency := func() string {
 		var event engine.Event
 		err := scope.CheckEvents(c.Caller.Identity, c.Path("event_id"))
@@ -92,13 +84,11 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 	return newVouchers{voucherList: list, request: addition, dryRun: dryRun, unchecked: unchecked}
 }
 
-// oldVouchers is a request that withdraws a list of vouchers.
 type oldVouchers struct {
 	voucherList
 	request engine.VoucherWithdrawal
 }
 
-// readOldVouchers decodes a list of vouchers to withdraw, of which only the codes matter.
 func readOldVouchers(c *Request) oldVouchers {
 	list := readCodeList(c, codelist.VoucherCodes())
 	codes := make([]string, len(list.Items))
@@ -108,18 +98,16 @@ func readOldVouchers(c *Request) oldVouchers {
 	return oldVouchers{list, engine.VoucherWithdrawal{EventID: list.EventID, Codes: codes, IdempotencyKey: list.Key}}
 }
 
-// addedVouchers is the response to a list of new vouchers.
 type addedVouchers struct {
 	engine.AddedVouchers
 	codelist.Reading
 
-	// Only a dry run sets these: how many vouchers were read, how many of them lack a discount, and the first few.
+	// Only a dry run sets these.
 	Read            int                    `json:"read,omitempty"`
 	WithoutDiscount int                    `json:"without_discount,omitempty"`
 	Preview         []pricing.CodedVoucher `json:"preview,omitempty"`
 }
 
-// maxPreview is how many vouchers a dry run shows.
 const maxPreview = 5
 
 func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, error) {
@@ -131,7 +119,6 @@ func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, er
 	return addedVouchers{AddedVouchers: got, Reading: r.Reading}, r.Explain(err)
 }
 
-// previewVouchers responds to a dry run.
 func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouchers, err error) {
 	if r.unchecked {
 		_, err = a.Backend.Event(ctx, r.EventID) // only checks that the event exists
@@ -151,7 +138,6 @@ func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouc
 	return out, r.Explain(err)
 }
 
-// withdrawn is the response to a list of vouchers to withdraw.
 type withdrawn struct {
 	Withdrawn int             `json:"withdrawn"`
 	Unknown   int             `json:"unknown"`

@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for waiting lists. A buyer who finds no seats adds an entry for their party. When seats become free,
-// the entry gets an offer, which is a hold for the buyer.
-
 func (a *API) waitlistRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.joinWaitlist, waitReply),
@@ -30,7 +27,6 @@ func waitInScope(c *Request, r engine.WaitRequest) error {
 	return cmp.Or(scope.CheckEvents(c.Caller.Identity, r.EventID), scope.CheckHolder(c.Caller.Identity, r.HolderID))
 }
 
-// readWait decodes a new entry: the size of the party, which seats it would accept, and how to reach the buyer.
 func readWait(c *Request) engine.WaitRequest {
 	body := c.Body()
 	entry := engine.WaitRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
@@ -54,7 +50,6 @@ func readWait(c *Request) engine.WaitRequest {
 	return entry
 }
 
-// readOfferTickets decodes the ticket types and the voucher with which an entry's offer is to be priced.
 func readOfferTickets(c *Request) engine.OfferTickets {
 	t := request.OfferTickets(c.Body())
 	if i := c.Caller.Identity; i != nil {
@@ -63,7 +58,6 @@ func readOfferTickets(c *Request) engine.OfferTickets {
 	return t
 }
 
-// auditOffer marks the request for the audit log if staff ask for ticket types that not every buyer may have.
 func auditOffer(c *Request, eventID string, t *engine.OfferTickets) {
 	var tickets []engine.TicketRequest
 	for name := range t.Types {
@@ -72,7 +66,6 @@ func auditOffer(c *Request, eventID string, t *engine.OfferTickets) {
 	auditReservedTypes(c, eventID, tickets)
 }
 
-// readEntryChange decodes a change of an entry's ticket types and voucher.
 func readEntryChange(c *Request) engine.EntryChange {
 	c.ActFor(c.Body().OptionalText("holder_id"))
 	r := engine.EntryChange{EntryID: c.Path("entry_id"), OfferTickets: readOfferTickets(c), IdempotencyKey: c.IdempotencyKey()}
@@ -84,8 +77,7 @@ func readEntryChange(c *Request) engine.EntryChange {
 	return r
 }
 
-// changeEntry changes an entry's tickets. The change counts against the rate limit of joins, because each change can make a hold
-// and a message for the shop.
+// changeEntry is rate-limited like a join, because each change can make a hold and a message for the shop.
 func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.WaitlistEntry, error) {
 	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
 		return engine.WaitlistEntry{}, err
@@ -93,8 +85,6 @@ func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.Wai
 	return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return a.Engine.ChangeWaitlistEntry(ctx, r) })
 }
 
-// guessOffer runs call, and counts it against the caller's limit on guessed codes if the voucher in t turns out to be wrong. t may be
-// nil.
 func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func() (engine.WaitlistEntry, error)) (w engine.WaitlistEntry, err error) {
 	const noChannelKey = ""
 	voucher := ""
@@ -108,8 +98,7 @@ func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func(
 	return w, err
 }
 
-// joinWaitlist adds an entry, after the same checks as for joining a waiting room. An offer is a hold, so a bot check for holds
-// applies too.
+// joinWaitlist applies the bot check of holds too, because an offer is a hold.
 func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.WaitlistEntry, error) {
 	if err := a.checkJoiner(ctx, a.anyBotCheck(ctx), r.HolderID, r.EventID); err != nil {
 		return engine.WaitlistEntry{}, err
@@ -117,8 +106,7 @@ func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.Wa
 	return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return a.Engine.JoinWaitlist(ctx, r) })
 }
 
-// anyBotCheck returns the action to check for a call that must be challenged if either holds or joins are. That is botcheck.Hold
-// if the caller is challenged for holds, and otherwise botcheck.Join. a.People is the bot protection.
+// anyBotCheck returns the action for a call that must be challenged if either holds or joins are.
 func (a *API) anyBotCheck(ctx context.Context) botcheck.Action {
 	if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
 		return botcheck.Hold
@@ -138,8 +126,6 @@ func readWaitlistQuery(c *Request) engine.WaitlistQuery {
 	return r
 }
 
-// readEntryQuery decodes a request for the entries of one holder (buyer) at one event. ActFor sets c.Caller.Holder from the query, the
-// token or a header, and returns false if they disagree.
 func readEntryQuery(c *Request) engine.EntryQuery {
 	q := c.Query()
 	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {

@@ -14,10 +14,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file receives the webhooks of payment providers, which report what has become of a payment.
-
-// webhookRoutes returns the route for the webhooks that payment providers send. The provider's signature over the body
-// authenticates the request, so it needs no Content-Type and no key.
+// webhookRoutes needs no key and no Content-Type, because the payment provider's signature over the body authenticates the request.
 func (a *API) webhookRoutes() []Route {
 	return []Route{dispatch.Define("POST", "/v1/webhooks/{method}", dispatch.Signed, scope.None, readWebhook, a.providerWebhook, dispatch.OK)}
 }
