@@ -46,7 +46,7 @@ func (p *Pipeline) Unmatch(r *Request) { r.Resource = &p.unknown }
 type node struct {
 	literals map[string]*node
 	wildcard *node
-	resource *Resource // nil unless a pattern ends here
+	resource *Resource
 }
 
 // Resource holds the routes of one pattern, one for each method.
@@ -145,7 +145,7 @@ func cleanPath(target string) string {
 	return clean
 }
 
-// match finds the resource for rest, which is empty or begins with a slash, and stores the wildcards' values in params.
+// match expects rest to be empty or to begin with a slash.
 func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	if rest == "" {
 		return n.resource

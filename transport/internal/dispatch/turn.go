@@ -25,8 +25,8 @@ type turn struct {
 	mu      sync.Mutex
 	grant   *limits.Grant // the unit of the pool; nil before the turn and during a pause, but not after the turn has expired
 	expires time.Time
-	expiry  *time.Timer // releases grant when the turn expires
-	resumes bool        // the call needs a turn again after a pause
+	expiry  *time.Timer
+	resumes bool // the call needs a turn again after a pause
 	result  resultMemory
 }
 
@@ -54,7 +54,7 @@ const (
 	asResumingCall priority = true
 )
 
-// begin waits for the call's first turn. It does nothing if t is nil.
+// begin does nothing if t is nil.
 func (t *turn) begin(ctx context.Context, then afterPause) error {
 	if t == nil {
 		return nil
@@ -155,7 +155,7 @@ func (t *turn) Use(ctx context.Context, bytes int) error {
 	return t.take(ctx, asNewCall)
 }
 
-// end gives the turn up permanently, and releases the memory of the call's result. It returns the size of that result, or 0 if t is nil.
+// end releases the turn and the result's memory permanently. t may be nil.
 func (t *turn) end() (resultBytes int) {
 	if t == nil {
 		return 0

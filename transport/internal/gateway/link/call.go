@@ -12,17 +12,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file defines how a gateway forwards a client's API request to a node, and gets the response. Both travel as binary records
-// over the link, a websocket that all of the gateway's clients share. A Call is the request, and includes a Client, which describes
-// its sender.
-
 // Client is what a gateway reports about a caller. It holds credentials but no identity, because nodes verify the credentials for
 // every call.
 type Client struct {
 	Authorization, Origin string
 	Address               netip.Addr // invalid if it is not known
-	// Foreign says that the request comes from a page of another site: Origin is not the gateway's own origin, and is not in the gateway's
-	// list of allowed origins.
+	// Foreign says that Origin is neither the gateway's own nor one that it allows.
 	Foreign bool
 	// Socket says that the credentials are those of a websocket, which can outlive them.
 	Socket bool
@@ -46,7 +41,6 @@ func (c *Client) Encode() string {
 	return string(append(to, endOfHeader))
 }
 
-// DecodeClient reads the result of Encode.
 func DecodeClient(encoded string) (c Client, _ error) {
 	r := reader[string]{rest: encoded}
 	r.flags(&c.Foreign, &c.Socket, &c.Local)
@@ -57,8 +51,7 @@ func DecodeClient(encoded string) (c Client, _ error) {
 	return c, r.err
 }
 
-// Complete reconstructs the request that the client has sent to the gateway. It takes the method, URL and body from r, and the host,
-// headers and address from c.
+// Complete reconstructs the client's request: the method, URL and body from r, and the rest from c.
 func (c *Client) Complete(ctx context.Context, r *http.Request) *http.Request {
 	r = r.WithContext(ctx)
 	r.RequestURI = r.URL.RequestURI()
@@ -88,7 +81,6 @@ const (
 	CountedHeader = "Usher-Relay-Counted" // exempts a read from the rate limit, like Call.Counted
 )
 
-// Call is a client's request.
 type Call struct {
 	Client         string // the result of Client.Encode
 	Method, Target string
@@ -100,12 +92,11 @@ type Call struct {
 	Counted bool
 	// RequestID and Traceparent replace the client's headers, unless they are "". They are sent as headers.
 	RequestID, Traceparent string
-	// Base is the path prefix under which the client has reached the gateway. It is sent only with a call over HTTP: the gateway passes
-	// that response on without reading it, so the node must know the prefix.
+	// Base is the path prefix under which the client has reached the gateway. It is sent only with a call over HTTP, whose
+	// response the gateway passes on unread.
 	Base string
 }
 
-// Lines returns the names and values of the headers that are sent with the call.
 func (c *Call) Lines() iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
 		if c.RequestID != "" && !yield(observe.IDHeader, c.RequestID) {
@@ -122,21 +113,19 @@ func (c *Call) Lines() iter.Seq2[string, string] {
 	}
 }
 
-// forwards reports whether the client's own header of this name is sent with the call.
 func (c *Call) forwards(name string) bool {
 	switch {
-	case name == observe.IDHeader && c.RequestID != "": // RequestID replaces it
+	case name == observe.IDHeader && c.RequestID != "":
 		return false
-	case name == observe.ParentHeader && c.Traceparent != "": // Traceparent replaces it
+	case name == observe.ParentHeader && c.Traceparent != "":
 		return false
 	}
 	return Travels(name)
 }
 
-// IsRead reports whether the call changes nothing, and so can be repeated.
+// IsRead reports whether the call can be retried, because it changes nothing.
 func (c *Call) IsRead() bool { return c.Method == http.MethodGet || c.Method == http.MethodHead }
 
-// Append appends the call's payload.
 func (c *Call) Append(to []byte) []byte {
 	to = append(to, flags(c.Nested, c.Counted))
 	to = appendText(to, c.Client)
@@ -148,8 +137,8 @@ func (c *Call) Append(to []byte) []byte {
 	return appendText(append(to, endOfHeader), c.Body)
 }
 
-// Travels reports whether a request header is forwarded, because a route may need it. The others are in the [Client], or concern
-// only the connection or the browser. Unknown headers are forwarded, because each payment provider has its own for signatures.
+// Travels reports whether a request header is forwarded. Unknown headers are, because each payment provider has its own for
+// signatures. The others are in the [Client], or concern only the connection or the browser.
 func Travels(name string) bool {
 	switch name {
 	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader, proxy.BasePathHeader,
@@ -178,7 +167,6 @@ func DecodeCall(payload []byte, h *request.HeaderList) (c Call, _ error) {
 // that it would delay the other calls on the link.
 const UseHTTP = 0
 
-// Response is the response to a Call.
 type Response struct {
 	Status         int
 	Type, Location string

@@ -5,10 +5,6 @@ import (
 	"net/http"
 )
 
-// This file holds the primitives of the binary encoding between a gateway and a node: uvarints, length-prefixed strings, flags and
-// HTTP headers. The append functions write them, and a reader reads them in the same order.
-
-// appendText appends the length of text as a uvarint, and then its bytes.
 func appendText[T string | []byte](to []byte, text T) []byte {
 	return append(binary.AppendUvarint(to, uint64(len(text))), text...)
 }
@@ -23,7 +19,6 @@ func appendHeader(to []byte, h http.Header) []byte {
 	return to
 }
 
-// appendLine appends the name and value of one header. It skips an empty name, which would end the header.
 func appendLine(to []byte, name, value string) []byte {
 	if name == "" {
 		return to
@@ -50,7 +45,6 @@ type reader[T string | []byte] struct {
 	err  error
 }
 
-// number reads a uvarint.
 func (r *reader[T]) number() (n uint64) {
 	for i := range min(len(r.rest), binary.MaxVarintLen64) {
 		b := r.rest[i]
@@ -65,7 +59,6 @@ func (r *reader[T]) number() (n uint64) {
 	return 0
 }
 
-// text reads a length-prefixed string, which shares the input's memory.
 func (r *reader[T]) text() (text T) {
 	n := r.number()
 	if n > uint64(len(r.rest)) {
@@ -77,7 +70,6 @@ func (r *reader[T]) text() (text T) {
 	return text
 }
 
-// flags reads the booleans that the function flags has packed.
 func (r *reader[T]) flags(all ...*bool) {
 	n := r.number()
 	for i, set := range all {
@@ -88,7 +80,6 @@ func (r *reader[T]) flags(all ...*bool) {
 // maxLines is more than fit into the header of a client's request.
 const maxLines = 8192
 
-// lines reads the names and values of a header, and calls add for each pair.
 func (r *reader[T]) lines(add func(name, value T)) {
 	for range maxLines {
 		name := r.text()
@@ -101,7 +92,7 @@ func (r *reader[T]) lines(add func(name, value T)) {
 	r.err = errMalformed
 }
 
-// header reads an HTTP header. It returns nil if the header is empty.
+// header returns nil if the header is empty.
 func (r *reader[T]) header() (h http.Header) {
 	r.lines(func(name, value T) {
 		if h == nil {

@@ -24,7 +24,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/listener"
 )
 
-// Where a link is opened, and its subprotocol.
 const (
 	Path     = "/v1/relay"
 	Protocol = "usher.relay.v1"
@@ -83,7 +82,6 @@ type Conn struct {
 	due    schedule
 }
 
-// New returns a link, which sends and receives while Run runs.
 func New(ws *websocket.Conn) *Conn {
 	ws.SetReadLimit(MaxBacklog)
 	return &Conn{ws: ws, wake: make(chan struct{}, 1)}
@@ -116,7 +114,6 @@ func (c *Conn) Backlog() int {
 	return len(c.out)
 }
 
-// Close ends the link at once.
 func (c *Conn) Close() {
 	c.mu.Lock()
 	c.closed = true

@@ -15,15 +15,14 @@ const (
 // It spaces batches by their size. Requests that come one by one hardly wait, and those of a crowd go in fifty batches a
 // second. The zero value is ready. It must not be used concurrently.
 type Pace struct {
-	due  time.Time // when the newest batch is to be sent
-	size int       // the requests in the newest batch
+	due  time.Time
+	size int
 }
 
-// Add counts a request, and returns how long it is until its batch is due.
+// Add returns how long it is until the request's batch is due.
 func (p *Pace) Add() time.Duration {
 	now := time.Now()
 
-	// If the newest batch has left, begin the next. It is due one interval later, or now if that time has passed.
 	if !now.Before(p.due) {
 		interval := min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval)
 		p.due = p.due.Add(interval)

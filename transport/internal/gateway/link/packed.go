@@ -6,8 +6,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// The records that authenticate the client of a websocket. Each fields function below serves for both encoding and decoding, because
-// a Packer either writes or fills the fields that it is given.
+// The records that authenticate the client of a websocket.
 const (
 	KindIdentify Kind = 15 // an encoded Client
 	KindCaller   Kind = 31 // its result; see AppendCaller
@@ -20,17 +19,14 @@ func AppendCaller(to []byte, caller engine.Caller) []byte {
 	return packer.Data
 }
 
-// DecodeCaller reads the result of AppendCaller.
 func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
 	packer := Unpacker(payload)
 	callerFields(packer, &caller)
 	return caller, packer.Err
 }
 
-// callerFields encodes or decodes a caller.
-//
-// A caller without an identity is trusted with everything. But fields beyond the end of a payload are read as zero, so a truncated payload
-// would yield such a caller too. To tell the two apart, the payload begins with the flag trusted, which must confirm a missing identity.
+// callerFields begins with the flag trusted, which must confirm a missing identity. Missing fields are read as zero, so a
+// truncated payload would otherwise yield a caller who is trusted with everything.
 func callerFields(p *Packer, caller *engine.Caller) {
 	address := caller.Address.AsSlice()
 	trusted := caller.Identity == nil // when decoding, Flags overwrites this
@@ -39,7 +35,7 @@ func callerFields(p *Packer, caller *engine.Caller) {
 	p.Bytes(&address)
 	caller.Address, _ = netip.AddrFromSlice(address)
 	if !PackPresent(p, &caller.Identity) {
-		if !trusted { // a payload that was cut short must not mean full access
+		if !trusted {
 			p.Err = errMalformedPack
 		}
 		return
@@ -57,18 +53,16 @@ func callerFields(p *Packer, caller *engine.Caller) {
 // TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
 type TunnelRequest struct {
 	Client []byte // encoded; replaces the tunnel's caller
-	Frame  []byte // the client's frame
-	Binary bool   // the client's subprotocol has binary frames
+	Frame  []byte
+	Binary bool // the client's subprotocol has binary frames
 }
 
-// TunnelFrame is what comes out of a tunnel.
 type TunnelFrame struct {
 	Label   string
 	Payload []byte
 	Binary  bool
 }
 
-// TunnelRecord is a *TunnelRequest or a *TunnelFrame.
 type TunnelRecord interface{ fields(*Packer) }
 
 func (r *TunnelRequest) fields(p *Packer) {
@@ -83,7 +77,6 @@ func (f *TunnelFrame) fields(p *Packer) {
 	p.Bytes(&f.Payload)
 }
 
-// EncodeTunnel returns a record's payload.
 func EncodeTunnel(r TunnelRecord) []byte {
 	var packer Packer
 	r.fields(&packer)

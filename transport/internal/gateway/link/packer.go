@@ -8,14 +8,11 @@ import (
 	"time"
 )
 
-// This file is the compact binary ("packed") encoding of the records that a gateway and its upstream exchange for each client's
-// websocket. They are so frequent that JSON would cost more than serving them.
+// The packed encoding is for the records of clients' websockets, which are so frequent that JSON would cost more than serving them.
 //
-// A type has one function, such as callerFields, that passes pointers to its fields to a Packer, and so both encodes and decodes
-// them. Add new fields at its end, which keeps releases compatible: bytes after the last known field are ignored, and fields
-// after the last byte are zero.
+// A type has one function, such as callerFields, that both encodes and decodes it through a Packer. Add new fields at its end,
+// which keeps releases compatible: bytes after the last known field are ignored, and fields after the last byte are zero.
 
-// errMalformedPack is the only error of decoding.
 var errMalformedPack = errors.New("link: a packed value is malformed")
 
 // Packer writes the fields that it is given, or reads them. The zero value writes.
@@ -25,7 +22,6 @@ type Packer struct {
 	Err     error
 }
 
-// Unpacker returns a Packer that reads data.
 func Unpacker(data []byte) *Packer { return &Packer{Data: data, Reading: true} }
 
 func (p *Packer) fail() {
@@ -87,7 +83,6 @@ func (p *Packer) Bytes(v *[]byte) {
 	}
 }
 
-// Text writes or reads each of its arguments as a length-prefixed string.
 func (p *Packer) Text(all ...*string) {
 	for _, v := range all {
 		if n := p.length(len(*v)); p.Reading {

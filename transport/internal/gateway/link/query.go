@@ -8,13 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file defines queries: the requests that a gateway makes for itself, rather than for a client, over the link to its upstream
-// (a node, or another gateway). Queries and their results are JSON.
-
 // Query names a request that a gateway makes for itself, and gives the types of its JSON.
 type Query[Request, Result any] string
 
-// The queries about the link and its callers. Those of the mirrors are in mirror/queries.go.
 const (
 	// GetPolicy is sent first, and then twice a second.
 	GetPolicy Query[PolicyRequest, Policy] = "policy"
@@ -22,17 +18,15 @@ const (
 	CatchUp Query[struct{}, struct{}] = "catch-up"
 )
 
-// PolicyRequest is what a gateway sends with each poll for the Policy.
 type PolicyRequest struct {
 	KeyIDs []string // the API keys that its callers use, or that have signed their tokens
 	// Restored lists clusters that were restored from a backup. A node stops selling if one of them replaces its own cluster.
 	Restored []serving.Lineage `json:",omitempty"`
 }
 
-// MaxRestored bounds PolicyRequest.Restored.
 const MaxRestored = 8
 
-// MaxKeyIDs bounds PolicyRequest.KeyIDs. No cluster has more keys than this.
+// MaxKeyIDs is at least the number of keys in any cluster.
 const MaxKeyIDs = 10_000
 
 // Policy is what a gateway must know to treat its callers as a node would.
@@ -56,7 +50,6 @@ type Policy struct {
 	Packed bool
 }
 
-// remoteError is the JSON form of an error on the link.
 type remoteError struct {
 	problem.Kind
 	Detail     string
@@ -71,8 +64,7 @@ func EncodeError(err error) []byte {
 	return payload
 }
 
-// DecodeError decodes the result of EncodeError. The problem that it returns wraps the engine's sentinel error for its code, so
-// errors.Is works on a gateway too.
+// DecodeError returns a problem that wraps the engine's sentinel for its code, so that errors.Is works on a gateway too.
 func DecodeError(payload []byte) error {
 	var e remoteError
 	if json.Unmarshal(payload, &e) != nil || e.Status < 400 || e.Status > 599 {

@@ -13,16 +13,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file serves an event's heat, which says how contested its seats are, to a gateway's websockets. The gateway does not compute heat:
-// it regularly reports its viewers to the upstream, and keeps the last response.
-
-// reading is the upstream's response to one report of this gateway's viewers. It is immutable. It uses three terms:
-//
-//   - A class is a level of heat. Each seat and each section has one.
-//   - A sight is the seats or the section that some viewers look at.
-//   - A look is what the viewers of one sight are told: how many they are, and their chance of getting a seat.
+// reading is the upstream's immutable response to one report of this gateway's viewers. A class is a level of heat. A look is
+// what the viewers of one [Sight] are told: how many they are, and their chance of getting a seat.
 type reading struct {
-	epoch   string    // the event's epoch when the report was made; a new epoch can have another chart
+	epoch   string    // a reading is valid only for this epoch, since another can have another chart
 	asOf    time.Time // when the report was collected
 	frame   uint64    // the response's random ID, which the next report quotes to get only the changes
 	classes heat.Snapshot
@@ -30,8 +24,7 @@ type reading struct {
 	viewers int                  // as counted by the upstream
 }
 
-// HeatFrames returns a stream of an event's heat that begins with the latest reading. It does not wait for the upstream: until there
-// is a reading, it returns backend.ErrHeatPending.
+// HeatFrames does not wait for the upstream: until there is a reading, it returns backend.ErrHeatPending.
 func (m *Seats) HeatFrames(ctx context.Context, eventID string) (serving.HeatFrames, error) {
 	ev, st, err := m.find(ctx, eventID)
 	if err != nil {
@@ -44,17 +37,16 @@ func (m *Seats) HeatFrames(ctx context.Context, eventID string) (serving.HeatFra
 	return &frames{heat: &ev.heat, table: st.table, last: r, sent: r.classes}, nil
 }
 
-// frames is one stream of an event's heat, a serving.HeatFrames. Each call of Next yields a frame: a batch of changed classes.
 type frames struct {
 	heat  *eventHeat
-	table *table        // the gateway's copy of the event's seats
-	last  *reading      // the newest reading that the stream has seen
+	table *table
+	last  *reading
 	sent  heat.Snapshot // the classes handed out so far; its slices are shared, and never changed
 }
 
 var _ backend.DelayedHeat = (*frames)(nil)
 
-// latest returns the newest reading. If the event has none for this table now, it returns the previous reading again.
+// latest falls back to the previous reading if the event has none for this table now.
 func (f *frames) latest() *reading {
 	f.last = cmp.Or(f.heat.read(f.table), f.last)
 	return f.last
@@ -66,15 +58,13 @@ func (f *frames) Sections() int { return f.table.shape.Sections() }
 
 func (f *frames) Classes() heat.Snapshot { return f.sent }
 
-// Next returns the classes that have changed since the last call, the hottest seats first. If there are too many for one frame, More
-// is set and the rest follow in later calls.
+// Next returns the changed classes, the hottest seats first. More says that the rest follow in later calls.
 func (f *frames) Next() heat.Change {
 	now := f.latest().classes
 	seats := changedClasses(f.sent.Seats, now.Seats)
 	sections := changedClasses(f.sent.Sections, now.Sections)
 	slices.SortStableFunc(seats, func(a, b heat.ClassAt) int { return cmp.Compare(b.Class, a.Class) })
 
-	// Put as many changes as fit into this frame, and remember that they have been handed out.
 	change := heat.Change{
 		Seats:    seats[:min(len(seats), heat.FrameSeats)],
 		Sections: sections[:min(len(sections), heat.FrameSeats)],
@@ -84,7 +74,7 @@ func (f *frames) Next() heat.Change {
 	return change
 }
 
-// Looks returns a look for each focus, which is the engine's form of one viewer's sight. It also returns the upstream's count of viewers.
+// Looks returns a look for each focus, and the upstream's count of viewers.
 func (f *frames) Looks(foci []heat.Focus) ([]heat.Look, int, error) {
 	r := f.latest()
 	looks := make([]heat.Look, len(foci))
@@ -99,8 +89,7 @@ func (f *frames) Looks(foci []heat.Focus) ([]heat.Look, int, error) {
 	return looks, r.viewers, nil
 }
 
-// estimate returns the look of a sight that was not in the last report. It uses the number of this gateway's viewers with that sight,
-// and the chance of getting a seat in the sight's section.
+// estimate returns the look of a sight that was not in the last report.
 func (f *frames) estimate(r *reading, s Sight) heat.Look {
 	look := heat.Look{Viewers: 1, Chance: 1}
 	f.heat.mu.Lock()
@@ -112,7 +101,7 @@ func (f *frames) estimate(r *reading, s Sight) heat.Look {
 		look.Chance = section.Chance
 	}
 
-	// Seats that are taken have no chance. Otherwise the chance is at most an equal share, rounded to six decimals.
+	// The chance is at most an equal share, rounded to six decimals.
 	if !f.table.available(s.Seats) {
 		look.Chance = 0
 	} else if len(s.Seats) > 0 {
@@ -127,13 +116,11 @@ const (
 	classMask = 1<<classBits - 1
 )
 
-// classAt returns the class with index i from packed classes.
 func classAt(packed []byte, i uint32) byte {
 	shift := classBits * (i % 2)
 	return packed[i/2] >> shift & classMask
 }
 
-// changedClasses compares two lists of packed classes of equal length.
 func changedClasses(before, now []byte) (changed []heat.ClassAt) {
 	if bytes.Equal(before, now) {
 		return nil

@@ -15,13 +15,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file is the upstream's side of heat (how contested seats are). Each second a gateway reports its sights: what its viewers
-// look at, and how many they are. The upstream counts them as its own viewers, and responds with the event's heat.
-//
-// The mirror is the gateway's copy of events. An audience holds its last report about one event, as one crowd for each sight. Each
-// crowd is registered in the backend (the engine, or another mirror) as one viewer that stands for many people.
-
-// Heat counts the viewers in a mirror's report, and returns the event's heat if the report asks for it. It implements [SeatSource].
 func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
 	ctx = asVisitor(ctx, engine.Local)
 
@@ -34,7 +27,6 @@ func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	// Replace the viewers of the previous report.
 	reported, err := s.audience(ctx, req)
 	if err != nil {
 		return HeatResponse{}, err
@@ -54,24 +46,23 @@ func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse
 // maxLinkSights bounds the sights of one mirror in all events.
 const maxLinkSights = 32 * maxSights
 
-// audience is a mirror's last report about an event, as counted in the upstream's heat. BackendSource.mu guards it.
+// audience is a mirror's last report about an event. Each sight's crowd is registered in the backend as one viewer that stands
+// for many people. BackendSource.mu guards it.
 type audience struct {
-	epoch  string // the event's epoch; a report for another epoch may refer to another chart
+	epoch  string
 	chart  *chart.Index
 	crowds map[string]*crowd  // by Sight.key
-	frames serving.HeatFrames // the stream of changes in the heat; nil unless the mirror asks for the heat
-	frame  uint64             // the random ID of the last response
-	expiry *time.Timer        // removes the audience if no further report arrives
+	frames serving.HeatFrames // nil unless the mirror asks for the heat
+	frame  uint64
+	expiry *time.Timer
 }
 
-// crowd is the viewers with one sight.
 type crowd struct {
 	viewer serving.HeatViewer
 	people int
 }
 
-// audience returns the audience that a report replaces, and postpones its expiry. It makes a new audience if the event has none for
-// this epoch.
+// audience finds or makes the audience that a report replaces, and postpones its expiry.
 func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audience, error) {
 	id := req.EventID
 	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch {
@@ -80,7 +71,6 @@ func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audienc
 		}
 	}
 
-	// Begin a new audience, on the event's current chart.
 	s.dismiss(id)
 	const anyVersion = 0
 	seats, err := s.b.SeatMap(ctx, id, anyVersion)
@@ -106,7 +96,7 @@ func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audienc
 	return a, nil
 }
 
-// dismiss removes an event's audience, if there is one. The caller holds mu.
+// dismiss removes an event's audience. The caller holds mu.
 func (s *BackendSource) dismiss(eventID string) {
 	if a := s.audiences[eventID]; a != nil {
 		a.expiry.Stop()
@@ -126,8 +116,7 @@ func (s *BackendSource) keepOnly(a *audience, keep map[*crowd]bool) {
 	}
 }
 
-// count replaces an audience's viewers with those of a report. It returns the focus of each sight, which is the backend's own form of
-// it. The caller holds mu.
+// count replaces an audience's viewers with those of a report, and returns the focus of each sight. The caller holds mu.
 func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest) ([]heat.Focus, error) {
 	if err := checkSights(req.Sights, a.chart); err != nil {
 		return nil, err
@@ -137,7 +126,6 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 		return nil, fmt.Errorf("%w: a gateway may report %d sights", engine.ErrOverloaded, maxLinkSights)
 	}
 
-	// Find or add the crowd of each sight and set its size. Then remove the crowds that were not reported.
 	foci := make([]heat.Focus, len(req.Sights))
 	reported := make(map[*crowd]bool, len(req.Sights))
 	for i, sight := range req.Sights {
@@ -162,7 +150,6 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 	return foci, nil
 }
 
-// checkSights returns an error if a report is too large, or names seats or sections that the chart lacks.
 func checkSights(sights []Sight, index *chart.Index) error {
 	if len(sights) > maxSights {
 		return &engine.InvalidError{Field: "sights", Problem: fmt.Sprintf("has %d items; at most %d are allowed", len(sights), maxSights)}
@@ -181,14 +168,13 @@ func checkSights(sights []Sight, index *chart.Index) error {
 	return nil
 }
 
-// look makes the upstream's heat count the crowd with its reported size. It does nothing if the size has not changed.
 func (c *crowd) look(s Sight, index *chart.Index) error {
 	if c.people == s.Viewers {
 		return nil
 	}
 	c.people = s.Viewers
 	var at heat.Sight
-	if s.Section > 0 { // sections are counted from 1, and 0 means none
+	if s.Section > 0 {
 		at.Section = index.Chart().Sections[s.Section-1].Name
 	}
 	for _, seat := range s.Seats {
@@ -197,8 +183,7 @@ func (c *crowd) look(s Sight, index *chart.Index) error {
 	return c.viewer.LookAs(c.people, at)
 }
 
-// nextFrame returns the heat for a mirror: only the changes if the mirror has applied the previous response, and otherwise all of
-// it.
+// nextFrame returns only the changes if the mirror has applied the previous response.
 func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequest, foci []heat.Focus) (res HeatResponse, err error) {
 	if a.frames != nil && a.frame == req.Frame {
 		res.Change = a.frames.Next()

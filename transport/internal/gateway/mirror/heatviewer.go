@@ -9,10 +9,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file counts what a gateway's clients look at, for an event's heat, the measure of how contested its seats are. A viewer's
-// focus is some seats or a section. Viewers with the same focus share a tally, and the tallies are reported to the upstream each
-// second, as sights.
-
 // HeatViewer returns a viewer with no focus. Its focus counts in the upstream's heat from the next report on.
 func (m *Seats) HeatViewer(ctx context.Context, eventID string) (serving.HeatViewer, error) {
 	ev, _, err := m.find(ctx, eventID)
@@ -22,17 +18,16 @@ func (m *Seats) HeatViewer(ctx context.Context, eventID string) (serving.HeatVie
 	return &viewer{ev: ev}, nil
 }
 
-// viewer is a gateway's client, counted for the seats or section that it looks at (its focus). Without a focus it holds nothing.
+// viewer is a gateway's client, counted for what it looks at. Without a focus it holds nothing.
 type viewer struct {
 	ev     *event
 	focus  heat.Focus
-	tally  *tally // the tally that counts this viewer; nil without a focus
+	tally  *tally // nil without a focus
 	people int    // how many people the viewer stands for; another gateway reports many as one viewer
 }
 
 func (v *viewer) Look(at heat.Sight) error { return v.LookAs(1, at) }
 
-// LookAs moves the viewer's focus to the given seats or section, and counts it there as this many people.
 func (v *viewer) LookAs(people int, at heat.Sight) error {
 	if v.ev.mirror.ctx.Err() != nil {
 		return engine.ErrClosed
@@ -49,13 +44,12 @@ func (v *viewer) LookAs(people int, at heat.Sight) error {
 
 func (v *viewer) Focus() heat.Focus { return v.focus }
 
-// Close stops counting the viewer.
 func (v *viewer) Close() { v.ev.heat.move(v, nil, Sight{}, 0) }
 
 // sight converts a focus to the form in which it is reported. The result is empty if the focus is on a chart of another shape.
 func (l *layout) sight(f heat.Focus) Sight {
 	seats, section := l.shape.Target(f)
-	return Sight{Seats: seats, Section: section + 1} // a Sight counts sections from 1, so that 0 means none
+	return Sight{Seats: seats, Section: section + 1}
 }
 
 // key returns a map key that is equal for sights on the same seats or section, whatever their numbers of viewers.
@@ -67,19 +61,17 @@ func (s Sight) key() string {
 	return string(key)
 }
 
-// tally counts the viewers with one sight.
 type tally struct {
 	Sight
 	id tallyID
 }
 
-// tallyID identifies a tally. It includes the layout (the event's chart), because seat numbers mean nothing in another chart.
+// tallyID includes the layout, because seat numbers mean nothing in another chart.
 type tallyID struct {
 	layout *layout
 	key    string
 }
 
-// move takes a viewer out of its current tally, and adds it to the tally of another sight. An empty sight only removes it.
 func (h *eventHeat) move(v *viewer, l *layout, to Sight, people int) {
 	id := tallyID{l, to.key()}
 	h.mu.Lock()

@@ -8,10 +8,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file decides which events a gateway's mirror keeps in memory. An event is loaded when it is first read, and dropped when it
-// has been idle or its room is needed. A pinned event, which has a watcher or a running goroutine, is never evicted. An event's
-// memory is its table of seats and its layout, the chart, which events may share.
-
 const (
 	// maxLoading bounds the ids that are being looked up. Nothing remains of an id that turns out to be unknown.
 	maxLoading = 1024
@@ -28,7 +24,6 @@ type limits struct{ events, loading, bytes int } // loaded events, events that a
 
 var errFull = fmt.Errorf("%w: the gateway follows too many events", engine.ErrOverloaded)
 
-// open returns the event with this id, and notes that it is being read. It starts to load an event that is not in memory.
 func (m *Seats) open(id string) (*event, error) {
 	if v, ok := m.events.Load(id); ok {
 		ev := v.(*event)
@@ -40,7 +35,6 @@ func (m *Seats) open(id string) (*event, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	// Look again under the lock, since another reader may have added the event meanwhile.
 	switch v, ok := m.events.Load(id); {
 	case m.ctx.Err() != nil:
 		return nil, engine.ErrClosed
@@ -56,8 +50,7 @@ func (m *Seats) open(id string) (*event, error) {
 	return ev, nil
 }
 
-// reserve makes room for an event's table. It evicts the least recently read events that are not pinned. It then records the event as
-// loaded with layout l. It returns errFull if too little can be evicted.
+// reserve records ev as loaded with layout l, and evicts unpinned events to make room. It returns errFull if too little can be evicted.
 func (m *Seats) reserve(ev *event, l *layout) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -78,8 +71,7 @@ func (m *Seats) reserve(ev *event, l *layout) error {
 	return nil
 }
 
-// nextToEvict returns the least recently read event, other than keep, that is not pinned. It returns nil if there is none. The caller
-// holds mu.
+// nextToEvict returns the least recently read unpinned event other than keep, or nil. The caller holds mu.
 func (m *Seats) nextToEvict(keep *event) (oldest *event) {
 	now := time.Now()
 	for ev := range m.loaded {
@@ -119,7 +111,6 @@ func (ev *event) noteRead(now time.Time) {
 	}
 }
 
-// dropIfIdle drops an event that is not pinned, and has not been read for this long.
 func (m *Seats) dropIfIdle(ev *event, idle time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -10,10 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file defines the messages with which a gateway's mirror, its in-memory copy of events, polls its upstream: for seats, for
-// charts, and for heat, the measure of how contested the seats are. A version counts an event's seat changes, and is meaningful only
-// within one epoch. Limited is the current state of the ticket types that have a limit.
-
 // SeatSource is a mirror's upstream. Its methods are called concurrently, and any call may reach another node than the one before. For an
 // event that a visitor cannot see, they return engine.ErrUnknownEvent.
 type SeatSource interface {
@@ -24,13 +20,12 @@ type SeatSource interface {
 
 // SeatsRequest says what a mirror has of an event.
 type SeatsRequest struct {
-	EventID string `json:"event_id"`
-	Epoch   string `json:"epoch,omitempty"` // empty if the mirror has nothing yet
-	Version uint64 `json:"version,omitempty"`
-	Stale   bool   `json:"stale,omitempty"` // the mirror's copy is marked as possibly outdated
-	// Settings is the revision of the mirror's settings.
+	EventID  string                `json:"event_id"`
+	Epoch    string                `json:"epoch,omitempty"` // empty if the mirror has nothing yet
+	Version  uint64                `json:"version,omitempty"`
+	Stale    bool                  `json:"stale,omitempty"` // the mirror's copy is marked as possibly outdated
 	Settings serving.EventRevision `json:"settings"`
-	// Limited is the state of the limited ticket types, as the mirror last received it. A long poll ends when that state changes.
+	// Limited is the state of the ticket types that have a limit, as the mirror last received it. A long poll ends when it changes.
 	Limited serving.LimitedTypes `json:"limited,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
@@ -47,7 +42,7 @@ type SeatsResponse struct {
 	Tick    time.Duration `json:"tick,omitempty"`    // how long to wait before the next poll, so that changes share a response
 
 	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
-	// Limited is sent in every response, even if it has not changed, and the mirror always replaces its copy.
+	// Limited is sent in every response, even if it has not changed.
 	Limited serving.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
@@ -57,21 +52,18 @@ type SeatsResponse struct {
 	Areas   []Area `json:"areas,omitempty"` // with a snapshot all areas, otherwise those that have changed
 }
 
-// Snapshot holds all seats of an event.
 type Snapshot struct {
 	Chart    string `json:"chart"`    // chart.Sum, in hex
 	Packed   []byte `json:"packed"`   // two bits of status for each seat, as in engine.SeatMap
 	Versions []byte `json:"versions"` // each seat's version, as a uvarint
 }
 
-// Area is the state of a standing area.
 type Area struct {
 	engine.AreaCount
 	Index   uint32 `json:"index"`
 	Version uint64 `json:"version"`
 }
 
-// ChartRequest asks for an event's current chart.
 type ChartRequest struct {
 	EventID string `json:"event_id"`
 }
@@ -99,10 +91,8 @@ type Sight struct {
 	Viewers int      `json:"viewers"`
 }
 
-// HeatResponse holds an event's heat.
 type HeatResponse struct {
-	// Frame is a random ID for this response, or 0 if the response is empty. It is empty if the request has not set Follow, or if the
-	// upstream is a gateway that has not received the heat yet.
+	// Frame is a random ID, or 0 if the response is empty: without Follow, or from a gateway that has no heat yet.
 	Frame   uint64         `json:"frame,omitempty"`
 	Classes *heat.Snapshot `json:"classes,omitempty"` // the heat of all seats and sections; if nil, apply Change to the request's frame
 	Change  heat.Change    `json:"change,omitzero"`
@@ -112,11 +102,9 @@ type HeatResponse struct {
 
 const (
 	// MaxEvents is the most events that a mirror follows. Each has one long poll in flight.
-	MaxEvents = 4096
-	// pollTimeout is when a long poll returns although nothing has changed.
+	MaxEvents   = 4096
 	pollTimeout = 10 * time.Second
 
-	// heatInterval is the interval between an event's heat reports.
 	heatInterval = time.Second
 	// heatExpiry is how long a report counts, and how long heat is followed after it was last read.
 	heatExpiry = 5 * time.Second

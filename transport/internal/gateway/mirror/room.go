@@ -12,38 +12,29 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file holds a gateway's in-memory copy of one waiting room, for the queue tickets that its clients follow. Each subscription
-// is a follower, known by a handle. The room's progress document says how far the line has moved, and most followers' positions are
-// computed from it. The hub, which sends positions to websockets, reads them through the methods here, and never waits for the
-// upstream.
-//
-// Before a room opens, its tickets wait in the lobby. A draw then gives each of them a position in the line.
-
-// room is the mirror of one waiting room. It is a serving.Line[engine.Place], whose parameters n are the handles that add returns.
+// room is the mirror of one waiting room. It is a serving.Line[engine.Place], whose parameters n are the handles that add
+// returns. Its methods never wait for the upstream.
 type room struct {
 	mirror *Rooms
 	id     string
 	ctx    context.Context // ends when the last follower has left
 	stop   context.CancelFunc
 	pacing atomic.Bool // a background fetch of positions that are not urgent is in flight
-	// admissions wakes the hub when followers have been admitted. Its buffer holds one signal.
+	// admissions wakes the hub, which sends positions to websockets.
 	admissions chan struct{}
 
 	mu sync.Mutex // guards the following fields; never held during a call to the upstream
 
-	// These fields hold the subscriptions.
-	followers map[uint32]*ticketFollower // by handle
-	admitted  map[uint32]*ticketFollower // the followers whose tickets are admitted
-	handles   uint32                     // the last handle that was given out
-	revision  uint64                     // grows whenever a position may have changed, so that the hub reads them again
+	followers map[uint32]*ticketFollower
+	admitted  map[uint32]*ticketFollower
+	handles   uint32
+	revision  uint64 // grows whenever a position may have changed, so that the hub reads them again
 
-	// These fields hold what the upstream last said about the whole room.
 	doc    *progress.Document // nil until the first poll
 	origin origin             // doc's epoch and basis; when either changes, all positions may be outdated
 	lobby  int                // the last size of the lobby before it was empty
 	skew   time.Duration      // the upstream's clock minus this one
 
-	// These fields steer the polling. The room's version on the upstream grows with its changes.
 	since     uint64 // the version after which the next poll asks for changes
 	lookingUp bool   // positions are being read from the published result of the draw
 	unsettled bool   // the next poll must check which followers are outdated, even if it reports no change
@@ -58,12 +49,11 @@ func newRoom(m *Rooms, id string) *room {
 	return r
 }
 
-// add adds a follower for a queue ticket whose position has just been fetched, and returns the follower's handle.
 func (r *room) add(ticket string, found *FoundPosition) uint32 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.handles++
-	for r.followers[r.handles] != nil { // after an overflow, skip the handles that are still in use
+	for r.followers[r.handles] != nil {
 		r.handles++
 	}
 	f := &ticketFollower{ticket: ticket, handle: r.handles}
@@ -115,8 +105,8 @@ func (r *room) Number(n uint32) uint32 {
 	return 0
 }
 
-// Ahead reports whether the position of subscription n is served as the upstream has sent it, instead of being computed from the progress
-// document. That is so while the fetched position is newer than the document, and once the ticket no longer queues.
+// Ahead reports whether the position is served as it was fetched: while it is newer than the progress document, and once the
+// ticket no longer queues.
 func (r *room) Ahead(n uint32) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -124,10 +114,8 @@ func (r *room) Ahead(n uint32) bool {
 	return f != nil && f.fetched != nil
 }
 
-// Admissions returns a channel that receives a value when followers that queued have been admitted.
 func (r *room) Admissions() <-chan struct{} { return r.admissions }
 
-// Place returns the position of subscription n. For a ticket that no longer queues, that is the position as it was last fetched.
 func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -154,7 +142,6 @@ func (r *room) View(fn func(serving.LineView)) error {
 	return nil
 }
 
-// roomView is a room while it is locked.
 type roomView struct{ r *room }
 
 func (v roomView) Version() uint64 { return v.r.revision }
@@ -175,8 +162,7 @@ func (v roomView) At(n uint32) (string, int) {
 
 var stampSeed = maphash.MakeSeed()
 
-// Stamp returns a hash of the preferences of subscription n: the buyer's request for seats, and whether they have given a mail address. The
-// buyer can change both while waiting, and the hub compares stamps to notice that.
+// Stamp hashes the buyer's preferences (see preferenceFields), so that the hub notices when they change.
 func (v roomView) Stamp(n uint32) uint64 {
 	if f := v.r.followers[n]; f != nil && f.preferences != "" {
 		return maphash.String(stampSeed, f.preferences)

@@ -11,11 +11,9 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// A gateway mirrors the waiting rooms in which its clients queue, so that a person who only waits costs the nodes nothing.
-//
-// A ticket's position is fetched when somebody subscribes to it (rooms_lookups.go), and again when the upstream says that the ticket
-// has changed (rooms_poll.go). After the opening draw, positions are read from its published result (rooms_draw.go). Everything else
-// is computed from the room's progress document, which says how far the line has moved (rooms_follower.go).
+// A person who only waits costs the nodes nothing. A ticket's position is fetched when somebody subscribes to it, and again when
+// the upstream lists the ticket as changed. After the opening draw, positions are read from its published result. Everything else
+// is computed from the room's progress document.
 
 const (
 	callTimeout = 5 * time.Second
@@ -27,16 +25,15 @@ var errMalformedPositions = errors.New("the upstream's response about a waiting 
 
 // Rooms holds the waiting rooms of the queue tickets that a gateway's clients follow. It is safe for concurrent use.
 type Rooms struct {
-	// RoomSource is the upstream. It is embedded so that Rooms can itself be the source of other gateways. Their requests go straight to
-	// the upstream. If they were served from this copy, each gateway in a chain would add its polling interval to the delay.
+	// RoomSource is embedded so that the requests of downstream gateways go straight to the upstream. Served from this copy, each
+	// gateway in a chain would add its polling interval to the delay.
 	RoomSource
 	log     *slog.Logger
 	ctx     context.Context
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
-	// A new subscription's ticket is first looked up in the upstream's own replica. If that lacks the ticket, the lookup is retried,
-	// and may then wait for the leader.
+	// See lookUp.
 	lookups, retries *lookups
 
 	mu    sync.Mutex       // taken before room.mu
@@ -51,7 +48,6 @@ func NewRooms(src RoomSource, log *slog.Logger) *Rooms {
 	return m
 }
 
-// Close ends the mirror's goroutines, and waits for them.
 func (m *Rooms) Close() {
 	m.mu.Lock()
 	m.stop()
@@ -59,11 +55,9 @@ func (m *Rooms) Close() {
 	m.running.Wait()
 }
 
-// Line starts to follow a queue ticket, and returns its waiting room and a handle n for the subscription. The position is fetched from the
-// upstream now, so it shows the caller's earlier writes. It is kept current until line.Release(n) is called.
-//
-// n is not the ticket's number on the nodes. That number would be no safe handle, because after a restore it can belong to another ticket.
-// Errors: engine.ErrUnknownTicket, engine.ErrClosed, and those of the RoomSource.
+// Line follows a queue ticket until line.Release(n). The position is fetched now, so it shows the caller's earlier writes. The
+// handle n is not the ticket's number, which can belong to another ticket after a restore. Errors: engine.ErrUnknownTicket,
+// engine.ErrClosed, and those of the RoomSource.
 func (m *Rooms) Line(ctx context.Context, ticket string) (line serving.Line[engine.Place], n uint32, err error) {
 	found, err := m.lookUp(ctx, ticket)
 	m.mu.Lock()
@@ -77,7 +71,6 @@ func (m *Rooms) Line(ctx context.Context, ticket string) (line serving.Line[engi
 		return nil, 0, engine.ErrUnknownTicket
 	}
 
-	// Add the ticket to its room. The room's first ticket starts the polling.
 	r := m.rooms[found.Line]
 	if r == nil {
 		r = newRoom(m, found.Line)
@@ -87,12 +80,10 @@ func (m *Rooms) Line(ctx context.Context, ticket string) (line serving.Line[engi
 	return r, r.add(ticket, found), nil
 }
 
-// fetch reads the positions of queue tickets from the upstream, which may wait for the leader.
 func (m *Rooms) fetch(ctx context.Context, tickets []string) (PositionsResponse, error) {
 	return m.ask(ctx, PositionsRequest{Tickets: tickets})
 }
 
-// ask sends one request for positions, and decodes the response.
 func (m *Rooms) ask(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -9,11 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 )
 
-// When a waiting room opens, a draw gives every ticket in its lobby a position. The result is published in chunks, each with the
-// positions of a range of ticket numbers. A gateway reads its followers' new positions from these cacheable chunks, instead of
-// asking a node about each ticket. A follower is one subscription to a queue ticket.
+// The result of a waiting room's draw is published in cacheable chunks. A gateway reads its followers' new positions from them,
+// instead of asking a node about each ticket.
 
-// chunksAtOnce bounds the concurrent reads of chunks.
 const chunksAtOnce = 32
 
 // DrawSource is a RoomSource that also has the published draws.
@@ -22,11 +20,10 @@ type DrawSource interface {
 	DrawChunk(ctx context.Context, path string) []byte
 }
 
-// awaitsChunk reports whether the follower is still in the lobby, and is marked to get its position from the published draw.
 func (f *ticketFollower) awaitsChunk() bool { return f.due == drawn && f.state == engine.QueueLobby }
 
-// startDrawLookup looks up a batch of drawn positions in the background, unless a lookup is running. Each poll of the room starts at
-// most one batch, so that the resulting websocket messages do not delay those about admissions. The caller holds mu.
+// startDrawLookup looks up drawn positions in the background, at most one batch for each poll, so that their websocket messages
+// do not delay those about admissions. The caller holds mu.
 func (r *room) startDrawLookup() {
 	if r.lookingUp {
 		return
@@ -34,7 +31,6 @@ func (r *room) startDrawLookup() {
 	r.lookingUp = true
 	doc := r.doc
 
-	// Group up to maxBatch waiting followers by the chunk that has their ticket.
 	byChunk := map[int][]*ticketFollower{}
 	batchSize := 0
 	for _, f := range r.followers {
@@ -55,11 +51,10 @@ func (r *room) startDrawLookup() {
 	})
 }
 
-// lookUpDraw reads the chunks concurrently, and gives each chunk to its followers.
 func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollower) {
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
 	defer cancel()
-	src, _ := r.mirror.RoomSource.(DrawSource) // nil if the source has no draws
+	src, _ := r.mirror.RoomSource.(DrawSource)
 	var reads errgroup.Group
 	reads.SetLimit(chunksAtOnce)
 	for chunk, followers := range byChunk {
@@ -71,7 +66,6 @@ func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollo
 	_ = reads.Wait() // none fails
 }
 
-// readChunk returns the chunk with this index of the document's draw, or nil if it is unavailable. src may be nil.
 func readChunk(ctx context.Context, src DrawSource, doc *progress.Document, chunk int) []byte {
 	firstTicket := uint32(chunk)*progress.ChunkTickets + 1 // tickets are numbered from 1
 	path := doc.ChunkPath(firstTicket)
@@ -81,8 +75,6 @@ func readChunk(ctx context.Context, src DrawSource, doc *progress.Document, chun
 	return src.DrawChunk(ctx, path)
 }
 
-// takeChunk gives followers their drawn positions from a chunk. A follower that the chunk lacks is marked to be fetched from the
-// upstream.
 func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollower) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -90,13 +82,13 @@ func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollowe
 		switch position := progress.DrawnPlace(chunk, f.number); {
 		case !f.awaitsChunk(): // it has changed meanwhile
 		case position == 0 || r.doc.DrawID != drawID: // the chunk lacks the ticket, or belongs to another draw
-			f.due = paced // a later poll fetches the position instead
+			f.due = paced
 		default:
 			f.state = engine.QueueWaiting
 			f.position.Drawn = position
-			f.fetched = nil // from now on, the position is computed from the room's progress
+			f.fetched = nil
 			f.due = current
-			r.revision++ // so that the new position is sent to the client
+			r.revision++
 		}
 	}
 }

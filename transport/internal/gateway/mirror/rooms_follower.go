@@ -8,16 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// This file holds what a gateway knows of one queue ticket that a client follows. The ticket's position is fetched from the upstream
-// once. After that, compute derives it from the waiting room's progress document, which all tickets share and which says how far the
-// line has moved.
-//
-// A ticket that joins before the opening waits in the lobby, until a draw gives it a position in the line. The room's version grows
-// with its changes.
-
-// origin says which history of a waiting room something was read from. A restore begins a new epoch, and versions of different epochs
-// cannot be compared. The basis changes when positions may have changed in a way that the progress document does not show, as when an
-// event is published.
+// origin says which history of a waiting room something was read from. Versions of different epochs cannot be compared. The basis
+// changes when positions may have changed in a way that the progress document does not show, as when an event is published.
 type origin struct{ epoch, basis unique.Handle[string] }
 
 func originOf(epoch, basis string) origin { return origin{unique.Make(epoch), unique.Make(basis)} }
@@ -29,27 +21,26 @@ type lineName struct{ channel, id string }
 type urgency uint8
 
 const (
-	current urgency = iota // it is up to date
-	drawn                  // only the draw has changed it: read it from the published draw
-	paced                  // it may have changed, along with many others: fetch it at a limited rate
-	atOnce                 // fetch it in this poll
+	current urgency = iota
+	drawn           // only the draw has changed it: read it from the published draw
+	paced           // it may have changed, along with many others: fetch it at a limited rate
+	atOnce
 )
 
 // ticketFollower is one subscription to a queue ticket. ticket and handle never change; room.mu guards the rest.
 type ticketFollower struct {
 	ticket string
-	handle uint32 // identifies the subscription within its room
+	handle uint32
 	number uint32 // the ticket's number on the nodes
 
-	// fetched is the position as the upstream has sent it. What nil means depends on the ticket's state. If the ticket still queues, nil
-	// means that the progress document has caught up, and the position is computed from it. In any other state, nil means that the ticket
-	// does not exist.
+	// fetched is the position as the upstream has sent it. If it is nil and the ticket still queues, the position is computed
+	// from the progress document. In any other state, nil means that the ticket does not exist.
 	fetched *engine.Place
 
 	// These fields are kept from the fetched position, so that compute can rebuild it.
 	state       engine.QueueState
 	entrant     string
-	position    progress.Ticket // what the progress document needs to know of the ticket
+	position    progress.Ticket
 	line        unique.Handle[lineName]
 	preferences string // the holder's seat request, packed: its lists and map would double a follower's size
 
@@ -63,7 +54,6 @@ type ticketFollower struct {
 	nothingLeft, saleOver bool // as fetched; used if the document does not list the ticket's event
 }
 
-// set stores a position that has been fetched.
 func (f *ticketFollower) set(found *FoundPosition) {
 	fetched := &found.Position
 	f.number = found.Number
@@ -86,7 +76,6 @@ func (f *ticketFollower) set(found *FoundPosition) {
 	f.preferences = string(preferences.Data)
 }
 
-// queues reports whether the ticket is still waiting, in the lobby or in the line.
 func (f *ticketFollower) queues() bool {
 	return f.state == engine.QueueLobby || f.state == engine.QueueWaiting
 }
@@ -104,8 +93,7 @@ func (f *ticketFollower) outdate(version uint64, u urgency) {
 // compute returns the position of a ticket that queues, without ServerTime. lobby is the last known size of the lobby before the draw
 // emptied it.
 func (f *ticketFollower) compute(doc *progress.Document, lobby int) engine.Place {
-	// Combine the ticket's own values with the document's values for the whole room.
-	night, listed := doc.Night(f.position) // a night is one event of a series
+	night, listed := doc.Night(f.position)
 	if !listed {
 		night = progress.Night{EventID: f.position.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
 	}
@@ -128,7 +116,6 @@ func (f *ticketFollower) compute(doc *progress.Document, lobby int) engine.Place
 		result.ETA = (*engine.Span)(doc.ETA(f.position))
 	}
 
-	// Fill in what depends on the ticket's state: deferred, waiting in line, or in the lobby.
 	switch {
 	case f.state == engine.QueueWaiting && f.position.Drawn == 0: // deferred by its network's limit; its promotion is reported as a change
 		result.Reason = engine.ReasonNetworkLimit

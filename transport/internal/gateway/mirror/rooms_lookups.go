@@ -9,27 +9,23 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// When a client subscribes to a queue ticket, the gateway must fetch its position from the upstream. This file gathers those lookups
-// into batches, since a crowd subscribes all at once.
-
 // fetchers is how many batches of a kind may be in flight. Later ones gather meanwhile.
 const fetchers = 4
 
-// lookups fetches the positions of new subscriptions in batches.
+// lookups fetches the positions of new subscriptions in batches, since a crowd subscribes all at once.
 type lookups struct {
-	local    bool          // the upstream must answer from its own replica, without asking the leader
-	inFlight chan struct{} // a semaphore
+	local    bool // the upstream must answer from its own replica, without asking the leader
+	inFlight chan struct{}
 
 	mu   sync.Mutex // taken before Rooms.mu
-	pace link.Pace  // decides how long a batch gathers tickets
-	open *batch     // the batch that still takes tickets; may be nil
+	pace link.Pace
+	open *batch // the batch that still takes tickets; may be nil
 }
 
 func newLookups(local bool) *lookups {
 	return &lookups{local: local, inFlight: make(chan struct{}, fetchers)}
 }
 
-// batch is the tickets of one request to the upstream, and its result.
 type batch struct {
 	tickets   []string
 	done      chan struct{} // closed when positions and err are set
@@ -37,8 +33,8 @@ type batch struct {
 	err       error
 }
 
-// lookUp returns the position of a queue ticket, or nil if it is unknown. It first asks the upstream's replica alone. If that lacks
-// the ticket, it retries in a separate batch, which may wait for the leader without delaying the other lookups.
+// lookUp returns the position of a queue ticket, or nil if it is unknown. If the upstream's replica lacks the ticket, it retries
+// in a separate batch, which may wait for the leader without delaying other lookups.
 func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition, err error) {
 	if len(ticket) > maxTicketLen {
 		return nil, nil
@@ -64,8 +60,7 @@ func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition
 	return found, err
 }
 
-// add puts a ticket into the open batch, or begins a new batch. It returns the batch and the ticket's index in it. The batch is nil
-// if the mirror is closed.
+// add returns the ticket's batch and its index there. The batch is nil if the mirror is closed.
 func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -85,7 +80,6 @@ func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
 	return l.open, len(l.open.tickets) - 1
 }
 
-// send waits for more tickets and for a free slot, closes the batch, and fetches its positions.
 func (l *lookups) send(m *Rooms, b *batch, after time.Duration) {
 	defer close(b.done)
 	time.Sleep(after)

@@ -5,10 +5,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// This file is the compact binary form in which a node sends the positions of queue tickets to a gateway. One function, fields, both
-// encodes and decodes, because a link.Packer either writes or fills the fields that it is given. The order of the fields is the wire
-// format.
-
 // pack encodes Positions into Packed, and clears Positions. Each ticket gets a length-prefixed string, which is empty for a nil
 // position.
 func (r *PositionsResponse) pack(tickets []string) {
@@ -27,7 +23,6 @@ func (r *PositionsResponse) pack(tickets []string) {
 	r.Packed = list.Data
 }
 
-// unpack reverses pack.
 func (r *PositionsResponse) unpack(tickets []string) error {
 	list := link.Unpacker(r.Packed)
 	item := link.Unpacker(nil)
@@ -48,7 +43,8 @@ func (r *PositionsResponse) unpack(tickets []string) error {
 	return nil
 }
 
-// fields encodes or decodes a position; see link.Packer. Strings that equal those of last, the previous position, take one byte.
+// fields encodes or decodes a position. The order of the fields is the wire format. Strings that equal those of last, the
+// previous position, take one byte.
 func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPosition) {
 	link.PackNumber(c, &f.Number)
 	link.PackNumber(c, &f.Version)

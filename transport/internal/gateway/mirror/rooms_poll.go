@@ -11,13 +11,9 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file keeps a gateway's copy of a waiting room current. Each poll brings the room's progress document, from which most
-// positions can be computed, and the numbers of the tickets that have changed. The followers (subscriptions) of those tickets are
-// then fetched again: at once if they may have been admitted, and otherwise paced, a batch in each poll. A gap means that the
-// upstream could no longer list all changes, so every position may be outdated.
-//
-// The room's version grows with its changes. Its origin changes when all positions may be outdated, as after a restore. Tickets wait in
-// the lobby until the opening draw, after which the room's phase is "line".
+// Each poll brings the progress document and the numbers of the changed tickets. Their followers are fetched again: at once if
+// they may have been admitted, and otherwise paced, a batch in each poll. After a gap, which means that the upstream can no
+// longer list all changes, every position may be outdated.
 
 const (
 	pollsPerSecond = 4
@@ -25,11 +21,10 @@ const (
 	minPaced = 64
 )
 
-// run keeps the room current until its last follower has left.
 func (r *room) run() {
 	ticker := time.NewTicker(time.Second / pollsPerSecond)
 	defer ticker.Stop()
-	failedBefore := false // the previous poll has failed
+	failedBefore := false
 	for {
 		select {
 		case <-r.ctx.Done():
@@ -44,15 +39,14 @@ func (r *room) run() {
 	}
 }
 
-// logFailure logs the error of a poll, unless the room is closing or the error is an outage, which the link logs once for all rooms.
+// logFailure skips an outage, which the link logs once for all rooms.
 func (r *room) logFailure(err error) {
 	if r.ctx.Err() == nil && !errors.Is(err, engine.ErrNoQuorum) {
 		r.mirror.log.Warn("a waiting room could not be read from the upstream", "error", err)
 	}
 }
 
-// poll reads the waiting room's progress document, and fetches the positions that have become outdated. What fails stays due for the
-// next poll.
+// poll updates the room. What fails stays due for the next poll.
 func (r *room) poll() error {
 	witness := r.someLive(1) // any ticket identifies the waiting room to the upstream
 	if len(witness) == 0 {
@@ -67,7 +61,6 @@ func (r *room) poll() error {
 		return err
 	}
 
-	// Fetch the urgent positions now, and the others in the background.
 	for batch := range slices.Chunk(urgent, maxBatch) {
 		if err := r.refetch(batch); err != nil {
 			return err
@@ -84,7 +77,6 @@ func (r *room) poll() error {
 	return nil
 }
 
-// someLive returns up to n followers whose tickets may still change.
 func (r *room) someLive(n int) (list []*ticketFollower) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -99,12 +91,9 @@ func (r *room) someLive(n int) (list []*ticketFollower) {
 	return list
 }
 
-// askProgress brings the document up to date. It returns the followers whose positions must be fetched at once, and a batch of those
-// that can wait.
 func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err error) {
-	// r.since is the version after which the next poll asks for changes. Take it for this poll, and reset it to never, the highest version.
-	// It is then lowered to the minimum that is needed: the version of the response, or the old value after an error. If an older position
-	// is stored during the call, store lowers it further, so that no change of that ticket is missed.
+	// Reset r.since to never during the call. If store lowers it for an older position meanwhile, the minimum below keeps that
+	// version, so that no change of the ticket is missed.
 	r.mu.Lock()
 	since := r.since
 	r.since = never
@@ -138,27 +127,26 @@ func (r *room) takeDocument(update *serving.LineUpdate) {
 	if from.epoch == r.origin.epoch && doc.Version < r.doc.Version {
 		return
 	}
-	if from != r.origin || doc.Phase != r.doc.Phase { // the followers must be reviewed
+	if from != r.origin || doc.Phase != r.doc.Phase {
 		r.unsettled = true
 	}
-	if from != r.origin || doc.Version != r.doc.Version { // the clients must be sent their new positions
+	if from != r.origin || doc.Version != r.doc.Version {
 		r.revision++
 	}
 	r.doc = doc
 	r.origin = from
 	r.lobby = cmp.Or(doc.InLobby, r.lobby)
-	r.skew = time.Until(update.ServerTime) // the upstream's clock minus this gateway's
+	r.skew = time.Until(update.ServerTime)
 }
 
-// review decides which followers must be fetched again. It returns all that are needed at once, and a batch of those that can wait.
-// The caller holds mu.
+// review returns all followers that must be fetched at once, and a batch of those that can wait. The caller holds mu.
 func (r *room) review(update *serving.LineUpdate) (urgent, later []*ticketFollower) {
 	changed := make(map[uint32]bool, len(update.Changed))
 	for _, n := range update.Changed {
 		changed[n] = true
 	}
 
-	// Sort the followers by urgency. While any is outdated, the room is unsettled, so the next poll reviews them again.
+	// While any follower is outdated, the room stays unsettled.
 	r.unsettled = false
 	anyDrawn := false
 	for _, f := range r.followers {
@@ -183,16 +171,13 @@ func (r *room) review(update *serving.LineUpdate) (urgent, later []*ticketFollow
 		r.startDrawLookup()
 	}
 
-	// Of the positions that can wait, take those nearest the front. Take enough in each poll to fetch all within SpreadSeconds.
+	// Take those nearest the front, and enough in each poll to fetch all within SpreadSeconds.
 	slices.SortFunc(later, func(a, b *ticketFollower) int { return cmp.Compare(a.position.Drawn, b.position.Drawn) })
 	perPoll := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
 	return urgent, later[:min(max(perPoll, minPaced), maxBatch, len(later))]
 }
 
-// markDue decides whether an update outdates a follower's position, and how urgently. changed says that the update lists the follower's
-// ticket. The decision is stored in f.due, whose values are, in rising urgency: current (no fetch is needed), drawn (read the position
-// from the published result of the draw), paced and atOnce. f.outdate raises f.due, unless the position is already as new as the given
-// version.
+// markDue raises f.due if the update outdates the follower's position. changed says that the update lists its ticket.
 func (r *room) markDue(f *ticketFollower, update *serving.LineUpdate, changed bool) {
 	switch {
 	case changed:
@@ -217,10 +202,10 @@ func (r *room) markDue(f *ticketFollower, update *serving.LineUpdate, changed bo
 	}
 }
 
-// settle drops a fetched position once the progress document is as new. From then on the position is computed from the document.
+// settle drops a fetched position once the progress document is as new.
 func (r *room) settle(f *ticketFollower) {
 	switch {
-	case f.fetched == nil || !f.queues(): // there is nothing to drop, or the position cannot be computed
+	case f.fetched == nil || !f.queues():
 	case !r.documentCovers(f):
 		r.unsettled = true
 	default:
@@ -231,7 +216,6 @@ func (r *room) settle(f *ticketFollower) {
 	}
 }
 
-// documentCovers reports whether the progress document is at least as new as a follower's fetched position.
 func (r *room) documentCovers(f *ticketFollower) bool {
 	if f.origin != r.origin {
 		return false // their versions cannot be compared
@@ -239,8 +223,7 @@ func (r *room) documentCovers(f *ticketFollower) bool {
 	return r.doc.Version >= f.version && !r.doc.ServerTime.Before(f.fetched.ServerTime)
 }
 
-// refetch fetches the positions of at most maxBatch followers again. If the read of a ticket fails, its follower keeps its position
-// and stays due.
+// refetch fetches at most maxBatch positions. A follower whose read fails stays due.
 func (r *room) refetch(batch []*ticketFollower) error {
 	tickets := make([]string, len(batch))
 	for i, f := range batch {
@@ -254,7 +237,7 @@ func (r *room) refetch(batch []*ticketFollower) error {
 	defer r.mu.Unlock()
 	for i, f := range batch {
 		found, err := positions.at(i)
-		// f.needs is the version at which the position became outdated. An upstream that lags can return an older position.
+		// An upstream that lags can return an older position.
 		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
 		unsubscribed := r.followers[f.handle] != f
 		if err != nil || behind || unsubscribed {
@@ -264,7 +247,6 @@ func (r *room) refetch(batch []*ticketFollower) error {
 		r.store(f, found)
 		r.revision++
 
-		// Wake the sender of positions for an admission, without waiting.
 		if queued && f.state == engine.QueueAdmitted {
 			notify(r.admissions)
 		}

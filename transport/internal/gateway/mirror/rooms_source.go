@@ -14,12 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file defines what a gateway asks its upstream about waiting rooms (RoomSource), and implements it on a node (nodeRooms).
-// There are two requests: the positions of a batch of queue tickets, and a room's progress since a version.
-//
-// A room's progress document says how far its line has moved. An update is that document, with the numbers of the tickets that have
-// changed. It has a gap if the node can no longer list all changes since the requested version.
-
 const (
 	maxBatch = 1024 // tickets in a PositionsRequest
 	// never is a version that no waiting room reaches. An update since this version lists no changes.
@@ -35,7 +29,6 @@ const (
 // RoomSource is the upstream of a mirror. It keeps no state about its callers, and is safe for concurrent use. The id of a queue
 // ticket is the only credential, as it is for the ticket's holder.
 type RoomSource interface {
-	// Positions reads the positions of queue tickets, which may belong to different waiting rooms.
 	Positions(context.Context, PositionsRequest) (PositionsResponse, error)
 	// Progress returns what has happened in a waiting room, without waiting. Errors: engine.ErrUnknownTicket, and read errors.
 	Progress(context.Context, ProgressRequest) (ProgressResponse, error)
@@ -77,15 +70,14 @@ type FoundPosition struct {
 	Position engine.Place
 	Number   uint32 // of the ticket in its waiting room
 	Line     string // identifies the waiting room
-	Epoch    string // a restore begins a new epoch
-	Basis    string // changes when positions may have changed in a way that updates do not show
+	Epoch    string
+	Basis    string // see origin
 	Version  uint64 // the room's version within the epoch
 }
 
-// ProgressRequest asks about the waiting room of a queue ticket.
 type ProgressRequest struct {
 	Ticket string `json:"ticket"`
-	Since  uint64 `json:"since"` // a version of the waiting room
+	Since  uint64 `json:"since"`
 }
 
 // ProgressResponse holds the progress document, and the numbers of the tickets that have changed. After a gap, it lists the admitted
@@ -97,7 +89,6 @@ func NewRoomSource(b *backend.Backend, allow func(ctx context.Context, ticket st
 	return nodeRooms{b, allow}
 }
 
-// nodeRooms is the RoomSource of a node, which reads from the node's engine.
 type nodeRooms struct {
 	b     *backend.Backend
 	allow func(ctx context.Context, ticket string) error
@@ -108,7 +99,6 @@ func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (Positio
 		return PositionsResponse{}, problem.BadField("tickets", "has too many elements")
 	}
 
-	// Read from this replica, and retry what it lacks with the leader's help.
 	positions, errs := s.findAll(ctx, req.Tickets)
 	if !req.Local {
 		s.retry(ctx, req.Tickets, positions, errs)
@@ -130,7 +120,6 @@ func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (Positio
 	return res, nil
 }
 
-// findAll returns a position or an error for each ticket, as this replica has it.
 func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPosition, []error) {
 	positions := make([]*FoundPosition, len(tickets))
 	errs := make([]error, len(tickets))
@@ -162,7 +151,7 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 			return nil
 		})
 	}
-	_ = retries.Wait() // the errors are in errs
+	_ = retries.Wait()
 }
 
 // find reads one position. updates caches the state that each waiting room had before the first of its positions was read, so a
@@ -201,12 +190,11 @@ func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressR
 	return s.update(ctx, line, req.Ticket, req.Since)
 }
 
-// update returns the update of a ticket's line since a version.
 func (s nodeRooms) update(ctx context.Context, line serving.Line[engine.Place], ticket string, since uint64) (serving.LineUpdate, error) {
 	u, err := s.b.Node.LineUpdate(ctx, ticket, since)
 	if err == nil && u.Gap {
-		// The changes are no longer known, so list the admitted tickets instead. The gateway needs that list for tickets without a drawn
-		// position, because the progress document does not show when their turn has come.
+		// After a gap, list the admitted tickets. The progress document does not show when the turn has come for tickets without
+		// a drawn position.
 		err = line.View(func(v serving.LineView) { u.Changed = admissions(v) })
 	}
 	return u, err

@@ -13,14 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file is the read side of a gateway's mirror of events. Each method finds the event's in-memory copy, which is loaded from the
-// upstream on first use and then kept current in the background. A caller who has just written through this gateway waits briefly
-// until the copy shows that write.
-//
-// A reader at the consistency level engine.Local takes the copy as it is, once it has been loaded. An event's hub, which sends its
-// changes to websockets, reads in that way. A version counts an event's seat changes within one epoch, and a restore begins a new
-// epoch.
-
 // Writes numbers the writes that have passed through a gateway. Its methods are called concurrently.
 type Writes interface {
 	// Count returns the number of the latest write. The response to any later request to the SeatSource, other than a long poll,
@@ -34,16 +26,17 @@ type Writes interface {
 const writesTimeout = 500 * time.Millisecond
 
 // Seats is a copy of the published events that are being read. Its methods are safe for concurrent use, and behave like those of
-// [engine.Engine] for a visitor. Consistency levels above engine.Stale count as engine.Stale. The first read of an event may also fail
-// with the SeatSource's error, or with engine.ErrOverloaded.
+// [engine.Engine] for a visitor. A read at engine.Local takes the loaded copy as it is. Higher levels count as engine.Stale, and
+// wait briefly for the caller's own writes. The first read of an event may also fail with the SeatSource's error, or with
+// engine.ErrOverloaded.
 type Seats struct {
-	src     SeatSource // the upstream
+	src     SeatSource
 	writes  Writes
 	log     *slog.Logger
 	ctx     context.Context
 	stop    context.CancelFunc // called under mu, so that no goroutine starts afterwards
 	running sync.WaitGroup
-	layouts layouts  // the charts, which events share
+	layouts layouts
 	events  sync.Map // *event by id; added under mu
 
 	// mu guards the accounting of memory.
@@ -75,7 +68,7 @@ func (m *Seats) Close() {
 // find returns an event, and a state of it that the caller may read. Usually it takes no lock and allocates nothing.
 func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 	local := engine.ConsistencyFrom(ctx) == engine.Local
-	write := uint64(0) // the number of the write that the state must show; 0 for none
+	write := uint64(0)
 	if !local {
 		write = m.writes.Of(ctx)
 	}
@@ -92,10 +85,10 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 			st = ev.state.Load()
 		}
 		switch {
-		case err == errDropped: // evicted meanwhile: open it again
+		case err == errDropped:
 		case st.status == published:
 			return ev, st, nil
-		case st.status == unpublished && isHub(ctx): // the hub must see the last public state to end its subscriptions
+		case st.status == unpublished && isHub(ctx):
 			return ev, st, nil
 		case st.status == loading:
 			return nil, nil, err
@@ -105,8 +98,6 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 	}
 }
 
-// needsRefresh reports whether a reader must wait for the upstream. local says that it reads at level engine.Local, and write is the
-// number of the write that it must see.
 func (st *state) needsRefresh(local bool, write uint64) bool {
 	if local {
 		return st.status == loading
@@ -114,12 +105,11 @@ func (st *state) needsRefresh(local bool, write uint64) bool {
 	return st.status != published || st.writes < write
 }
 
-// isHub reports whether a read is made by an event's hub, which reads at level engine.Local and without a caller.
+// isHub reports whether a read is made by an event's hub, the goroutine that sends its changes to websockets.
 func isHub(ctx context.Context) bool {
 	return engine.ConsistencyFrom(ctx) == engine.Local && engine.CallerFrom(ctx) == engine.Caller{}
 }
 
-// SeatVersion returns the event's epoch and version.
 func (m *Seats) SeatVersion(ctx context.Context, eventID string) (engine.Cursor, error) {
 	_, st, err := m.find(ctx, eventID)
 	if err != nil {
@@ -188,7 +178,6 @@ func (m *Seats) seatMap(ctx context.Context, eventID string, minVersion uint64, 
 	return seats, nil
 }
 
-// AwaitVersion waits until the event's copy has reached a version, and returns its state.
 func (m *Seats) AwaitVersion(ctx context.Context, eventID string, version uint64) (*state, error) {
 	w, err := m.Signals(ctx, eventID, "")
 	if err != nil {

@@ -16,13 +16,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file is the upstream's side of a gateway's mirror of seats. The gateway says which epoch and version of an event it has. It
-// gets the changes since that version (a delta), or all seats (a snapshot) if the epoch differs. A long poll first waits until there
-// is something new. Events are read as a visitor, so a gateway gets only what is public.
-//
-// A version counts an event's seat changes within one epoch, and a cursor is an epoch with a version. Most reads use the consistency
-// level engine.Local, which takes this server's state as it is.
-
 const (
 	// recheckInterval is how often a long poll checks what no watcher is signalled for: staleness and unpublishing.
 	recheckInterval = time.Second
@@ -30,17 +23,18 @@ const (
 	maxPolls = 2 * MaxEvents
 )
 
-// BackendSource serves one mirror from a node's engine, or from another mirror. It does not trust the requests.
+// BackendSource serves one mirror from a node's engine, or from another mirror. It does not trust the requests, and reads as a
+// visitor, so that a gateway gets only what is public.
 type BackendSource struct {
 	b      *backend.Backend
-	tick   time.Duration // how long the mirror is told to wait between two polls of an event
-	polls  atomic.Int32  // long polls in flight
+	tick   time.Duration
+	polls  atomic.Int32
 	closed chan struct{} // closed under mu
 
-	// mu guards what the mirror has reported about its viewers, for the heat (how contested seats are) in heatsource.go.
+	// mu guards the mirror's heat reports.
 	mu        sync.Mutex
 	audiences map[string]*audience // by event id
-	sights    int                  // the distinct things that the viewers of all audiences look at
+	sights    int
 }
 
 var _ SeatSource = (*BackendSource)(nil)
@@ -66,14 +60,12 @@ func (s *BackendSource) Close() {
 
 var visitor = &access.Identity{Role: access.Nobody}
 
-// asVisitor returns a context that reads at this consistency level, with the permissions of a caller without credentials.
 func asVisitor(ctx context.Context, level engine.Consistency) context.Context {
 	c := engine.CallerFrom(ctx)
 	c.Identity = visitor
 	return engine.WithConsistency(engine.WithCaller(ctx, c), level)
 }
 
-// Seats returns what the mirror lacks of an event. It implements [SeatSource].
 func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	local := asVisitor(ctx, engine.Local)
 	var res SeatsResponse
@@ -87,23 +79,21 @@ func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsRespo
 	return res, err
 }
 
-// cursorFor returns the event's current cursor. For a long poll, it first waits until there is something new.
 func (s *BackendSource) cursorFor(ctx context.Context, req SeatsRequest) (engine.Cursor, error) {
 	if req.Wait {
 		at, err := s.await(asVisitor(ctx, engine.Local), req)
 		if !errors.Is(err, engine.ErrUnknownEvent) {
 			return at, err
 		}
-		// The local state may not have a new event yet, so look again below.
+		// The local state may not have a new event yet.
 	}
 
 	// At level engine.Stale, a replica catches up before it reports an event as unknown.
 	return s.b.SeatVersion(asVisitor(ctx, engine.Stale), req.EventID)
 }
 
-// stillExists reports whether an event that visitors cannot see has only been unpublished, and not deleted. It returns true only if the
-// request has the event's current epoch. That proves that the mirror has seen the event before, so a hidden event is not revealed to
-// anybody else.
+// stillExists reports whether a hidden event has only been unpublished, and not deleted. It requires the current epoch, which
+// proves that the mirror has seen the event, so that nobody else learns of it.
 func (s *BackendSource) stillExists(ctx context.Context, req SeatsRequest) bool {
 	if req.Epoch == "" {
 		return false
@@ -112,7 +102,6 @@ func (s *BackendSource) stillExists(ctx context.Context, req SeatsRequest) bool 
 	return err == nil && at.Epoch == req.Epoch
 }
 
-// await waits until the mirror's copy is outdated, or for pollTimeout.
 func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cursor, error) {
 	defer s.polls.Add(-1)
 	if s.polls.Add(1) > maxPolls {
@@ -126,7 +115,6 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 	recheck := time.NewTicker(recheckInterval)
 	defer recheck.Stop()
 
-	// Return as soon as the seats, the staleness or the settings differ from what the mirror has.
 	for start := time.Now(); ; {
 		at, err := s.b.SeatVersion(ctx, req.EventID)
 		seatsChanged := at.Epoch != req.Epoch || at.Version > req.Version
@@ -147,8 +135,6 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 	}
 }
 
-// detailsOutdated reports whether the mirror needs a response although no seat has changed: for the event's staleness, its settings, or
-// the state of its ticket types that have a limit.
 func (s *BackendSource) detailsOutdated(ctx context.Context, req SeatsRequest, at engine.Cursor) (bool, error) {
 	staleFor, err := s.b.Stale(ctx, req.EventID)
 	if err != nil {
@@ -161,10 +147,8 @@ func (s *BackendSource) detailsOutdated(ctx context.Context, req SeatsRequest, a
 	return newer != nil || !maps.Equal(limited, req.Limited), err
 }
 
-// read returns what the mirror lacks of an event that was at this cursor a moment ago.
 func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cursor) (res SeatsResponse, err error) {
-	// A mirror that is up to date gets no seats, and one that is behind gets a delta. A mirror of another epoch gets a snapshot, also if
-	// the epoch changes while the delta is read.
+	// A mirror gets a snapshot even if the epoch changes only while the delta is read.
 	res = SeatsResponse{Epoch: at.Epoch, Version: at.Version}
 	if at.Epoch == req.Epoch && at.Version > req.Version {
 		res, err = s.delta(ctx, req)
@@ -187,24 +171,21 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	return res, nil
 }
 
-// settings returns the event's settings if the mirror has an older revision, and otherwise nil.
-//
-// It also returns the state of the ticket types that have a limit. This server can be behind the mirror, as after a failover. It then
-// returns the mirror's own state, req.Limited, so that the mirror does not go back to an older one.
+// settings returns nil settings unless the mirror's are older. If this server is behind the mirror, as after a failover, it
+// returns req.Limited, so that the mirror does not go back to an older state.
 func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, serving.LimitedTypes, error) {
 	switch now, err := s.b.Settings(ctx, req.EventID, req.Settings); {
 	case err != nil:
 		return nil, nil, err
 	case now.Newer(req.Settings):
 		return &now, now.Limited, nil
-	case now.Revision != req.Settings || at.Version < req.Version: // this server is behind the mirror
+	case now.Revision != req.Settings || at.Version < req.Version:
 		return nil, req.Limited, nil
 	default:
 		return nil, now.Limited, nil
 	}
 }
 
-// snapshot returns all seats and areas of an event.
 func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResponse, error) {
 	seats, err := s.b.SeatVersions(ctx, eventID, 0)
 	if err != nil {
@@ -221,15 +202,14 @@ func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResp
 	return res, nil
 }
 
-// delta returns the seats and areas that have changed since the mirror's version.
 func (s *BackendSource) delta(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	changed, err := s.changes(ctx, req)
 	if err != nil || len(changed.Areas) == 0 {
 		return SeatsResponse{Epoch: req.Epoch, Version: changed.To, Changed: encodeChanges(changed.Seats)}, err
 	}
 
-	// An area has changed, and only a seat map says how many of its places are held and booked. To be consistent, take all values
-	// from one seat map. The delta only says which values to send, and is read again if the map has another version.
+	// Only a seat map has an area's held and booked counts. To be consistent, take all values from one map. The delta only says
+	// which to send, and is read again if the map has another version.
 	seats, err := s.b.SeatMap(ctx, req.EventID, 0)
 	switch {
 	case err != nil:
@@ -262,7 +242,6 @@ func (s *BackendSource) changes(ctx context.Context, req SeatsRequest) (engine.D
 	return c.Deltas[0], nil
 }
 
-// Chart implements [SeatSource].
 func (s *BackendSource) Chart(ctx context.Context, req ChartRequest) (ChartResponse, error) {
 	m, err := s.b.SeatMap(asVisitor(ctx, engine.Local), req.EventID, 0)
 	if err != nil {

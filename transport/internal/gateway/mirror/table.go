@@ -11,28 +11,22 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds a gateway's copy of an event's seats, which it updates from the upstream's responses and serves as seat maps and
-// deltas. A delta lists what has changed since a version.
-//
-// The event's version counts its seat changes within one epoch. A new epoch, as after a restore, gets a new table.
-
 var errMalformed = errors.New("mirror: the upstream's response is malformed")
 
 // pageSeats is how many seats a search for changes skips at once.
 const pageSeats = 256
 
-// A seat's status takes two bits, both in table.packed and in an encoded change.
 const (
 	statusBits   = 2
 	statusMask   = 1<<statusBits - 1
 	seatsPerByte = 8 / statusBits
 )
 
-// table holds the seats and standing areas of one epoch of an event. Only the event's goroutine changes it. The version stored for a
-// seat or area is an upper bound: it is at least the version of its last change, and at most the table's version. So a delta since
-// any version, even one that this mirror never had, includes all that has changed.
+// table holds the seats and areas of one epoch of an event. Only the follower changes it. A seat's or area's version is an upper
+// bound: at least that of its last change, and at most the table's. So a delta since any version, even one that this mirror never
+// had, includes all that has changed.
 type table struct {
-	*layout        // the chart
+	*layout
 	eventID, epoch string
 	version        atomic.Uint64 // written under mu
 
@@ -43,7 +37,6 @@ type table struct {
 	areas    []Area
 }
 
-// newTable builds a table from a response that holds a snapshot of all seats.
 func newTable(eventID string, l *layout, res *SeatsResponse) (*table, error) {
 	seats := l.index.Len()
 	t := &table{
@@ -55,7 +48,6 @@ func newTable(eventID string, l *layout, res *SeatsResponse) (*table, error) {
 	}
 	t.version.Store(res.Version)
 
-	// Decode each seat's version, and note the greatest version of each page.
 	rest := res.Snapshot.Versions
 	for i := range t.versions {
 		v, n := binary.Uvarint(rest)
@@ -98,8 +90,6 @@ func (t *table) apply(res *SeatsResponse) error {
 	return nil
 }
 
-// encodeChanges encodes changed seats, which must be in ascending order. Each is a uvarint: its distance from the previous seat,
-// shifted left by two bits, with its status in those bits.
 func encodeChanges(seats []engine.SeatChange) []byte {
 	out := make([]byte, 0, 2*len(seats))
 	last := uint32(0)
@@ -110,8 +100,6 @@ func encodeChanges(seats []engine.SeatChange) []byte {
 	return out
 }
 
-// decodeChanges decodes the result of encodeChanges. It returns false if the data is malformed, or names a seat beyond the given
-// number of seats.
 func decodeChanges(data []byte, seats int) (out []engine.SeatChange, ok bool) {
 	for seat := uint64(0); len(data) > 0; {
 		v, n := binary.Uvarint(data)
@@ -144,7 +132,6 @@ func (t *table) seatMap(withVersions bool) *engine.SeatMap {
 	return m
 }
 
-// changes returns one delta for each of the versions.
 func (t *table) changes(since []uint64) (engine.Changes, error) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -180,7 +167,6 @@ func (t *table) delta(from uint64) engine.Delta {
 	return d
 }
 
-// available reports whether all these seats are available.
 func (t *table) available(seats []uint32) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
