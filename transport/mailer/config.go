@@ -51,7 +51,6 @@ func (e *ConfigError) Error() string { return "mailer: Config." + e.Field + ": "
 
 const defaultConnections = 4
 
-// sender parses Config.From.
 func (c *Config) sender() (netmail.Address, error) {
 	if a, err := netmail.ParseAddress(strings.TrimSpace(c.From)); err == nil {
 		if address, ok := mail.ParseAddress(a.Address); ok && isASCII(address) {
@@ -69,7 +68,7 @@ func (c *Config) site() (s letter.Site, err error) {
 	return s, err
 }
 
-// baseURL checks an address below which links are made, and returns it without a trailing slash. field names it in the error.
+// baseURL validates an address, and drops its trailing slash.
 func baseURL(field, given string) (string, error) {
 	u, err := url.Parse(strings.TrimSpace(given))
 	if err != nil || !isWebAddress(u) || hasQueryOrFragment(given) {
@@ -78,7 +77,6 @@ func baseURL(field, given string) (string, error) {
 	return u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/"), nil
 }
 
-// isWebAddress reports whether u is an http or https URL with a host and without a user.
 func isWebAddress(u *url.URL) bool {
 	isWeb := u.Scheme == "http" || u.Scheme == "https"
 	return isWeb && u.Hostname() != "" && u.User == nil
@@ -86,10 +84,8 @@ func isWebAddress(u *url.URL) bool {
 
 func hasQueryOrFragment(address string) bool { return strings.ContainsAny(address, "?#") }
 
-// hasHostWithoutPath reports whether u has a host, and at most a slash as its path.
 func hasHostWithoutPath(u *url.URL) bool { return u.Hostname() != "" && len(u.Path) <= 1 }
 
-// destination returns where messages are delivered: a directory, or a pool of connections to a mail server.
 func (c *Config) destination(from string) (destination, error) {
 	scheme, rest, _ := strings.Cut(strings.TrimSpace(c.URL), "://")
 	scheme = strings.ToLower(scheme)
@@ -108,7 +104,6 @@ func (c *Config) destination(from string) (destination, error) {
 	return newPool(s, cmp.Or(c.Connections, defaultConnections)), nil
 }
 
-// server parses an smtp:// or smtps:// URL, and checks that the user and the password fit together.
 func (c *Config) server(from string) (*server, error) {
 	u, err := url.Parse(strings.TrimSpace(c.URL))
 	if err != nil || !hasHostWithoutPath(u) || hasQueryOrFragment(c.URL) {
@@ -122,7 +117,6 @@ func (c *Config) server(from string) (*server, error) {
 	s.host, err = idna.ToASCII(strings.ToLower(u.Hostname()))
 	s.loopback = s.host == "localhost" || net.ParseIP(s.host).IsLoopback()
 
-	// Check the host and the port, and that a user has exactly one password: from the URL, or from Config.Password.
 	password, _ := u.User.Password()
 	hasPassword := password != "" || c.Password != nil
 	switch port, _ := strconv.Atoi(s.port); {

@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// directory is the destination for a file:// URL, which stores each message as an .eml file instead of sending it. Only the owner
-// can read the files, since they hold tickets or sign-in links.
+// directory stores each message as an .eml file. Only the owner can read the files, since they hold tickets or sign-in links.
 type directory string
 
 // pathOf returns the path for what follows "file://". Unlike in RFC 8089, it may be relative, and need not be percent-encoded.

@@ -14,17 +14,12 @@ import (
 	"github.com/usherhq/usher/transport/mailer/internal/letter"
 )
 
-// This file interprets the errors of an SMTP session. It tells a reply that rejects one message (a *mail.RejectedError) from a fault
-// of the connection or the account, which concerns all messages. It also removes addresses and passwords from replies, since errors
-// are logged.
-
-// The SMTP reply codes that the mailer itself gives to a message which it rejects without asking a server.
+// The SMTP codes for messages that the mailer rejects without asking a server.
 const (
 	codeBadAddress = 553
 	codeFailed     = 554
 )
 
-// step is a part of an SMTP session, as errors name it.
 type step string
 
 const (
@@ -40,9 +35,9 @@ var (
 	// sessionCodes are about the connection (RFC 5321) or the login (RFC 4954), whichever command gets them.
 	sessionCodes = []int{421, 432, 454, 530, 534, 535, 538}
 
-	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data. A
-	// match is treated as a fault that stops all mail. Replies often quote the recipient's address, and an odd address must not cause a
-	// match. So each pattern is anchored at the reply's start, or contains a space or a colon.
+	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the
+	// data. A match stops all mail, so an odd recipient's address that is quoted in a reply must not cause one: each pattern is
+	// anchored, or contains a space or a colon.
 	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252|4\.5) |relay limit exceeded|not authorized to perform|` +
 		`relay(ing)? (access )?(is )?(denied|not (permitted|allowed))|(unable|not (permitted|allowed)) to relay|` +
 		`authentication (is )?required|(sender address|client host|helo command) rejected|sender verify failed|` +
@@ -55,16 +50,16 @@ var (
 	anyAddress = regexp.MustCompile(`\S*@\S*`)
 )
 
-// explain turns the error of a step into the error that a mail.Sender must return: a *mail.RejectedError if the server has rejected
-// only this message, and otherwise a plain error. to is the recipient, or empty before there is one.
+// explain returns a *mail.RejectedError if the server has rejected only this message, and otherwise a plain error. Replies are
+// redacted, since errors are logged. to may be empty.
 func (c *connection) explain(ctx context.Context, at step, err error, to string) error {
 	reply, replied := errors.AsType[*textproto.Error](err)
 	_, garbled := errors.AsType[textproto.ProtocolError](err)
 	stepCanReject := at == stepRecipient || at == stepData // the earlier steps are the same for all messages
 	switch {
 	case replied && stepCanReject && isAboutMessage(reply):
-		// A rejection is explained if it clearly blames the recipient's address or mailbox. That needs a reply to RCPT TO, because after
-		// the data Microsoft 365 uses the same codes for the sender's mailbox.
+		// Only a reply to RCPT TO clearly blames the recipient: after the data, Microsoft 365 uses the same codes for the
+		// sender's mailbox.
 		explained := at == stepRecipient && recipientFault.MatchString(reply.Msg)
 		return &mail.RejectedError{Code: reply.Code, Reason: c.redact(reply.Msg, to), Unexplained: !explained}
 	case replied:
@@ -77,7 +72,6 @@ func (c *connection) explain(ctx context.Context, at step, err error, to string)
 	return fmt.Errorf("mail server: %s: %w", at, err)
 }
 
-// isAboutMessage reports whether a reply rejects only the current message, and not the session or the account.
 func isAboutMessage(reply *textproto.Error) bool {
 	isFailure := reply.Code >= 400 && reply.Code <= 599
 	if !isFailure || slices.Contains(sessionCodes, reply.Code) {
@@ -100,7 +94,7 @@ func (c *connection) redact(reply, to string) string {
 	reply = anyAddress.ReplaceAllString(reply, "[address]")
 	if user, domain, ok := strings.Cut(to, "@"); ok {
 		addressPieces := regexp.MustCompile(`(?i)(^|[^\pL\d])(?:` + regexp.QuoteMeta(domain) + `|` + regexp.QuoteMeta(user) + `)($|[^\pL\d])`)
-		// A match consumes the separator after it, which hides a match that follows directly. The second round finds that match.
+		// A match consumes the next separator, and so hides a match that follows directly.
 		for range 2 {
 			reply = addressPieces.ReplaceAllString(reply, "${1}[address]${2}")
 		}

@@ -10,9 +10,6 @@
 // the console.
 package mailer
 
-// For developers of this package: internal/letter writes what a message says, mime.go encodes that, and smtp.go or directory.go
-// delivers it.
-
 import (
 	"context"
 	netmail "net/mail"
@@ -29,7 +26,6 @@ type Mailer struct {
 	out  destination
 }
 
-// destination is a mail server or a directory.
 type destination interface {
 	deliver(ctx context.Context, to string, message []byte) error
 	check(ctx context.Context) error

@@ -15,19 +15,16 @@ import (
 	"github.com/usherhq/usher/transport/mailer/internal/letter"
 )
 
-// encode composes a message's subject, text and HTML with package letter, and returns the mail in MIME format, as it is sent.
 func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, error) {
 	content, err := letter.Write(msg, m.site, now)
 	if err != nil {
 		return nil, err
 	}
 
-	// Set the headers.
 	out := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
 	out.FromMailAddress(named(cmp.Or(msg.Venue.Name, m.from.Name), m.from.Address))
 	out.ToMailAddress(named(msg.Name, to))
-	// The venue's contact address goes into a header only if it is ASCII. Otherwise the buyer's mail provider would have to support
-	// SMTPUTF8. The buyer can still find the address in the footer.
+	// A contact address beyond ASCII would need SMTPUTF8 at the buyer's provider, so it is only in the footer.
 	if contact, ok := mail.ParseAddress(msg.Venue.ContactEmail); ok && isASCII(contact) {
 		out.ReplyToMailAddress(named(msg.Venue.Name, contact))
 	}
@@ -38,7 +35,6 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
 	out.SetGenHeader(gomail.HeaderContentLang, content.Language)
 
-	// Add the text, the HTML with its images, and the calendar entry.
 	out.SetBodyString(gomail.TypeTextPlain, content.Text)
 	out.AddAlternativeString(gomail.TypeTextHTML, content.HTML)
 	for _, image := range content.Images {
@@ -53,12 +49,10 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	return encoded.Bytes(), err
 }
 
-// named returns an address with a display name that is safe in a header. It drops backslashes, which an encoded name must not have
-// (RFC 2047, section 5).
+// named drops backslashes, which an encoded name must not have (RFC 2047, section 5).
 func named(name, address string) *netmail.Address {
 	return &netmail.Address{Name: headerText(strings.ReplaceAll(letter.Line(name), `\`, "")), Address: address}
 }
 
-// headerText breaks up the sequence "=?" in a header's text. Mail programs take it as the start of an encoded word (RFC 2047), which
-// could decode to any character, including the ones that were filtered out.
+// headerText breaks up "=?", which begins an encoded word (RFC 2047) that could decode to characters that were filtered out.
 func headerText(line string) string { return strings.ReplaceAll(line, "=?", "= ?") }

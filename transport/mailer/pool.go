@@ -8,14 +8,13 @@ import (
 	"time"
 )
 
-// idleTimeout is how long an unused connection stays open. It is short, because firewalls silently drop connections that are idle for
-// long, and the next message over a dropped connection would hang.
+// idleTimeout is short, because firewalls silently drop idle connections, and the next message would hang.
 const idleTimeout = 30 * time.Second
 
-// pool delivers over a limited number of connections, and reuses them: providers limit both connections and logins.
+// pool limits and reuses connections, because providers limit both connections and logins.
 type pool struct {
 	server      *server
-	busy        chan struct{} // has an element for each connection in use
+	busy        chan struct{}
 	idleTimeout time.Duration
 
 	mu     sync.Mutex
@@ -32,14 +31,13 @@ func newPool(s *server, size int) *pool {
 	return &pool{server: s, busy: make(chan struct{}, size), idleTimeout: idleTimeout}
 }
 
-// deliver sends a message over an idle connection, or over a new one.
 func (p *pool) deliver(ctx context.Context, to string, message []byte) error {
 	if err := p.acquire(ctx); err != nil {
 		return err
 	}
 	defer p.release()
 
-	// Try an idle connection first. Servers close connections that are idle, or have carried many messages, so it may fail.
+	// Servers close connections that are idle or have carried many messages, so a reused one may fail.
 	if c := p.take(); c != nil {
 		mayRetry, err := p.sendOver(ctx, c, to, message)
 		if !mayRetry || ctx.Err() != nil {
@@ -54,8 +52,7 @@ func (p *pool) deliver(ctx context.Context, to string, message []byte) error {
 	return err
 }
 
-// sendOver sends a message over c, and puts c into the pool unless it has failed. mayRetry says that c failed before the DATA step.
-// From that step on the server may have the message already, and a retry could send it twice.
+// sendOver pools c unless it has failed. mayRetry is false from the DATA step on, when the server may have the message already.
 func (p *pool) sendOver(ctx context.Context, c *connection, to string, message []byte) (mayRetry bool, err error) {
 	lastStep, err := c.send(ctx, p.server.from, to, message)
 	if err == nil || isRejection(err) {
@@ -106,7 +103,6 @@ func (p *pool) take() *connection {
 	return last.connection
 }
 
-// put returns a connection to the pool, which ends it after idleTimeout without use. A closed pool closes it at once.
 func (p *pool) put(c *connection) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -123,7 +119,7 @@ func (p *pool) put(c *connection) {
 	p.idle = append(p.idle, idle)
 }
 
-// remove takes an expired connection out of the pool. It returns false if the connection has been taken meanwhile.
+// remove returns false if the connection has been taken meanwhile.
 func (p *pool) remove(c *idleConnection) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

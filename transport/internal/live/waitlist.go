@@ -10,11 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file lets a buyer's page follow its entry in an event's waiting list. The event's hub, the goroutine that serves the event's
-// subscribers, calls refresh after each change of the event. A gateway is a server that mirrors only a node's public data, so it
-// forwards these subscriptions to that node.
-
-// entrySub is a subscription to one entry of a waiting list.
 type entrySub struct {
 	sub
 	hub        *hub
@@ -24,8 +19,7 @@ type entrySub struct {
 
 func (s *entrySub) detach() { s.hub.release(s) }
 
-// subscribeEntry starts a subscription to an entry, and responds with the entry. The connection's reader calls it, and
-// holds c.following.
+// subscribeEntry runs on the reader, which holds c.following.
 func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
 	if c.server.Tunnels != nil {
 		return c.followUpstream(ctx, req) // a gateway has no waiting lists
@@ -45,7 +39,7 @@ func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
 	}
 	s := &entrySub{sub: c.newSub(req), hub: eventHub, entryID: req.entryID, lastStatus: entry.Status}
 	c.add(req.key(), s)
-	c.watchIfTokenless() // ends the subscription if a client without a token loses its access
+	c.watchIfTokenless()
 
 	// Respond before the hub learns of the subscription, so that later changes follow the response.
 	c.send(waitlistFrame(&s.id, entry))
@@ -53,7 +47,7 @@ func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
 	return nil
 }
 
-// refresh reads the entry, and sends it if its status has changed. The hub's goroutine calls it.
+// refresh runs on the hub's goroutine after each change of the event.
 func (s *entrySub) refresh(ctx context.Context, b *backend.Backend) error {
 	entry, err := b.Engine.WaitlistEntry(ctx, s.entryID)
 	if errors.Is(err, engine.ErrUnknownEntry) {
@@ -69,7 +63,7 @@ func (s *entrySub) refresh(ctx context.Context, b *backend.Backend) error {
 	return nil
 }
 
-// followableEntry returns an entry that the client may follow. An entry outside the caller's scope is reported as unknown.
+// followableEntry reports an entry outside the caller's scope as unknown.
 func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error) {
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.WaitlistEntry{}, err
@@ -81,7 +75,7 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 	return entry, err
 }
 
-// waitlistFrame returns a frame with an entry. id is nil unless the frame responds to the subscription.
+// waitlistFrame takes a nil id unless the frame responds to the subscription.
 func waitlistFrame(id *uint64, entry engine.WaitlistEntry) frame {
 	return jsonFrame("waitlist", waitlistMessage{id, entry})
 }

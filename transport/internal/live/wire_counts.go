@@ -5,8 +5,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// countsFrame returns the text frame that gives a stock's subscribers the free units of some items by name, in both subprotocols.
-// items are the areas of a seat map of the same epoch. id is nil for a delta, which is the same for all subscribers.
+// countsFrame serves both subprotocols. items must come from a seat map of the same epoch as free. id is nil for a delta.
 func countsFrame(id *uint64, stockID string, items []engine.AreaCount, free []engine.AreaFree) []byte {
 	b := response.AppendString(beginFrame(nil, id), `"stock_id":`, stockID)
 	b = append(b, `,"counts":{`...)

@@ -10,11 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file encodes seat maps for the websocket's two subprotocols, JSON and binary. A snapshot is the status of all seats at one
-// version, and a delta lists the seats that changed between two versions. An epoch is the scope within which versions are comparable.
-// id is the id of the client's request to subscribe. The encoders append bytes by hand, because they run for every change.
+// The encoders of snapshots and deltas append bytes by hand, because they run for every change.
 
-// AppendJSONSnapshot appends the text frame that responds to subscription id with a seat map.
 func AppendJSONSnapshot(b []byte, id uint64, seatMap *engine.SeatMap) []byte {
 	b = response.AppendUint(b, `{"id":`, id)
 	b = response.AppendString(b, `,"snapshot":{"event_id":`, seatMap.EventID)
@@ -26,8 +23,7 @@ func AppendJSONSnapshot(b []byte, id uint64, seatMap *engine.SeatMap) []byte {
 	return append(appendAreasFree(b, AllAreas(seatMap)), `}}`...)
 }
 
-// AppendJSONDelta appends the text frame of a delta, in which each seat is a pair of its index and its status. The frame contains no
-// id, so it is the same for all subscribers of the event.
+// AppendJSONDelta appends a frame without an id, so that all subscribers of the event can share it.
 func AppendJSONDelta(b []byte, eventID string, delta engine.Delta) []byte {
 	b = response.AppendString(b, `{"delta":{"event_id":`, eventID)
 	b = response.AppendUint(b, `,"from":`, delta.From)
@@ -81,7 +77,7 @@ func AppendBinDelta(b []byte, id uint64, delta engine.Delta) []byte {
 	b = binary.AppendUvarint(b, delta.From)
 	b = binary.AppendUvarint(b, delta.To)
 	b = binary.AppendUvarint(b, uint64(len(delta.Seats)))
-	next := uint64(0) // the lowest index that the next seat can have
+	next := uint64(0)
 	for _, change := range delta.Seats {
 		gap := uint64(change.Seat) - next
 		b = binary.AppendUvarint(b, gap<<statusBits|uint64(change.Status&statusMask))
@@ -90,23 +86,21 @@ func AppendBinDelta(b []byte, id uint64, delta engine.Delta) []byte {
 	return b
 }
 
-// The kinds of binary frames. The kind is a frame's first byte.
+// The first byte of a binary frame is its kind.
 const (
 	BinSnapshot = 1
 	BinDelta    = 2
 )
 
-// EpochBytes is the length of an epoch in a binary snapshot.
 const EpochBytes = 16
 
-// A seat's status takes two bits, so a packed seat map has four seats in each byte.
 const (
 	statusBits   = 2
 	statusMask   = 1<<statusBits - 1
 	seatsPerByte = 8 / statusBits
 )
 
-// appendCountedSnapshot appends a JSON snapshot that also gives the number of seats, which a gateway needs for its binary frames.
+// appendCountedSnapshot adds the number of seats, which a gateway needs for its binary frames.
 func appendCountedSnapshot(b []byte, id uint64, seatMap *engine.SeatMap) []byte {
 	b = bytes.TrimSuffix(AppendJSONSnapshot(b, id, seatMap), []byte(`}}`))
 	return append(response.AppendInt(b, `,"n":`, seatMap.Seats), `}}`...)

@@ -13,13 +13,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/listener"
 )
 
-// This file is the writer of a websocket, which sends the connection's queued frames, its pings and the responses to its API calls.
-// The writer has no permanent goroutine. When there is something to send, it runs on one of the goroutines that all connections
-// share (writers.go) or, for urgent frames, on a new one. conn.writer, which conn.mu guards, ensures that only one goroutine writes
-// at a time. No lock of the connection is held during a write, so queueing a frame never waits for the client.
+// A websocket's writer has no permanent goroutine. It runs on one that all connections share or, for urgent frames, on a new one.
+// conn.writer, under conn.mu, admits one goroutine at a time. No lock of the connection is held during a write, so queueing a
+// frame never waits for the client.
 
-// write flushes until there is nothing left. The writer ends when the reader has ended, when a write fails or takes too long, or
-// after the close frame.
 func (c *conn) write() {
 	for again := true; again; {
 		if !c.flush() {
@@ -27,7 +24,6 @@ func (c *conn) write() {
 			return
 		}
 
-		// Become idle, unless more has come during the flush.
 		c.mu.Lock()
 		again = c.flushAgain
 		if !again {
@@ -37,9 +33,8 @@ func (c *conn) write() {
 	}
 }
 
-// flush sends queued frames in order, and then the responses to calls. It returns false when the connection is over.
+// flush returns false when the connection is over.
 func (c *conn) flush() bool {
-	// Take note of what is due.
 	c.mu.Lock()
 	ending := c.ending
 	readerEnded := c.readerEnded
@@ -49,7 +44,6 @@ func (c *conn) flush() bool {
 	c.pingDue = false
 	c.mu.Unlock()
 
-	// A connection that is ending sends nothing but its close frame.
 	if ending != nil {
 		c.sendClose(ending)
 		return false
@@ -58,7 +52,7 @@ func (c *conn) flush() bool {
 		return false
 	}
 
-	// Gather everything in one batch, which usually takes one system call.
+	// One batch usually takes one system call.
 	batch := c.socket.Batch(c.server.Timing.Write)
 	if ping {
 		batch.Add(websocket.PingMessage)
@@ -72,22 +66,20 @@ func (c *conn) flush() bool {
 		return false
 	}
 
-	// What has been written no longer counts against the connection's limits.
 	c.framesSent(frameBytes)
 	c.responsesSent(responses, responseBytes)
 	return true
 }
 
-// writerState says whether a goroutine is writing for a connection.
 type writerState uint8
 
 const (
-	writerBusy   writerState = iota // a goroutine is writing, or the writer has not started or has ended; no other goroutine may write
-	writerIdle                      // there is nothing to write
-	writerQueued                    // the connection waits for one of the shared goroutines
+	writerBusy writerState = iota // also before the writer has started and after it has ended; no other goroutine may write
+	writerIdle
+	writerQueued
 )
 
-// startWriter starts the writer. The caller must have added it to Server.running.
+// startWriter requires that the caller has added the writer to Server.running.
 func (c *conn) startWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -99,10 +91,8 @@ func (c *conn) startWriter() {
 	}
 }
 
-// sendPing asks the writer for a ping, and schedules the next one. It runs on the timer's goroutine.
 func (c *conn) sendPing() {
-	// If this node has stopped serving in favour of another cluster, its subscriptions get no more changes. Close the websocket, so that
-	// the client reconnects.
+	// A node that has yielded to another cluster gets no more changes, so make the client reconnect.
 	if e := c.server.backend.Engine; e != nil && errors.Is(e.Ready(), engine.ErrOtherCluster) {
 		c.close(CloseRestart, reasonClosing)
 	}
@@ -116,8 +106,7 @@ func (c *conn) sendPing() {
 	}
 }
 
-// wakeWriter makes sure that a flush follows. The connection normally waits for a shared goroutine, but responses to calls are
-// urgent. The caller holds mu.
+// wakeWriter makes sure that a flush follows. The caller holds mu.
 func (c *conn) wakeWriter() {
 	switch {
 	case c.writer == writerBusy:
@@ -130,8 +119,7 @@ func (c *conn) wakeWriter() {
 	}
 }
 
-// hurryWriter makes sure that a flush follows at once. It gives the connection a goroutine of its own, so that a buyer does not wait
-// behind a broadcast to all watchers. The caller holds mu.
+// hurryWriter flushes on a goroutine of its own, so that a buyer does not wait behind a broadcast. The caller holds mu.
 func (c *conn) hurryWriter() {
 	if c.writer == writerBusy {
 		c.flushAgain = true
@@ -141,7 +129,7 @@ func (c *conn) hurryWriter() {
 	go c.write()
 }
 
-// flushDeferred wakes the writer for frames that were queued without waking it. It reports whether the queue holds any frames.
+// flushDeferred wakes the writer for frames that were queued without waking it, and reports whether there are any.
 func (c *conn) flushDeferred(when urgency) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -156,7 +144,7 @@ func (c *conn) flushDeferred(when urgency) bool {
 	return true
 }
 
-// takeTurn is called by a shared goroutine. It writes, unless another goroutine has done so since the connection was queued.
+// takeTurn writes, unless another goroutine has done so since the connection was queued.
 func (c *conn) takeTurn() {
 	c.mu.Lock()
 	queued := c.writer == writerQueued
@@ -169,8 +157,7 @@ func (c *conn) takeTurn() {
 	}
 }
 
-// endWriter closes the socket, which ends the reader too. The reader, which handles the client's frames, may be waiting in the server's
-// poller for the socket to become readable, and is woken there.
+// endWriter closes the socket, which ends the reader too, and wakes the reader if it waits in the poller.
 func (c *conn) endWriter() {
 	defer c.server.running.Done()
 	const noCode = 0    // no close frame is sent any more
@@ -187,10 +174,9 @@ func (c *conn) cutOff() {
 	c.server.poller.Wake(c.socket)
 }
 
-// framesPerFlush bounds the frames of a flush. Otherwise a queue that is never empty would delay pings and responses.
+// framesPerFlush keeps a queue that is never empty from delaying pings and responses.
 const framesPerFlush = 64
 
-// writeFrames moves up to framesPerFlush frames from the queue to a batch, and returns their size in bytes.
 func (c *conn) writeFrames(batch *writeBatch) (size int) {
 	for range framesPerFlush {
 		msg, more := c.next()
@@ -209,8 +195,7 @@ func (c *conn) writeFrames(batch *writeBatch) (size int) {
 // shortQueue is the capacity up to which a queue keeps its array: a delta and its areas then need no allocation.
 const shortQueue = 2
 
-// next takes the first frame from the queue, and reports whether more follow. It returns nil if the queue is empty. The frame's size
-// still counts in c.bytes until framesSent.
+// next returns nil if the queue is empty. The frame's size counts in c.bytes until framesSent.
 func (c *conn) next() (msg *message, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -219,11 +204,11 @@ func (c *conn) next() (msg *message, more bool) {
 	}
 	msg = c.queue[0].message
 
-	// Remove the frame in such a way that an idle connection is left with a short array.
+	// Leave an idle connection with a short array.
 	switch {
-	case cap(c.queue) <= shortQueue: // the array is short, and is kept for reuse
+	case cap(c.queue) <= shortQueue:
 		c.queue = slices.Delete(c.queue, 0, 1)
-	case len(c.queue) <= shortQueue+1: // the array is long, but the remaining frames fit into a short one
+	case len(c.queue) <= shortQueue+1:
 		c.queue = append(make([]frame, 0, shortQueue), c.queue[1:]...)
 	default:
 		c.queue[0] = frame{}
@@ -232,8 +217,8 @@ func (c *conn) next() (msg *message, more bool) {
 	return msg, len(c.queue) > 0
 }
 
-// framesSent deducts sent bytes from the queue's size. A subscription to seats that lost frames needs a whole seat map (a snapshot) again.
-// Once the queue is empty, framesSent asks for it from the hub, the goroutine that serves the event's subscribers.
+// framesSent deducts sent bytes from the queue's size. Once the queue is empty, it requests snapshots for the subscriptions that
+// lost frames.
 func (c *conn) framesSent(size int) {
 	var needSnapshots []*seatSub
 	c.mu.Lock()
@@ -251,8 +236,7 @@ func (c *conn) framesSent(size int) {
 	}
 }
 
-// sendClose sends the close frame and waits a moment for the client's response, so that the client reads the code
-// before the socket closes.
+// sendClose waits a moment for the client's response, so that the client reads the code before the socket closes.
 func (c *conn) sendClose(f *closeFrame) {
 	c.server.metrics.closes.WithLabelValues(strconv.Itoa(f.code)).Inc()
 	c.mu.Lock()
@@ -279,6 +263,6 @@ func (c *conn) sendClose(f *closeFrame) {
 type urgency bool
 
 const (
-	withBroadcast urgency = false // the shared writers serve the connection in its turn
-	atOnce        urgency = true  // the connection gets a goroutine of its own
+	withBroadcast urgency = false
+	atOnce        urgency = true
 )

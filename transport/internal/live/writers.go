@@ -2,19 +2,17 @@ package live
 
 import "sync"
 
-// This file runs the goroutines that write for all websockets. One goroutine writes to many sockets in a row, which costs much less
-// than waking a goroutine for each.
+// One shared goroutine writes to many sockets in a row, which costs much less than waking a goroutine for each.
 //
-// Any write may block. So while connections wait, there is always a spare goroutine that has been started and has not run yet. The
-// scheduler runs it when a CPU is idle or a writer blocks, and it then starts the next spare. That makes about one writer for each
-// CPU and one for each slow client, with any kind of connection.
+// Any write may block, so while connections wait, a spare goroutine has always been started and not yet run. The scheduler runs
+// it when a CPU is idle or a writer blocks, and it starts the next spare. That makes about one writer for each CPU and one for
+// each slow client.
 
-// writers is the queue of the connections that have something to send, in the order in which they are served.
 type writers struct {
 	// mu guards all fields. It is taken after conn.mu, and is not held during a write.
 	mu sync.Mutex
 
-	// The queue is serving[next:], followed by added. When serving is used up, the two slices swap, so their arrays are reused.
+	// The queue is serving[next:], followed by added. The slices swap, so that their arrays are reused.
 	serving []*conn
 	next    int
 	added   []*conn
@@ -22,11 +20,10 @@ type writers struct {
 	spare bool // a goroutine has been started, and has not taken a connection yet
 }
 
-// turnsPerWriter is how many connections a goroutine serves before it ends. This ends the extra goroutines that were started
-// while others were blocked, even if the queue is never empty.
+// turnsPerWriter ends the extra goroutines that were started while others were blocked, even if the queue is never empty.
 const turnsPerWriter = 512
 
-// add queues a connection whose writer has not ended.
+// add requires that c's writer has not ended.
 func (w *writers) add(c *conn) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -34,7 +31,7 @@ func (w *writers) add(c *conn) {
 	w.keepSpare(c.server)
 }
 
-// keepSpare starts a goroutine if none is about to run. The caller holds mu.
+// keepSpare requires mu.
 func (w *writers) keepSpare(l *Server) {
 	if !w.spare {
 		w.spare = true
@@ -42,7 +39,6 @@ func (w *writers) keepSpare(l *Server) {
 	}
 }
 
-// run is one writing goroutine. It ends when no connection waits, or after turnsPerWriter connections.
 func (w *writers) run() {
 	for turn := range turnsPerWriter {
 		wasSpare := turn == 0
@@ -54,8 +50,7 @@ func (w *writers) run() {
 	}
 }
 
-// take removes and returns the connection that has waited longest, or nil if none waits. wasSpare says that the calling goroutine
-// was the spare until now.
+// take returns the connection that has waited longest, or nil.
 func (w *writers) take(wasSpare bool) *conn {
 	w.mu.Lock()
 	defer w.mu.Unlock()

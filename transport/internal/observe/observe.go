@@ -1,12 +1,7 @@
-// Package observe makes single requests explainable: it gives each an id, logs the slow and the failed ones, and starts their spans.
+// Package observe gives each request an id, logs the slow and the failed ones, and starts their spans.
 //
-//	id       request ids
-//	observe  which requests are logged, and with what
-//	limit    bounds the rate of those lines
-//	spans    OpenTelemetry spans, and their W3C headers
-//
-// Lines and spans have the route's pattern, but never the path, query, headers or body, which can have names and secrets. A request
-// that is neither slow, failed nor traced must cost next to nothing, since it may be a claim.
+// Lines and spans have the route's pattern, but never the path, query, headers or body, which can have names and secrets. A
+// request that is neither slow, failed nor traced must cost next to nothing, since it may be a claim.
 package observe
 
 import (
@@ -23,14 +18,13 @@ import (
 
 // Observer logs and traces requests. Its methods are safe for concurrent use. A nil Observer does neither.
 type Observer struct {
-	// Requests counts the requests that qualified for the log, by reason and by whether their line was written.
 	Requests *prometheus.CounterVec
 
 	log      *slog.Logger
-	slow     time.Duration  // a request that takes this long is logged as slow
-	rejected bool           // rejected requests (4xx) are logged, because the log accepts the level Debug
-	tracer   trace.Tracer   // nil if tracing is off
-	limits   [reasons]limit // bounds the rate of lines for each reason
+	slow     time.Duration
+	rejected bool         // whether to log 4xx responses
+	tracer   trace.Tracer // nil if tracing is off
+	limits   [reasons]limit
 }
 
 // reason is why a request is logged. Each has its own limit, so that an overload does not hide a panic.
@@ -41,10 +35,9 @@ const (
 	unavailable
 	slow
 	rejected
-	reasons // the number of reasons
+	reasons
 )
 
-// lines describes the log line for each reason. name is the reason's label in the metric.
 var lines = [reasons]struct {
 	name    string
 	level   slog.Level
@@ -56,7 +49,7 @@ var lines = [reasons]struct {
 	rejected:    {"rejected", slog.LevelDebug, "a request was rejected"},
 }
 
-// New returns an Observer that counts a request as slow if it takes at least the given duration. traces may be nil.
+// New accepts nil for traces.
 func New(log *slog.Logger, slow time.Duration, traces trace.TracerProvider) *Observer {
 	o := &Observer{log: log, slow: slow, rejected: log.Enabled(context.Background(), slog.LevelDebug)}
 	o.Requests = prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -72,14 +65,13 @@ func New(log *slog.Logger, slow time.Duration, traces trace.TracerProvider) *Obs
 	return o
 }
 
-// Close logs how many lines have been left out and not reported yet, and stops all timers.
+// Close reports the lines that were left out, and stops all timers.
 func (o *Observer) Close() {
 	for why := range reasons {
 		o.limits[why].endWindow()
 	}
 }
 
-// Request describes a request that has ended.
 type Request struct {
 	ID, Method, Route string
 	Status            int
@@ -91,8 +83,8 @@ type Request struct {
 	Cause error
 	// Abandoned says that the client has gone. That is no failure, whatever the status is.
 	Abandoned bool
-	Times     *timing.Context // the time spent in each stage of the request; may be nil
-	// Details returns further attributes. It is called only for a line that is written, and may be nil.
+	Times     *timing.Context // may be nil
+	// Details is called only for a line that is written, and may be nil.
 	Details func() []slog.Attr
 }
 
@@ -107,7 +99,6 @@ func (o *Observer) MayLog(status int, took time.Duration) bool {
 	return o.rejected && status >= http.StatusBadRequest
 }
 
-// Log logs a request if it was slow or has failed, unless too many have been logged just before.
 func (o *Observer) Log(r *Request) {
 	if o == nil {
 		return
@@ -139,7 +130,6 @@ func (o *Observer) Log(r *Request) {
 	o.log.LogAttrs(context.Background(), lines[why].level, message, attrs...)
 }
 
-// reasonFor returns the most serious reason for logging a request. It returns false if the request is not to be logged.
 func (o *Observer) reasonFor(r *Request) (_ reason, ok bool) {
 	switch {
 	case r.Cause != nil || r.Status == http.StatusInternalServerError:
@@ -152,8 +142,7 @@ func (o *Observer) reasonFor(r *Request) (_ reason, ok bool) {
 	return rejected, o.rejected && r.Status >= http.StatusBadRequest && !r.Abandoned
 }
 
-// milliseconds returns a duration as an attribute in milliseconds, with one decimal. A number reads the same in text and in JSON,
-// whereas slog would write a time.Duration as nanoseconds in JSON.
+// milliseconds returns a number, which reads the same in text and in JSON. slog would write a time.Duration as nanoseconds in JSON.
 func milliseconds(name string, d time.Duration) slog.Attr {
 	return slog.Float64(name+"_ms", float64(d.Round(100*time.Microsecond).Microseconds())/1000)
 }

@@ -13,23 +13,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file starts and ends the OpenTelemetry spans of requests, and reads and writes the headers that link them to a caller's
-// trace. A gateway is a server that forwards calls to a node, its upstream.
-
 // The headers of W3C Trace Context, in canonical form.
 const (
 	ParentHeader = "Traceparent"
 	StateHeader  = "Tracestate"
 )
 
-// scope is the instrumentation scope of the spans.
 const scope = "github.com/usherhq/usher/transport"
 
-// Traces reports whether tracing is on.
 func (o *Observer) Traces() bool { return o != nil && o.tracer != nil }
 
-// Start starts the span of a request, and returns nil if tracing is off. Its parent is the span in ctx, such as that of a batch or of an
-// application's middleware, or else the one in the header. A span that is not sampled need not be ended.
+// Start returns nil if tracing is off. A span in ctx, such as a batch's or a middleware's, takes precedence over the header as
+// the parent. A span that is not sampled need not be ended.
 func (o *Observer) Start(ctx context.Context, h request.Header, method, route string) trace.Span {
 	if !o.Traces() {
 		return nil
@@ -58,8 +53,7 @@ func End(span trace.Span, id string, status int, code string) {
 	span.End()
 }
 
-// TraceID returns the ID of the trace that a request belongs to. It takes the ID from span or, if span is nil, from the caller's headers.
-// It returns "" if that trace is not sampled.
+// TraceID returns the trace ID of span or, if span is nil, of the caller's headers. It returns "" if that trace is not sampled.
 func TraceID(span trace.Span, h request.Header) string {
 	if span == nil {
 		span = trace.SpanFromContext(extract(context.Background(), h))
@@ -70,9 +64,8 @@ func TraceID(span trace.Span, h request.Header) string {
 	return ""
 }
 
-// StartUpstream starts the span of a gateway's call to its upstream, as a child of the request's span, and returns the traceparent
-// header for that call. Through the header, the node follows the gateway's decision whether to sample. The new span is nil unless
-// the request's span is recording. If the request has no span, the header is empty too.
+// StartUpstream starts the span of a gateway's call to its node. Through traceparent, the node follows the gateway's decision
+// whether to sample. span is nil unless request is recording, and traceparent is empty if request is nil.
 func StartUpstream(request trace.Span) (span trace.Span, traceparent string) {
 	if request == nil {
 		return nil, ""
@@ -86,8 +79,6 @@ func StartUpstream(request trace.Span) (span trace.Span, traceparent string) {
 	return span, c.parent
 }
 
-// extract returns ctx with the caller's trace context from the headers. It returns ctx unchanged unless there is exactly one
-// traceparent.
 func extract(ctx context.Context, h request.Header) context.Context {
 	parent := h.Values(ParentHeader)
 	if len(parent) != 1 {
@@ -96,7 +87,6 @@ func extract(ctx context.Context, h request.Header) context.Context {
 	return propagation.TraceContext{}.Extract(ctx, &carrier{parent[0], strings.Join(h.Values(StateHeader), ",")})
 }
 
-// carrier is a [propagation.TextMapCarrier] for the two headers.
 type carrier struct{ parent, state string }
 
 func (c *carrier) field(key string) *string {

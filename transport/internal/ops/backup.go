@@ -10,14 +10,11 @@ import (
 
 const backupType = "application/octet-stream"
 
-// backup streams a backup to an operator, and records that in the audit log. If it fails before the first byte, it responds with
-// 503. If it fails later, it drops the connection, so that the client sees that the backup is incomplete.
+// backup drops the connection if it fails after the first byte, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
-	// The stream ends as soon as the caller's key is no longer valid.
 	body := response.NewStream(w, backupType, nil)
 	body.Allowed = func() error { return o.backend.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }
 
-	// Open an entry in the audit log, and then write the backup. Keys.End completes the entry with the response's status.
 	entry, err := o.beginAudit(r, "")
 	if err == nil {
 		if refusal := o.intercept.Allow(r.Context(), callOf(r)); refusal != nil {

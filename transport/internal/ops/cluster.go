@@ -12,11 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file serves the operator's requests about the cluster: its status, adding, draining and removing nodes, moving the leadership
-// of Raft groups, and skipping a command in a group's log. A change is made by o.write, which first calls a function that decodes
-// the request into an action, and then runs that action with a timeout and an entry in the audit log.
-
-// clusterWait is how long a request may wait for a node's groups to move. It ends earlier if the caller hangs up.
+// clusterWait is how long a request may wait for a node's groups to move.
 const clusterWait = 4 * time.Minute
 
 func (o *Ops) clusterRoutes(mux *Mux) {
@@ -37,11 +33,9 @@ func withoutRequest[Out any](method step[Out]) func(context.Context, dispatch.No
 	return func(ctx context.Context, _ dispatch.None) (Out, error) { return method(ctx) }
 }
 
-// skip makes the handler that skips a command in a Raft group's log. The query names the group, the log entry and the command's
-// position in that entry, so that the audit log, which records the URL, shows them.
+// skip takes its arguments from the query, because the audit log records the URL.
 func (o *Ops) skip(skip func(context.Context, engine.SkipRequest) (*engine.SkippedCommand, error)) http.HandlerFunc {
 	return o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
-		// number parses a parameter that must fit into the given number of bits. It keeps the first error in err.
 		number := func(name string, bits int) uint64 {
 			n, bad := strconv.ParseUint(r.URL.Query().Get(name), 10, bits)
 			if bad != nil && err == nil {
@@ -54,7 +48,6 @@ func (o *Ops) skip(skip func(context.Context, engine.SkipRequest) (*engine.Skipp
 	})
 }
 
-// changeNode makes a handler that changes a node. The query may have during_sales=true and force=true.
 func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) http.HandlerFunc {
 	return o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
 		nodeChange := engine.NodeChange{NodeID: r.PathValue("node_id")}
@@ -69,7 +62,6 @@ func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) 
 	})
 }
 
-// transfer moves the leadership of groups. The query has group=N or from=NODE, and may have to=NODE.
 func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
 	query := r.URL.Query()
 	const noGroup = -1

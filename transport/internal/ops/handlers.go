@@ -16,11 +16,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// OperatorHeader must be set, to any value, in each request that changes something. A browser does not let a page of another origin add a
-// header without the server's consent, so such a page cannot make changes.
+// OperatorHeader must be set, to any value, in each request that changes something. A page of another origin cannot add a header
+// without the server's consent.
 const OperatorHeader = "Usher-Operator"
 
-// CheckHeader returns an error if a request that changes something lacks OperatorHeader.
 func CheckHeader(r *http.Request) error {
 	if r.Header.Get(OperatorHeader) == "" {
 		return &problem.Problem{Kind: problem.BadRequest, Detail: "the header " + OperatorHeader + " is missing: use the usher command, or set it to anything"}
@@ -28,7 +27,6 @@ func CheckHeader(r *http.Request) error {
 	return nil
 }
 
-// step is an operation that is ready to run.
 type step[Out any] = func(context.Context) (Out, error)
 
 // operation binds an engine's method to its request. Every call of the engine goes through it, and so through the interceptor.
@@ -38,7 +36,6 @@ func operation[In, Out any](o *Ops, r *http.Request, in In, call func(context.Co
 	}
 }
 
-// callOf describes a request that an [http.ServeMux] has matched.
 func callOf(r *http.Request) dispatch.Call {
 	c := dispatch.Call{Name: r.Pattern, IDs: map[string]string{}, Query: r.URL.Query()}
 	for segment := range strings.SplitSeq(r.Pattern, "/") {
@@ -49,7 +46,6 @@ func callOf(r *http.Request) dispatch.Call {
 	return c
 }
 
-// shownAs returns a step whose result is that of do, in the form that show gives it.
 func shownAs[Out, Shown any](show func(Out) Shown, do step[Out]) step[any] {
 	return func(ctx context.Context) (any, error) {
 		out, err := do(ctx)
@@ -61,7 +57,6 @@ func asIs[Out any](do step[Out]) step[any] {
 	return func(ctx context.Context) (any, error) { return do(ctx) }
 }
 
-// read makes a handler that decodes a request, and responds with the result of call as JSON.
 func read[In, Out any](o *Ops, timeout time.Duration, decode func(*http.Request) (In, error), call func(context.Context, In) (Out, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), timeout)
@@ -76,7 +71,6 @@ func read[In, Out any](o *Ops, timeout time.Duration, decode func(*http.Request)
 	}
 }
 
-// respond sends the result of do as JSON.
 func respond(w http.ResponseWriter, r *http.Request, do step[any]) {
 	result, err := do(r.Context())
 	done := err == nil
@@ -88,37 +82,33 @@ func respond(w http.ResponseWriter, r *http.Request, do step[any]) {
 	}
 }
 
-// fail sends an error as a problem document. For a write, the document also gives the outcome: whether the change was applied. done
-// says that the engine's method had succeeded, and only the response has failed.
+// fail sends a problem document. done says that the engine's method succeeded, and only the response failed.
 func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
-	// The outcome is derived from an HTTP status. problemOf's status is the wrong one for that: it reports an internal error as a
-	// rejection, which means "not applied", although the change may have stopped halfway. So use the status that the public API would
-	// give.
+	// problemOf reports an internal error as a rejection, which means "not applied", although the change may have stopped
+	// halfway. So derive the outcome from the public API's status.
 	publicStatus := problem.Of(err).Status
 	outcome := dispatch.Outcome(r.Method, done, publicStatus, err)
 	problemOf(err).Write(w, outcome)
 }
 
-// pageQuery reads the query of a request for a page of a list, which may have after and limit.
 func pageQuery[Query engine.PaymentQuery | engine.FailedMessageQuery](r *http.Request) (Query, error) {
 	q := request.ParseQuery(r.URL.RawQuery)
 	after, limit := q.Page()
-	return Query(engine.PaymentQuery{After: after, Limit: limit}), q.Done() // both types have the same fields
+	return Query(engine.PaymentQuery{After: after, Limit: limit}), q.Done()
 }
 
-// writeTimeout bounds an operator's request. A write may have to wait for an election or for a rolling upgrade.
+// writeTimeout allows for an election or a rolling upgrade.
 const writeTimeout = 30 * time.Second
 
-// action is a decoded write.
 type action struct {
 	do     step[any]
 	reason string // for the audit log; if it is "", the request's header gives the reason
 }
 
-// write makes a handler that requires OperatorHeader, and records in the audit log who asked for what, why, and how it ended.
+// write makes a handler that requires OperatorHeader and is audited.
 func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *http.Request) (action, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		// Check and decode the request. A request that fails here is not audited.
+		// A request that fails to decode is not audited.
 		var change action
 		err := CheckHeader(r)
 		if err == nil {
@@ -130,7 +120,6 @@ func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *htt
 			return
 		}
 
-		// Run the action between the beginning and the end of its audit entry, and respond as to a read.
 		respond(w, r, func(ctx context.Context) (any, error) {
 			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
@@ -149,13 +138,12 @@ func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *htt
 	}
 }
 
-// beginAudit records a request in the audit log, and returns the entry's number, with which Keys.End adds the result.
+// beginAudit returns the entry that Keys.End completes.
 func (o *Ops) beginAudit(r *http.Request, reason string) (entry uint32, err error) {
 	return dispatch.BeginAudit(r.Context(), o.backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: reason})
 }
 
-// jsonBody reads the JSON object in a request's body. The request must have no query. Any error is returned later, by the object's
-// Done method.
+// jsonBody leaves any error to the result's Done method.
 func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	_, badKey := request.IdempotencyKey(r.Header)
 	if err := cmp.Or(request.NoQuery(r), badKey, request.CheckContentType(r.Header, response.TypeJSON)); err != nil {
@@ -168,8 +156,7 @@ func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	return request.ReadObject(text)
 }
 
-// problemOf returns the response to an error. Unlike the public API, it includes the text of internal errors, because operators must
-// repair their cause.
+// problemOf, unlike the public API, includes the text of internal errors, because operators must repair their cause.
 func problemOf(err error) *problem.Problem {
 	p := problem.Of(err)
 	if p.Code == problem.Internal.Code && !errors.Is(err, p) { // a panic or an interceptor's mistake is no refusal

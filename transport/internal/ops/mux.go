@@ -8,7 +8,6 @@ type Mux struct {
 	mux      http.ServeMux
 }
 
-// HandleFunc adds a route, as [http.ServeMux.HandleFunc] does.
 func (m *Mux) HandleFunc(pattern string, h http.HandlerFunc) {
 	m.Patterns = append(m.Patterns, pattern)
 	m.mux.Handle(pattern, h)

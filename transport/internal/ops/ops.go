@@ -1,5 +1,5 @@
-// Package ops serves operators on a listener that only they can reach. It serves probes, metrics and backups, and shows
-// and changes nodes, payments and webhooks. [Routes] has the part of this that admins also get through the API.
+// Package ops serves probes, metrics, backups and administration on a listener that only operators can reach. [Routes] has the
+// part of this that admins also get through the API.
 package ops
 
 import (
@@ -19,7 +19,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Ops serves the operators of one node.
 type Ops struct {
 	backend   *backend.Backend
 	intercept dispatch.Interceptor
@@ -27,13 +26,12 @@ type Ops struct {
 	stopping  <-chan struct{}
 }
 
-// New returns an Ops. Once stopping is closed, the node is not ready.
+// New returns an Ops that is not ready once stopping is closed.
 func New(b *backend.Backend, intercept dispatch.Interceptor, log *slog.Logger, stopping <-chan struct{}) *Ops {
 	return &Ops{b, intercept, log, stopping}
 }
 
-// Handler serves everything on the operations listener. /metrics shows gatherer; it does not exist if gatherer is nil.
-// Likewise, /doctor shows the result of checkup.
+// Handler serves the operations listener. It omits /metrics if gatherer is nil, and /doctor if checkup is nil.
 func (o *Ops) Handler(gatherer prometheus.Gatherer, checkup func(context.Context) any) *Mux {
 	mux := o.OfProcess(gatherer)
 	mux.HandleFunc("GET /backup", o.backup)
@@ -49,7 +47,7 @@ func (o *Ops) Handler(gatherer prometheus.Gatherer, checkup func(context.Context
 	return mux
 }
 
-// OfProcess serves the part of Handler that a gateway has too: probes, metrics and profiles.
+// OfProcess serves the part of Handler that a gateway has too.
 func (o *Ops) OfProcess(gatherer prometheus.Gatherer) *Mux {
 	mux := new(Mux)
 	mux.HandleFunc("GET /livez", o.livez)
@@ -61,7 +59,6 @@ func (o *Ops) OfProcess(gatherer prometheus.Gatherer) *Mux {
 	return mux
 }
 
-// livez responds with 200 while the process should live, and 503 once the engine had to stop.
 func (o *Ops) livez(w http.ResponseWriter, _ *http.Request) {
 	if err := o.backend.Err(); err != nil {
 		http.Error(w, fmt.Sprintf("the engine has stopped: %v", err), http.StatusServiceUnavailable)
@@ -75,7 +72,6 @@ func writeAlive(w http.ResponseWriter) {
 	_, _ = fmt.Fprintln(w, "ok")
 }
 
-// readiness is the response of /readyz.
 type readiness struct {
 	Status   string               `json:"status"` // "ready", or why the node is not ready
 	Warnings []string             `json:"warnings,omitempty"`
@@ -85,9 +81,8 @@ type readiness struct {
 
 var errStopping = errors.New("stopping")
 
-// NotReady returns nil if this node is ready, and otherwise the reason. While a node is not ready, it should get no requests, and
-// operators should not stop any other node. The reasons are: the engine has not caught up, the node should have a vote but has none yet,
-// or the server is stopping.
+// NotReady returns an error if the engine has not caught up, the node still lacks its vote, or the server is stopping. Meanwhile
+// the node should get no requests, and operators should not stop any other node.
 func (o *Ops) NotReady() error {
 	select {
 	case <-o.stopping:
@@ -97,8 +92,6 @@ func (o *Ops) NotReady() error {
 	return o.backend.Voting()
 }
 
-// readyz responds with 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group,
-// warnings, and how this node sees the others. These do not change the status.
 func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 	status := http.StatusOK
 	state := readiness{Status: "ready"}
@@ -111,23 +104,21 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 		state.Warnings = o.backend.Warnings()
 		state.Nodes = o.backend.Seen()
 	}
-	_ = response.JSON(w, status, state) // strings and numbers cannot fail
+	_ = response.JSON(w, status, state)
 }
 
-// Starting serves operators while there is no engine yet. The node is alive but not ready. rest handles all other
-// requests.
+// Starting serves the probes while there is no engine yet, and passes other requests to rest.
 func Starting(why func() string, rest http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) { writeAlive(w) })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		_ = response.JSON(w, http.StatusServiceUnavailable, readiness{Status: why()}) // strings cannot fail
+		_ = response.JSON(w, http.StatusServiceUnavailable, readiness{Status: why()})
 	})
 	mux.Handle("/", rest)
 	return mux
 }
 
-// roomKeys decodes a request for the keys of a waiting room, with which shops verify admission tokens themselves. Anyone who has
-// such a key can also forge admissions, so this read goes through Ops.write, which records it in the audit log.
+// roomKeys is a read, but goes through Ops.write to be audited, because anyone who has a room's key can forge admissions.
 func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
 	return action{do: shownAs(response.NeverNull, operation(o, r, r.PathValue("event_id"), o.backend.Engine.Rooms().RoomKeys))}, nil
 }

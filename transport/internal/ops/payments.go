@@ -9,8 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// paymentRoutes adds the operator's routes for payments: those that are still open, those that were ended by hand, ending one by
-// hand, and mismatches between Usher's records and the payment provider's.
 func (o *Ops) paymentRoutes(mux *Mux) {
 	e := o.backend.Engine
 	mux.HandleFunc("GET /payments/open", read(o, writeTimeout, pageQuery[engine.PaymentQuery], e.OpenPayments))
@@ -19,7 +17,6 @@ func (o *Ops) paymentRoutes(mux *Mux) {
 	mux.HandleFunc("GET /payments/mismatches", read(o, writeTimeout, mismatchQuery, e.Admin().PaymentMismatches))
 }
 
-// mismatchQuery reads the query of a request for mismatches: the required time since, and the optional cursor after.
 func mismatchQuery(r *http.Request) (ledger.MismatchQuery, error) {
 	q := request.ParseQuery(r.URL.RawQuery)
 	since, err := time.Parse(time.RFC3339, q.Text("since"))
@@ -29,13 +26,10 @@ func mismatchQuery(r *http.Request) (ledger.MismatchQuery, error) {
 	return ledger.MismatchQuery{Since: since, After: q.TextOrEmpty("after")}, q.Done()
 }
 
-// endPaymentIn reads which checkout is to be ended, by whom and why. The caller checks body.Done for errors.
 func endPaymentIn(body *request.Fields) engine.EndPaymentRequest {
 	return engine.EndPaymentRequest{CheckoutID: body.Text("checkout_id"), By: body.Text("by"), Reason: body.Text("reason")}
 }
 
-// endPayment decodes a request to resolve a payment manually, and returns the action that Ops.write runs and audits. A retry changes
-// nothing.
 func (o *Ops) endPayment(w http.ResponseWriter, r *http.Request) (action, error) {
 	body := jsonBody(w, r)
 	end := endPaymentIn(body)

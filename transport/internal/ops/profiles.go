@@ -18,8 +18,8 @@ import (
 	"github.com/google/pprof/profile"
 )
 
-// profileRoutes adds the routes of net/http/pprof, with its parameters. Importing that package would also publish them on the
-// http.DefaultServeMux of every application that embeds Usher.
+// profileRoutes reimplements net/http/pprof, because importing that package would publish its routes on the http.DefaultServeMux
+// of every application that embeds Usher.
 func profileRoutes(mux *Mux) {
 	for name, h := range map[string]http.HandlerFunc{
 		"": namedProfile, "cmdline": commandLine, "symbol": symbols,
@@ -36,18 +36,16 @@ func profileRoutes(mux *Mux) {
 
 const profilesPath = "/debug/pprof/"
 
-// namedProfile serves a profile of runtime/pprof, or the list of them.
 func namedProfile(w http.ResponseWriter, r *http.Request) {
 	name := strings.TrimPrefix(r.URL.Path, profilesPath)
 	number := func(parameter string) int {
-		n, _ := strconv.Atoi(r.FormValue(parameter)) // anything else counts as 0
+		n, _ := strconv.Atoi(r.FormValue(parameter))
 		return n
 	}
 	named := pprof.Lookup(name)
 	debug := number("debug")
 	seconds := number("seconds")
 
-	// Without "seconds" the profile is sent as it is now. With it, the response is the change over that time.
 	switch {
 	case name == "":
 		listProfiles(w)
@@ -60,7 +58,7 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 		if debug == 0 {
 			asDownload(w, name)
 		}
-		_ = named.WriteTo(w, debug) // the caller may have left
+		_ = named.WriteTo(w, debug)
 	case seconds <= 0 || debug != 0:
 		profileError(w, http.StatusBadRequest, "seconds must be a positive integer, and cannot be combined with debug")
 	default:
@@ -70,7 +68,7 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		asDownload(w, name+"-delta")
-		_ = change.Write(w) // the caller may have left
+		_ = change.Write(w)
 	}
 }
 
@@ -83,10 +81,9 @@ func listProfiles(w http.ResponseWriter) {
 		page = fmt.Appendf(page, "<li><a href=%q>%[1]s</a>\n", link)
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(append(page, "</ul>\n"...)) // the caller may have left
+	_, _ = w.Write(append(page, "</ul>\n"...))
 }
 
-// changeOf returns by how much a profile changes while wait runs.
 func changeOf(p *pprof.Profile, wait func()) (*profile.Profile, error) {
 	start := time.Now()
 	before, err := parsed(p)
@@ -100,7 +97,6 @@ func changeOf(p *pprof.Profile, wait func()) (*profile.Profile, error) {
 		return nil, err
 	}
 
-	// Subtract the first profile from the second, by merging its negation.
 	before.Scale(-1)
 	change, err := profile.Merge([]*profile.Profile{before, after})
 	if err == nil {
@@ -110,7 +106,6 @@ func changeOf(p *pprof.Profile, wait func()) (*profile.Profile, error) {
 	return change, err
 }
 
-// parsed returns the current state of a profile, in a form that can be merged.
 func parsed(p *pprof.Profile) (*profile.Profile, error) {
 	var data bytes.Buffer
 	if err := p.WriteTo(&data, 0); err != nil {
@@ -119,8 +114,6 @@ func parsed(p *pprof.Profile) (*profile.Profile, error) {
 	return profile.Parse(&data)
 }
 
-// recording makes the handler of a CPU profile or an execution trace. It serves what the runtime writes between start and stop. The
-// recording lasts as long as the parameter seconds says, or else usualSeconds.
 func recording(name string, usualSeconds float64, start func(io.Writer) error, stop func()) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		seconds, err := strconv.ParseFloat(r.FormValue("seconds"), 64)
@@ -138,7 +131,7 @@ func recording(name string, usualSeconds float64, start func(io.Writer) error, s
 	}
 }
 
-// waiter extends the server's write timeout by some seconds, and returns a function that waits as long, or until the caller leaves.
+// waiter extends the write deadline by seconds, and returns a function that waits as long.
 func waiter(w http.ResponseWriter, r *http.Request, seconds float64) func() {
 	d := time.Duration(seconds * float64(time.Second))
 	if s, ok := r.Context().Value(http.ServerContextKey).(*http.Server); ok && s.WriteTimeout > 0 {
@@ -155,7 +148,6 @@ func waiter(w http.ResponseWriter, r *http.Request, seconds float64) func() {
 // maxSymbolBytes has room for more addresses than a binary has call sites.
 const maxSymbolBytes = 32 << 20
 
-// symbols names the functions at the addresses in the query or the body, which are separated by "+".
 func symbols(w http.ResponseWriter, r *http.Request) {
 	addresses := r.URL.RawQuery
 	if r.Method == http.MethodPost {

@@ -13,15 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file offers some of the operator's requests on the public API, to admins. dispatch.Define builds a route from a method, a
-// path, the permission that it needs (access.Govern is an admin's), a further check of the caller, and three functions: one decodes
-// the request, one does the work, and one encodes the result.
-//
-// Route.Long marks a route that streams, and Route.Costly one that takes much CPU.
-
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
-// left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil. trustsCallers says that
-// callers without a key have full access.
+// left out, so that it takes more than a stolen key. checkup may be nil. trustsCallers says that callers without a key have full
+// access.
 func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) any, trustsCallers bool) []dispatch.Route {
 	o := &Ops{backend: b, log: log} // without an interceptor, since Define runs it
 	count := func(n int) dispatch.Response { return dispatch.OK(counted(n)) }
@@ -49,16 +43,14 @@ func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 	}
 }
 
-// statusTimeout bounds the wait for the status of other nodes.
 const statusTimeout = 10 * time.Second
 
-// forAdmins defines a route below /v1/admin that decodes its request with read, and responds with the result of call.
 func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In, call func(context.Context, In) (Out, error)) dispatch.Route {
 	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, dispatch.OK)
 }
 
-// notForBuyers rejects a request that has no key (Identity), but names a buyer (Holder), as after a proxy has authenticated that buyer. A
-// server that trusts callers without a key would otherwise take the buyer for an admin.
+// notForBuyers rejects a request that has no key but names a buyer, as after a proxy has authenticated one. A server that trusts
+// callers without a key would otherwise take the buyer for an admin.
 func notForBuyers[In any](r *dispatch.Request, _ In) error {
 	if r.Caller.Identity != nil {
 		return nil
@@ -69,9 +61,8 @@ func notForBuyers[In any](r *dispatch.Request, _ In) error {
 	return nil
 }
 
-// guardBackup returns the check for the backup route. It demands a credential, because a backup contains the keys that sign tickets
-// and tokens. On a server that trusts callers without a key, anybody can create a credential, so there the route is refused to
-// everybody.
+// guardBackup demands a credential, because a backup contains the keys that sign tickets and tokens. If the server trusts callers
+// without a key, anybody can create a credential, so everybody is refused.
 func guardBackup(trustsCallers bool) func(*dispatch.Request, dispatch.None) error {
 	return func(r *dispatch.Request, _ dispatch.None) error {
 		switch {
@@ -103,7 +94,7 @@ func readPage[Query engine.PaymentQuery | engine.FailedMessageQuery](c *dispatch
 func readEndPayment(c *dispatch.Request) engine.EndPaymentRequest {
 	c.IdempotencyKey() // checked, but not used: a retry changes nothing
 	end := endPaymentIn(c.Body())
-	c.Because(end.Reason) // for the audit log
+	c.Because(end.Reason)
 	return end
 }
 

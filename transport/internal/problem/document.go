@@ -11,9 +11,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file sends a Problem to the client: its JSON (RFC 9457) and its HTTP headers. An outcome tells the client whether a failed
-// write was applied.
-
 // Write sends the problem, for handlers outside of package dispatch.
 func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
 	data := p.Body(outcome)
@@ -23,7 +20,7 @@ func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
 	h.Set("Content-Type", Type)
 	h.Set("Content-Length", strconv.Itoa(len(data)))
 	w.WriteHeader(p.Status)
-	_, _ = w.Write(data) // an error means that the client has gone
+	_, _ = w.Write(data)
 }
 
 // Body returns the problem document. outcome is empty for a read.
@@ -35,7 +32,6 @@ func (p *Problem) Body(outcome engine.Outcome) []byte {
 	return append(data, '\n') // like all other responses, so that a terminal's prompt begins on a new line
 }
 
-// json returns the problem's JSON.
 func (p *Problem) json(outcome engine.Outcome) []byte {
 	body := map[string]any{
 		"type":      "about:blank",
@@ -59,14 +55,12 @@ func (p *Problem) json(outcome engine.Outcome) []byte {
 	return data
 }
 
-// Type is the content type of problem documents.
 const Type = "application/problem+json"
 
-// Help is the address of the page that explains the errors. A problem's code is appended to it, as the fragment.
+// Help is the page that explains the errors. A problem's code is its fragment.
 const Help = "/docs/api/errors#"
 
-// HelpBelow returns JSON that contains a problem document, with base inserted before the document's help link. base is the path
-// below which Usher is served, or empty at the root. HelpBelow does not modify document.
+// HelpBelow inserts the base path before the help link of the problem in document, which it does not modify.
 func HelpBelow(base string, document []byte) []byte {
 	if base == "" {
 		return document
@@ -75,7 +69,7 @@ func HelpBelow(base string, document []byte) []byte {
 	return bytes.Replace(document, []byte(member+Help), []byte(member+base+Help), 1)
 }
 
-// Header returns the headers that only some problems have. It is nil for most.
+// Header is nil for most problems.
 func (p *Problem) Header() http.Header {
 	switch {
 	case p.Status == http.StatusServiceUnavailable || p.RetryAfter > 0:
@@ -94,5 +88,5 @@ func ResetHeader(h http.Header) {
 	h["Cache-Control"] = []string{"no-store"}
 }
 
-// NextHeader carries the cursor of the next page in the feed of changed bookings. It is for formats whose body has no place for a cursor.
+// NextHeader carries the feed's cursor for formats whose body has no room for it.
 const NextHeader = "Usher-Next"

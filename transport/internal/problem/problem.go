@@ -1,6 +1,5 @@
-// Package problem turns errors into problem documents (RFC 9457): a status, a code, and whether to retry. Start at [Of]. The codes
-// of the engine's errors come from the table behind engine.Code. refusal.go adds the details of typed errors, such as the seats that are
-// taken, and document.go writes the response.
+// Package problem turns errors into problem documents (RFC 9457). Start at [Of]. The codes of the engine's errors come from the
+// table behind engine.Code.
 package problem
 
 import (
@@ -24,18 +23,15 @@ import (
 type Problem struct {
 	Kind
 	Detail  string
-	Extra   map[string]any // further members, e.g. field, conflicts, problems
-	Cause   error          // for the log and errors.Is; clients never see it
-	Partial bool           // earlier steps of the write have taken effect
-	// RetryAfter is how long the client should wait before it tries again; 0 means the default of one second, for the problems that
-	// suggest a wait.
+	Extra   map[string]any
+	Cause   error // for the log and errors.Is; clients never see it
+	Partial bool  // earlier steps of the write have taken effect
+	// RetryAfter is 0 for the default, which is one second for the problems that suggest a wait.
 	RetryAfter time.Duration
-	// Document is the whole JSON of a problem that is so frequent that it has a writer of its own. If it is nil, Write
-	// makes the JSON from the other fields.
+	// Document, if not nil, is the whole JSON of a problem that is frequent enough to have its own writer.
 	Document []byte
 }
 
-// Of returns the problem document for an error.
 func Of(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
@@ -45,7 +41,6 @@ func Of(err error) *Problem {
 		return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: err}
 	}
 
-	// Invalid input names the field or the location that is wrong.
 	if invalid, ok := errors.AsType[*engine.InvalidError](err); ok {
 		p := BadField(invalid.Field, invalid.Problem)
 		if invalid.Subcode != "" {
@@ -76,7 +71,6 @@ func Of(err error) *Problem {
 // Kind is what all problems with one code have in common.
 type Kind errcode.Kind
 
-// The kinds of the engine's errors that transport gives to problems of its own too.
 var (
 	BadRequest      = Kind(errcode.BadRequest)
 	Internal        = Kind(errcode.Internal)
@@ -89,9 +83,9 @@ var (
 	BadNotice       = Kind(errcode.Of(payment.ErrBadNotice))
 )
 
-// The kinds of problems that are not errors of the engine. Some codes say no more than their HTTP status. Their title is the standard
-// phrase of that status, as RFC 9457, 4.2.1, recommends for the type about:blank. The other codes have titles of their own, but keep that
-// type. Released clients rely on the type, and show those titles.
+// These kinds are not errors of the engine. A code that says no more than its status has the status's standard phrase as its
+// title, as RFC 9457, 4.2.1, recommends for about:blank. The others keep that type despite their own titles, because released
+// clients rely on the type and show the titles.
 var (
 	OnlyHTTP           = Kind{400, "http_only", "This operation needs its own HTTP request", false}
 	OriginRefused      = Kind{403, "origin_not_allowed", "The origin is not allowed", false}
@@ -117,16 +111,14 @@ func (p *Problem) Unwrap() error { return p.Cause }
 // ErrorKind lets engine.Code and engine.Retryable read a problem.
 func (p *Problem) ErrorKind() errcode.Kind { return errcode.Kind(p.Kind) }
 
-// BadField returns a 400 that names the field.
 func BadField(field, what string) *Problem {
 	return &Problem{Kind: BadRequest, Detail: field + ": " + what, Extra: map[string]any{"field": field}}
 }
 
-// networkRetry is the wait that is suggested to a guest, a buyer without an account. The guests of one IP network share a limit on holds.
-// When they have reached it, a short wait is enough, because holds end all the time.
+// networkRetry is suggested to a guest whose network has reached its limit on holds. It is short because holds end all the time.
 const networkRetry = 10 * time.Second
 
-// Sentinel returns the first of the engine's errors that has this code, or nil if there is none.
+// Sentinel returns the engine's first error with this code, or nil.
 func Sentinel(code string) error {
 	for _, entry := range errcode.Table {
 		if entry.Kind.Code == code {
@@ -144,7 +136,7 @@ type Panic struct {
 
 func (p *Panic) Error() string { return fmt.Sprintf("panic: %v\n%s", p.value, p.stack) }
 
-// OfPanic returns the problem document for a panic with the value v. Call it where the panic is recovered.
+// OfPanic must be called where the panic is recovered.
 func OfPanic(v any) *Problem {
 	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: &Panic{v, debug.Stack()}}
 }
@@ -162,7 +154,7 @@ func chartProblem(bad *chart.BadChart) *Problem {
 	return &Problem{Kind: Kind(errcode.BadChart), Detail: bad.Error(), Extra: extra, Cause: bad}
 }
 
-// Trimmed returns an error's text without the package's name, which means nothing to clients.
+// Trimmed returns an error's text without the package's name.
 func Trimmed(err error) string {
 	text := err.Error()
 	for _, prefix := range []string{"usher: ", "payment: "} {
@@ -173,8 +165,7 @@ func Trimmed(err error) string {
 	return text
 }
 
-// OutcomeOf says whether a failed write was applied. The outcome is unknown, rather than "not applied", if the write's context has
-// ended or if earlier steps of the write have taken effect.
+// OutcomeOf is engine.OutcomeOf, but unknown if the write's context has ended or earlier steps have taken effect.
 func OutcomeOf(err error) engine.Outcome {
 	outcome := engine.OutcomeOf(err)
 	if outcome != engine.OutcomeNotApplied {

@@ -10,8 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/quota"
 )
 
-// withExtra completes the problem document for an error of the engine, p.Cause. A typed error carries details, such as the seats
-// that are taken, which become additional members of the JSON. The first case that matches counts.
+// withExtra adds the details of a typed error in p.Cause.
 func withExtra(p *Problem) *Problem {
 	var short *engine.OutOfStockError
 	var recounted *engine.CountChangedError
@@ -138,8 +137,6 @@ func withExtra(p *Problem) *Problem {
 	return p
 }
 
-// ticketTypeFields returns the members that say why a ticket type is unavailable: when its sale begins or ended, or how many tickets
-// are left.
 func ticketTypeFields(e *engine.TicketTypeError) map[string]any {
 	extra := map[string]any{"event_id": e.EventID, "ticket_type": e.TicketType}
 	switch e.Status {
@@ -153,7 +150,6 @@ func ticketTypeFields(e *engine.TicketTypeError) map[string]any {
 	return extra
 }
 
-// unavailable returns the members that list the seats and areas which are taken, and the seats that are suggested instead.
 func unavailable(e *engine.SeatsUnavailableError) map[string]any {
 	extra := map[string]any{"event_id": e.EventID, "version": e.Version, "conflicts": Conflicts(e.Conflicts)}
 	if len(e.Areas) > 0 {
@@ -165,13 +161,12 @@ func unavailable(e *engine.SeatsUnavailableError) map[string]any {
 	return extra
 }
 
-// Conflict is a seat that is not available.
 type Conflict struct {
 	SeatID string `json:"seat_id"`
 	Status string `json:"status"`
 }
 
-// Conflicts returns seats as responses list them; never nil.
+// Conflicts never returns nil.
 func Conflicts(list []engine.SeatConflict) []Conflict {
 	out := make([]Conflict, len(list))
 	for i, c := range list {
@@ -186,7 +181,6 @@ type changedSeat struct {
 	Status  string `json:"status"`
 }
 
-// versionsOf returns the seats and areas that have changed, with their current versions.
 func versionsOf(e *engine.VersionConflictError) map[string]any {
 	seats := make([]changedSeat, len(e.Seats))
 	for i, s := range e.Seats {

@@ -22,7 +22,7 @@ func ClientAddr(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known
 	return clientAddr(peerAddr(r.RemoteAddr), func(name string) []string { return r.Header[name] }, trusted)
 }
 
-// ClientAddrOfPeer does the same as ClientAddr, for a request that net/http has not read. header returns the values of a header.
+// ClientAddrOfPeer is ClientAddr for a request that net/http has not read.
 func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
 	addr = localhost
 	if tcp, ok := peer.(*net.TCPAddr); ok && tcp != nil && tcp.IP != nil {
@@ -41,12 +41,11 @@ func clientAddr(peer netip.Addr, header func(name string) []string, trusted []ne
 	return peer, isPublic(peer) || !slices.ContainsFunc(proxyHeaders[:], func(name string) bool { return header(name) != nil })
 }
 
-// isPublic reports whether an address has a network whose clients are limited together.
 func isPublic(a netip.Addr) bool { return guest.NetworkOf(a).IsValid() }
 
 var localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
-// peerAddr reads [http.Request.RemoteAddr], from which a middleware may have removed the port.
+// peerAddr allows for a middleware that has removed the port.
 func peerAddr(remote string) netip.Addr {
 	if peer, err := netip.ParseAddrPort(remote); err == nil {
 		return plain(peer.Addr())
@@ -71,9 +70,8 @@ func AllegedAddr(r *http.Request) netip.Addr {
 // https://cloud.google.com/load-balancing/docs/https#x-forwarded-for_header
 var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), netip.MustParsePrefix("130.211.0.0/22")}
 
-// walk finds the client's address in the headers of a request that came from the trusted proxy at addr. Each proxy appends the
-// address of its own peer, so walk reads the list from its end, and stops at the first address that is not a trusted proxy. If
-// it meets an element that it cannot read, it returns the last proxy's address. isOrigin is false if the list goes on before the address.
+// walk reads the list from its end, because each proxy appends its own peer, starting from the trusted proxy at addr. isOrigin is
+// false if the list goes on before the result.
 func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (_ netip.Addr, isOrigin bool) {
 	list := backwardList{lines: forwarded}
 	read := forwardedElement
@@ -83,12 +81,11 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 		read = address
 	}
 
-	// Each iteration moves addr from a trusted proxy to that proxy's peer.
 	for {
 		element := list.pop()
 
-		// A Google Front End appends its own public address after its peer's, so skip that element. An operator can configure it to
-		// list only the client, so the first element of the list is never skipped.
+		// Skip a Google Front End's own address. An operator can configure it to list only the client, so the first element of
+		// the list is never skipped.
 		isFrontEnd := usesForwardedFor && Within(googleFrontEnds, addr)
 		if isFrontEnd && !list.usedUp() {
 			if _, ok := read(element); !ok {
@@ -111,16 +108,16 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 	}
 }
 
-// backwardList reads a header's comma-separated list from its end. The list may be spread over several lines.
+// backwardList reads a comma-separated list, which may span several header lines, from its end.
 type backwardList struct {
-	lines  []string // the lines that have not been begun
-	rest   string   // the unread beginning of the current line
-	inLine bool     // the current line has a further element, which may be empty
+	lines  []string
+	rest   string // the unread beginning of the current line
+	inLine bool   // the current line has a further element, which may be empty
 }
 
 func (l *backwardList) usedUp() bool { return !l.inLine && len(l.lines) == 0 }
 
-// pop removes and returns the last element, or "" if none is left. Empty elements do not count (RFC 9110, 5.6.1.2).
+// pop returns "" if no element is left. Empty elements do not count (RFC 9110, 5.6.1.2).
 func (l *backwardList) pop() string {
 	for !l.usedUp() {
 		if !l.inLine {
@@ -154,11 +151,10 @@ func address(s string) (netip.Addr, bool) {
 	return netip.Addr{}, false
 }
 
-// forwardedElement returns the address in an element of Forwarded, such as for="[2001:db8::1]:4711";proto=https. It returns false
-// unless the element has exactly one valid "for".
+// forwardedElement returns the only "for" address in an element of Forwarded.
 //
-// walk cuts the header at each comma, even within quotes. A piece of a quoted text then has an unmatched quote and is rejected here,
-// so nobody can hide a forged element inside quotes.
+// walk cuts the header at each comma, even within quotes. A piece of a quoted text then has an unmatched quote and is rejected
+// here, so nobody can hide a forged element inside quotes.
 func forwardedElement(s string) (addr netip.Addr, ok bool) {
 	for more := true; more; {
 		var pair string
@@ -171,7 +167,7 @@ func forwardedElement(s string) (addr netip.Addr, ok bool) {
 			return netip.Addr{}, false
 		}
 		if strings.EqualFold(name, "for") {
-			if ok { // the element has a second "for"
+			if ok {
 				return netip.Addr{}, false
 			}
 			addr, ok = address(value)
@@ -183,10 +179,9 @@ func forwardedElement(s string) (addr netip.Addr, ok bool) {
 	return addr, ok
 }
 
-// plain returns an address without an IPv6 zone, and an IPv4-mapped address as IPv4, so that each client has only one address.
+// plain gives each client only one form of its address.
 func plain(a netip.Addr) netip.Addr { return a.Unmap().WithZone("") }
 
-// Within reports whether an address is in one of the networks.
 func Within(networks []netip.Prefix, a netip.Addr) bool {
 	for _, n := range networks {
 		if n.Contains(a) {

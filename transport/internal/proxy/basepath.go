@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// The base path, such as "/tickets", is the path below which an application serves Usher. It is "" at the root. It is part of the
-// request's URL, and so of every cache's key. It is still the client's text, so it is used only if ValidBasePath accepts it.
+// The base path is part of the request's URL, and so of every cache's key. It is still the client's text, so it is used only if
+// ValidBasePath accepts it.
 
 // BasePathHeader carries a gateway's base path, in a call whose response the gateway passes through unread.
 const BasePathHeader = "Usher-Relay-Base"
 
-// BasePath returns the prefix that [http.StripPrefix] or the like has removed from a request's path, by comparing the path that the
-// client sent with the path that is left. It returns "" if there is no prefix, or it is not valid.
+// BasePath returns the prefix, such as "/tickets", that [http.StripPrefix] or the like has removed from a request's path. It
+// returns "" if there is no valid prefix.
 func BasePath(r *http.Request) string {
 	sent, _, _ := strings.Cut(r.RequestURI, "?")
 	if sent == r.URL.Path || sent == r.URL.RawPath {

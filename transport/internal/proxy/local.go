@@ -9,19 +9,19 @@ import (
 	"sync"
 )
 
-// Arrival is how a request has reached the server.
 type Arrival struct {
 	Peer, Own netip.AddrPort // the two ends of the TCP connection; invalid if unknown
-	Unix      bool           // the connection is a Unix socket, which only this machine can reach
+	Unix      bool
 	Host      string
 	HTTP10    bool
 }
 
 // IsLocal reports whether a process on this machine sent the request directly. It is the only definition of "local": whatever the
-// server allows for a trial rests on it. header returns the values of one of the request's headers.
+// server allows for a trial rests on it.
 //
-// A proxy on this machine also connects from loopback. It gives itself away by a header, by the site's name in Host, or by HTTP/1.0,
-// which is nginx's traditional default. A page whose name was pointed at this machine (DNS rebinding) has that name in Host.
+// A proxy on this machine also connects from loopback. It gives itself away by a header, by the site's name in Host, or by
+// HTTP/1.0, which is nginx's traditional default. A page whose name was pointed at this machine (DNS rebinding) has that name in
+// Host.
 func (a Arrival) IsLocal(header func(name string) []string) bool {
 	if !a.fromThisMachine() || a.HTTP10 {
 		return false
@@ -45,12 +45,10 @@ func (a Arrival) fromThisMachine() bool {
 	return peer.IsLoopback() || peer == plain(a.Own.Addr())
 }
 
-// IsLocal applies [Arrival.IsLocal] to a request of net/http.
 func IsLocal(r *http.Request) bool {
 	return ArrivalOf(r).IsLocal(func(name string) []string { return r.Header[name] })
 }
 
-// ArrivalOf describes a request of net/http.
 func ArrivalOf(r *http.Request) Arrival {
 	own, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
 	a := ArrivalOn(nil, own, r.Host)
@@ -59,7 +57,7 @@ func ArrivalOf(r *http.Request) Arrival {
 	return a
 }
 
-// ArrivalOn describes an HTTP/1.1 request on a connection with these ends. Either may be nil.
+// ArrivalOn describes an HTTP/1.1 request. Either end may be nil.
 func ArrivalOn(peer, own net.Addr, host string) Arrival {
 	_, unix := own.(*net.UnixAddr)
 	return Arrival{Peer: addrPort(peer), Own: addrPort(own), Unix: unix, Host: host}
@@ -75,14 +73,13 @@ func addrPort(a net.Addr) (end netip.AddrPort) {
 	return end
 }
 
-// hostname is this machine's name, or "".
 var hostname = sync.OnceValue(func() string {
 	name, _ := os.Hostname() // without it, people use an address
 	return name
 })
 
-// namesMachine reports whether a Host header has an address, localhost or this machine's name. DNS rebinding needs a domain that the
-// attacker controls, so it cannot produce any of these.
+// namesMachine accepts an address, localhost or this machine's name. DNS rebinding needs a domain that the attacker controls, so
+// it cannot produce these.
 func namesMachine(host string) bool {
 	// net.SplitHostPort would allocate an error for a host without a port, and this runs for claims.
 	if colon := strings.LastIndexByte(host, ':'); colon > strings.LastIndexByte(host, ']') {

@@ -13,13 +13,13 @@ import (
 	"github.com/klauspost/compress/zlib"
 )
 
-// quietZone is the width of the white border that scanners need. It is measured in modules, the small squares of a code.
+// quietZone is the white border that scanners need, in modules.
 const quietZone = 4
 
 // Code is a QR code that can be drawn in any size.
 type Code struct {
 	side int                 // modules, with the border
-	dark func(x, y int) bool // reports whether a module is black; false in and beyond the border
+	dark func(x, y int) bool // false in and beyond the border
 }
 
 // New returns the code of a text. The code still scans if up to 15 % of it is dirty or torn.
@@ -42,12 +42,12 @@ func New(text string) (*Code, error) {
 	}}, nil
 }
 
-// SVG draws the code without a size of its own: it fills the space that a page gives it.
+// SVG draws the code without a size of its own.
 func (c *Code) SVG() []byte {
 	var path strings.Builder
 	for y := range c.side {
 		for x := 0; x < c.side; x++ {
-			// Draw each run of dark modules in the row as one rectangle. The white border ends the last run.
+			// Each run of dark modules is one rectangle. The white border ends the last run.
 			from := x
 			for c.dark(x, y) {
 				x++
@@ -61,22 +61,19 @@ func (c *Code) SVG() []byte {
 		c.side, c.side, c.side, c.side, path.String())
 }
 
-// PNG draws the code as a square of at most size pixels a side. All modules must be equally large, so the image may be smaller than size.
-// If size allows less than one pixel for each module, the image is larger instead.
+// PNG draws the code at most size pixels wide, with a whole number of pixels, but at least one, for each module.
 //
 // Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules is
-// packed once, and the rows of pixels that repeat it are zeros for the filter "up".
+// packed once, and its repetitions are zeros for the filter "up".
 func (c *Code) PNG(size int) []byte {
 	moduleSize := max(1, size/c.side)
 	side := c.side * moduleSize
 
-	// Each row of pixels begins with a byte for its filter type, which is 0 for a plain row. A row that repeats the row above is
-	// stored as its difference from that row, which is all zeros.
+	// A row begins with its filter type, which is 0 for a plain row.
 	row := make([]byte, 1+(side+7)/8)
 	repeatedRow := make([]byte, 1+(side+7)/8)
 	repeatedRow[0] = filterUp
 
-	// Compress the rows of pixels.
 	var pixels bytes.Buffer
 	compressor := pngCompressors.Get().(*zlib.Writer)
 	defer pngCompressors.Put(compressor)
@@ -87,7 +84,6 @@ func (c *Code) PNG(size int) []byte {
 			if !c.dark(x, y) {
 				continue
 			}
-			// A pixel is one bit, and the leftmost pixel of a byte is its highest bit.
 			for pixel := x * moduleSize; pixel < (x+1)*moduleSize; pixel++ {
 				row[1+pixel/8] |= 0x80 >> (pixel % 8)
 			}
@@ -99,23 +95,20 @@ func (c *Code) PNG(size int) []byte {
 	}
 	_ = compressor.Close()
 
-	// Wrap them in the chunks of a PNG file: header, palette of white and black, data, end.
-	head := binary.BigEndian.AppendUint32(nil, uint32(side)) // the width
-	head = binary.BigEndian.AppendUint32(head, uint32(side)) // the height
-	head = append(head, 1, 3, 0, 0, 0)                       // one bit a pixel, with a palette
+	head := binary.BigEndian.AppendUint32(nil, uint32(side))
+	head = binary.BigEndian.AppendUint32(head, uint32(side))
+	head = append(head, 1, 3, 0, 0, 0) // one bit a pixel, with a palette
 	out := pngChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", head)
 	out = pngChunk(out, "PLTE", []byte{0xff, 0xff, 0xff, 0, 0, 0})
 	out = pngChunk(out, "IDAT", pixels.Bytes())
 	return pngChunk(out, "IEND", nil)
 }
 
-// filterUp marks a row that has its difference from the row above.
 const filterUp = 2
 
 // pngCompressors saves the 800 KB that a new writer allocates.
 var pngCompressors = sync.Pool{New: func() any { return zlib.NewWriter(nil) }}
 
-// pngChunk appends a chunk of a PNG file.
 func pngChunk(to []byte, kind string, data []byte) []byte {
 	to = binary.BigEndian.AppendUint32(to, uint32(len(data)))
 	from := len(to)

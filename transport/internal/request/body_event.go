@@ -7,10 +7,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file decodes the JSON settings of an event. A Fields is a JSON object whose fields are read by name. It records the first
-// error instead of returning it, so these functions read straight through, and the caller checks once with Done. Calling Done on an
-// inner object rejects its unknown fields.
-
 const (
 	maxHoldSeconds = 3600
 	maxPerHolder   = 1000       // seats
@@ -19,9 +15,8 @@ const (
 	maxFirstUse    = 604_800    // seconds
 )
 
-// EventSpec reads the settings of an event.
 func EventSpec(body *Fields) engine.EventSpec {
-	// A stock needs no venue, date or chart. The engine decides which of them it may have.
+	// A stock needs no venue, date or chart. The engine decides which it may have.
 	readRequired := body.Text
 	if body.Has("stock_id") {
 		readRequired = body.TextOrEmpty
@@ -65,7 +60,6 @@ func EventSpec(body *Fields) engine.EventSpec {
 		spec.Limits = readLimits(body.Object("limits"))
 	}
 
-	// The helper named reads an object whose field names the sender chooses, here the names of the sales channels.
 	spec.Channels = named(body, "channels", readChannel)
 	if body.Has("waiting_room") {
 		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
@@ -73,8 +67,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 	return spec
 }
 
-// readSaleTime reads when a sale begins or ends. If the time has no offset and the request no zone, it returns the text instead, since
-// only the engine knows the venue's zone.
+// readSaleTime returns the text instead of a time if it has no offset and the request no zone, since only the engine knows the
+// venue's zone.
 func readSaleTime(body *Fields, name, timezone string) (at *time.Time, local string) {
 	if timezone != "" {
 		return body.TimeIn(name, timezone), ""
@@ -90,8 +84,7 @@ func readSaleTime(body *Fields, name, timezone string) (at *time.Time, local str
 	return &t, ""
 }
 
-// readChartID reads chart_id, which is required unless the event is a stock or has a waiting room. A standalone waiting room needs no
-// chart, so in that case the engine decides whether the ID may be missing.
+// readChartID leaves it to the engine whether a stock or an event with a waiting room, which may be standalone, needs a chart.
 func readChartID(body *Fields) string {
 	if body.Has("waiting_room") || body.Has("stock_id") {
 		return body.TextOrEmpty("chart_id")
@@ -99,11 +92,10 @@ func readChartID(body *Fields) string {
 	return body.Text("chart_id")
 }
 
-// readCheckout reads which details a buyer is asked for at checkout, and the address of the terms.
 func readCheckout(body *Fields) *engine.Checkout {
 	ask := func(name string) engine.Ask { return Choice(body, name, engine.Optional, engine.Required) }
 	c := &engine.Checkout{Email: ask("email"), Name: ask("name"), TicketNames: ask("ticket_names"), TermsURL: body.OptionalText("terms_url")}
-	_ = body.Done() // the whole body's Done returns this error too; the same holds below
+	_ = body.Done()
 	return c
 }
 
@@ -120,7 +112,6 @@ func readLimits(body *Fields) *engine.Limits {
 	return limits
 }
 
-// readChannel reads a sales channel: its key, the seats or sections that it sells, and its presale.
 func readChannel(body *Fields) engine.Channel {
 	channel := engine.Channel{Key: body.OptionalText("key")}
 	if body.Has("seat_ids") {
@@ -137,11 +128,9 @@ func readChannel(body *Fields) engine.Channel {
 	return channel
 }
 
-// readRoom reads the settings of a waiting room. A standalone room only queues buyers, for a shop that keeps its own inventory.
 func readRoom(body *Fields) *engine.WaitingRoom {
 	standalone := body.Flag("standalone", false)
 
-	// The two limits on admissions are required, unless the room is standalone.
 	readLimit := body.Integer
 	if standalone {
 		readLimit = body.OptionalInteger
@@ -172,8 +161,7 @@ func readRoom(body *Fields) *engine.WaitingRoom {
 	return room
 }
 
-// readTiers reads the tiers, a waiting room's priority queues. Each has a ratio, such as "3:1" for three admissions from the general queue
-// to one from the tier. The engine checks the ratios.
+// readTiers leaves the ratios, such as "3:1", for the engine to check.
 func readTiers(body *Fields) map[string]string {
 	tiers := map[string]string{}
 	for _, name := range body.Names() {
@@ -182,7 +170,6 @@ func readTiers(body *Fields) map[string]string {
 	return tiers
 }
 
-// Prices reads the price of each category.
 func Prices(body *Fields) map[string]engine.Money {
 	prices := map[string]engine.Money{}
 	for _, name := range body.Names() {

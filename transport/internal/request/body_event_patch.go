@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file applies a JSON merge patch (RFC 7396) to an event's settings. The settings are converted to JSON, the patch is merged
-// into them, and the settings that it names are decoded again, with the same checks as for a new event.
-
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
 var settingNames = strings.Fields(`venue_id event_date show_time space timezone chart_id stock_id name id_suffix unpublished series onsale_at offsale_at
 	offsale_before_seconds hold_seconds prices
@@ -24,7 +21,7 @@ var settingNames = strings.Fields(`venue_id event_date show_time space timezone 
 // EventDocument is a JSON object whose numbers are json.Number, so that they stay exact.
 type EventDocument map[string]any
 
-// EventPatch reads the settings in a merge patch. It leaves other fields unread, so that they are refused even if they are null.
+// EventPatch leaves fields other than settings unread, so that they are refused even if they are null.
 func EventPatch(body *Fields) EventDocument {
 	patch := EventDocument{}
 	for _, name := range settingNames {
@@ -35,8 +32,8 @@ func EventPatch(body *Fields) EventDocument {
 	return patch
 }
 
-// Apply applies the patch d to an event's settings. Only the settings that the patch names are decoded and checked again. An
-// application that embeds the engine may have given the other settings values that a request's limits would reject.
+// Apply applies d to spec as a merge patch (RFC 7396). Only the settings that it names are checked again, because an embedding
+// application may have given the others values that a request's limits would reject.
 func (d EventDocument) Apply(spec *engine.EventSpec) error {
 	if err := d.checkChannels(); err != nil {
 		return err
@@ -62,7 +59,6 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		}
 	}
 
-	// Merge the patch into that body, and decode the result. The reader records the first error, which Done returns.
 	merged := EventDocument(merge(toCheck, d.withCodesOf(spec)))
 	body := ReadObject(merged.Text())
 	decoded := EventSpec(body)
@@ -70,7 +66,6 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		return err
 	}
 
-	// Copy the decoded settings over the event's own.
 	changed, err := eventDocumentOf(&decoded)
 	if err != nil {
 		return err
@@ -87,7 +82,7 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 	return nil
 }
 
-// Text returns the same JSON for equal documents, whatever order and spaces they came with.
+// Text returns the same JSON for equal documents.
 func (d EventDocument) Text() []byte {
 	text, _ := json.Marshal(d) // cannot fail: all values come from JSON
 	return text
@@ -99,7 +94,6 @@ func decodeExactly(text []byte, to any) error {
 	return d.Decode(to)
 }
 
-// eventDocumentOf returns an event's settings as the body that would create it.
 func eventDocumentOf(spec *engine.EventSpec) (d EventDocument, err error) {
 	text, err := json.Marshal(spec)
 	if err == nil {
@@ -120,8 +114,8 @@ func fillNulls(object map[string]any) {
 	}
 }
 
-// replaceSaleEnd keeps an event from having two ends of its sale: a fixed time, and a time relative to its start. If the patch sets
-// one of them, the other is removed. The engine rejects a patch that sets both.
+// replaceSaleEnd removes the fixed end of the sale if the patch sets the relative one, and vice versa. The engine rejects a patch
+// that sets both.
 func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
 	fixed := d["offsale_at"] != nil
 	relative := d["offsale_before_seconds"] != nil
@@ -133,8 +127,8 @@ func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
 	}
 }
 
-// removePresales handles a patch that sets a channel's presale to null. The merge has only deleted that field, and the engine takes a
-// missing presale to mean "no change". So removePresales gives the channel the zero Presale, which tells the engine to remove it.
+// removePresales turns a null presale into the zero Presale, which tells the engine to remove it. The merge has only deleted the
+// field, which means "no change".
 func (d EventDocument) removePresales(spec *engine.EventSpec) {
 	channels, _ := d["channels"].(map[string]any)
 	for name, c := range spec.Channels {
@@ -146,7 +140,6 @@ func (d EventDocument) removePresales(spec *engine.EventSpec) {
 	}
 }
 
-// setsToNull reports whether a patch gives a field the value null, as opposed to leaving it out.
 func setsToNull(patch map[string]any, field string) bool {
 	value, given := patch[field]
 	return given && value == nil
@@ -172,14 +165,12 @@ func merge(target, patch map[string]any) map[string]any {
 	return target
 }
 
-// VoucherCodes returns the codes of the vouchers that the patch names.
 func (d EventDocument) VoucherCodes() []string {
 	vouchers, _ := d["vouchers"].(map[string]any)
 	return slices.Sorted(maps.Keys(vouchers))
 }
 
-// withCodesOf returns the patch with its voucher codes spelled as the event stores them, in upper case. Codes are case-insensitive,
-// but merge compares names exactly.
+// withCodesOf spells the patch's voucher codes as the event stores them. Codes are case-insensitive, but merge compares names exactly.
 func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
 	vouchers, ok := d["vouchers"].(map[string]any)
 	if !ok {
@@ -202,8 +193,8 @@ func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
 	return out
 }
 
-// checkChannels refuses a patch that sets the key, the seats or the sections of a sales channel to null. The merge would delete the
-// field, and the engine keeps the old value of a field that is left out, so the null would silently do nothing.
+// checkChannels refuses null for a channel's key, seats or sections. The engine keeps the old value of an omitted field, so the
+// null would silently do nothing.
 func (d EventDocument) checkChannels() error {
 	channels, _ := d["channels"].(map[string]any)
 	for _, name := range slices.Sorted(maps.Keys(channels)) {

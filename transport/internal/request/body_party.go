@@ -2,18 +2,13 @@ package request
 
 import "github.com/usherhq/usher/engine"
 
-// This file decodes what a party, the people of one claim, asks for while waiting for seats. A Fields is a JSON object whose fields
-// are read by name. It records the first error instead of returning it, and the caller checks once with Done.
-
-// SeatRequest reads an object that says what a buyer in a waiting room wants.
 func SeatRequest(body *Fields) *engine.SeatRequest {
 	r := Party(body, engine.MaxRequestQuantity)
 	r.Types = readTypeCounts(body)
-	_ = body.Done() // the whole body's Done returns this error too
+	_ = body.Done()
 	return &r
 }
 
-// Party reads the criteria that waiting rooms and waiting lists share, without the ticket types.
 func Party(body *Fields, maxQuantity int64) engine.SeatRequest {
 	wanted := engine.SeatRequest{
 		Quantity:   int(body.Integer("quantity", 1, maxQuantity)),
@@ -21,8 +16,7 @@ func Party(body *Fields, maxQuantity int64) engine.SeatRequest {
 		Companion:  int(body.OptionalInteger("companion", 0, maxQuantity)),
 	}
 
-	// Requests say "adjacent", and responses say the opposite, "apart". Both are accepted, so that a client can send a response
-	// back, but they must agree. By default the seats are adjacent.
+	// Requests say "adjacent", and responses the opposite, "apart". Both are accepted, so that a client can send a response back.
 	hasBoth := body.Has("adjacent") && body.Has("apart")
 	adjacent := body.Flag("adjacent", true)
 	wanted.Apart = body.Flag("apart", !adjacent)

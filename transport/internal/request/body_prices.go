@@ -12,14 +12,9 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file decodes the JSON of everything that determines a price: ticket types, fees, taxes and vouchers, in an event's settings
-// and in a claim. A Fields is a JSON object whose fields are read by name. It records the first error instead of returning it, so
-// these functions read straight through, and the caller checks once with Done.
-
-// MaxUses is the highest limit that a voucher may have, both on its uses (holds and bookings) and on its tickets.
+// MaxUses bounds both a voucher's uses and its tickets.
 const MaxUses = 10_000
 
-// readPriceSettings reads the settings of an event that decide what its places cost, besides prices.
 func readPriceSettings(body *Fields) engine.PriceSettings {
 	return engine.PriceSettings{
 		TicketTypes:    named(body, "ticket_types", Prices),
@@ -34,8 +29,7 @@ func readPriceSettings(body *Fields) engine.PriceSettings {
 	}
 }
 
-// named reads an optional object whose field names the sender chooses, and reads each of its values, which are objects, with read.
-// It returns nil if the object is not given.
+// named reads an optional object whose field names the sender chooses. It returns nil if the object is absent.
 func named[T any](body *Fields, name string, read func(*Fields) T) map[string]T {
 	if !body.Has(name) {
 		return nil
@@ -45,12 +39,11 @@ func named[T any](body *Fields, name string, read func(*Fields) T) map[string]T 
 	for _, key := range fields.Names() {
 		value := fields.Object(key)
 		all[key] = read(value)
-		_ = value.Done() // the whole body's Done returns this error too
+		_ = value.Done()
 	}
 	return all
 }
 
-// Package reads the definition of a package.
 func Package(body *Fields) engine.PackageSpec {
 	body.AtMost("event_ids", engine.MaxItems)
 	return engine.PackageSpec{
@@ -59,7 +52,6 @@ func Package(body *Fields) engine.PackageSpec {
 	}
 }
 
-// Money reads an amount in minor units, and its currency.
 func Money(body *Fields) engine.Money {
 	return engine.Money{Amount: body.Integer("amount", 0, MaxExact), Currency: body.Text("currency")}
 }
@@ -91,8 +83,7 @@ func readTax(body *Fields) (rate tax.Rate) {
 	return rate
 }
 
-// readOwnTaxes reads the taxes of a fee or a ticket type. It returns nil if none are given, which means that the event's taxes
-// apply.
+// readOwnTaxes returns nil if the event's taxes apply.
 func readOwnTaxes(body *Fields) *tax.Rates {
 	if rates := tax.Rates(named(body, "taxes", readTax)); rates != nil {
 		return &rates
@@ -100,7 +91,6 @@ func readOwnTaxes(body *Fields) *tax.Rates {
 	return nil
 }
 
-// Voucher reads a voucher without its code.
 func Voucher(body *Fields) engine.Voucher {
 	v := engine.Voucher{
 		Uses:          int(body.OptionalInteger("uses", 1, MaxUses)),
@@ -113,8 +103,6 @@ func Voucher(body *Fields) engine.Voucher {
 	return v
 }
 
-// readAmountOrPercent reads the size of a fee or a discount, which is either a fixed amount or a percentage. The other result is
-// zero.
 func readAmountOrPercent(body *Fields) (*engine.Money, engine.Percent) {
 	if body.Has("amount") {
 		body.Forbid("cannot be used with amount", "percent")
@@ -128,7 +116,7 @@ func readAmountOrPercent(body *Fields) (*engine.Money, engine.Percent) {
 	return nil, p
 }
 
-// readPercent reads the field percent exactly, without floating point. ifMissing is the error's reason if there is none.
+// readPercent avoids floating point, to stay exact.
 func readPercent(body *Fields, to json.Unmarshaler, ifMissing string) {
 	switch raw := body.Any("percent"); {
 	case raw == nil:
@@ -166,8 +154,6 @@ func readReservedType(body *Fields) (r engine.ReservedType) {
 	return r
 }
 
-// readSeats reads a list of seats, each with an optional ticket type, into item. All seats go into item.SeatIDs, and the seats that
-// have a type also into item.Tickets.
 func readSeats(body *Fields, item *engine.ItemRequest) {
 	seats := Objects(body, "seats", readSeat)
 	item.SeatIDs = make([]string, len(seats))
@@ -184,12 +170,10 @@ func readSeat(seat *Fields) engine.TicketRequest {
 	return engine.TicketRequest{SeatID: seat.Text("seat_id"), Type: seat.OptionalText("ticket_type")}
 }
 
-// OfferTickets reads the ticket types and the voucher of a party of a waiting list.
 func OfferTickets(body *Fields) engine.OfferTickets {
 	return engine.OfferTickets{Voucher: body.OptionalText("voucher"), Types: readTypeCounts(body)}
 }
 
-// readTypeCounts reads how many people of a party have each ticket type. It returns nil if nobody has one.
 func readTypeCounts(body *Fields) (counts map[string]int) {
 	for _, one := range readTicketTypes(body, "") {
 		if counts == nil {
@@ -200,9 +184,7 @@ func readTypeCounts(body *Fields) (counts map[string]int) {
 	return counts
 }
 
-// readTicketTypes reads ticket_types, an object that maps each ticket type to a number of places. areaID is the standing area that
-// those places are in. It is empty if the counts are for the best available seats, or for the request as a whole. Types with a count
-// of 0 are left out.
+// readTicketTypes takes an empty areaID for the best seats, or for the request as a whole.
 func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketRequest) {
 	if !body.Has("ticket_types") {
 		return nil
@@ -216,8 +198,7 @@ func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketReques
 	return tickets
 }
 
-// AreaByType reads the ticket types of the places that are wanted in a standing area. If the counts add up to less than the area's
-// quantity, a last entry without a type covers the remaining places.
+// AreaByType covers the places that have no ticket type with a last, untyped entry.
 func AreaByType(body *Fields, a engine.AreaRequest) []engine.TicketRequest {
 	tickets := readTicketTypes(body, a.AreaID)
 	rest := a.Quantity

@@ -7,13 +7,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file decodes the JSON of a claim, of a quote (a claim that is only priced), and of a change to a hold. A claim is for one
-// event, or has a list of items, one for each event. A Fields is a JSON object whose fields are read by name. It records the first
-// error instead of returning it, and the caller checks once with Done.
-//
-// Instead of items, a claim may name a package (a set of events of one series that is sold together) or, with "through", a span
-// (consecutive events, such as the nights of a hotel stay).
-
 // MaxTTLSeconds is the longest that a hold may last. The engine grants more than an hour only to operators.
 const MaxTTLSeconds = int64(engine.MaxLongHold / time.Second)
 
@@ -24,10 +17,9 @@ var (
 	orphanPolicies = []engine.Orphans{engine.OrphansAllow, engine.OrphansAvoid, engine.OrphansForbid}
 )
 
-// ofOneEvent names the fields that are about one event. If a request has items, these fields are in each item.
+// ofOneEvent names the fields that move into each item if a request has items.
 var ofOneEvent = []string{"event_id", "stock_id", "seat_ids", "seats", "best", "areas", "counts", "ticket_types", "voucher", "expected", "if_version", "channel_key"}
 
-// Reservation reads a claim. claimant reads its holder.
 func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 	var req engine.HoldRequest
 	if body.Has("items") {
@@ -60,7 +52,6 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 	return req
 }
 
-// Quote reads a claim for one event, a package or a span that is only to be priced. A voucher may come alone.
 func Quote(body *Fields) engine.QuoteRequest {
 	body.Forbid("is not for a quote, which prices the places of one event, a package or a span", "items", "expected", "if_version")
 	var item engine.ItemRequest
@@ -77,10 +68,9 @@ func Quote(body *Fields) engine.QuoteRequest {
 	}
 }
 
-// HoldChange reads a change of a hold. An empty list, such as that of the seats, removes those items from the hold. An empty voucher code
-// removes its voucher.
+// HoldChange reads a change of a hold. An empty list or voucher code removes those things from the hold.
 func HoldChange(body *Fields) (change engine.HoldChange) {
-	// The request must change something. waive_fees counts as a change, although only the route for sales at the counter reads it.
+	// waive_fees counts as a change, although only the route for sales at the counter reads it.
 	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "counts", "voucher", "reprice", "waive_fees"}, body.Has) {
 		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, best, areas, counts, voucher or reprice")
 	}
@@ -88,7 +78,6 @@ func HoldChange(body *Fields) (change engine.HoldChange) {
 	case body.Has("seats"):
 		body.Forbid("cannot be combined with seats", "seat_ids")
 
-		// Unlike seat_ids, seats can give each seat a ticket type.
 		change.Tickets = objectsOrNone(body, "seats", readSeat)
 		change.SeatIDs = new(make([]string, len(change.Tickets)))
 		for i, seat := range change.Tickets {
@@ -102,7 +91,6 @@ func HoldChange(body *Fields) (change engine.HoldChange) {
 		change.Areas = new(readBasket(body, 0))
 	}
 
-	// The ticket types of areas and of the best seats go into the same list as the types of named seats.
 	if body.Has("areas") {
 		change.Areas = new(objectsOrNone(body, "areas", func(area *Fields) engine.AreaRequest {
 			a := Area(area)
@@ -124,7 +112,7 @@ func HoldChange(body *Fields) (change engine.HoldChange) {
 	return change
 }
 
-// readChangedTypes reads ticket_types in a change of a hold. An object without tickets asks for the base price, which the engine must
+// readChangedTypes returns an untyped entry for ticket_types without tickets. That asks for the base price, which the engine must
 // tell from an omitted field.
 func readChangedTypes(body *Fields, areaID string) []engine.TicketRequest {
 	isNamed := body.Has("ticket_types")
@@ -135,7 +123,6 @@ func readChangedTypes(body *Fields, areaID string) []engine.TicketRequest {
 	return tickets
 }
 
-// objectsOrNone reads a list of objects, each with read. Unlike Objects, it accepts an empty list.
 func objectsOrNone[T any](body *Fields, name string, read func(*Fields) T) []T {
 	if body.TakeEmptyList(name) {
 		return []T{}
@@ -143,8 +130,6 @@ func objectsOrNone[T any](body *Fields, name string, read func(*Fields) T) []T {
 	return Objects(body, name, read)
 }
 
-// readItem reads what is wanted of one event: seats by id or the best free ones, with or without places in areas, or
-// only places in areas.
 func readItem(body *Fields) engine.ItemRequest {
 	item := engine.ItemRequest{EventID: readEventID(body)}
 	hasCounts := body.Has("counts")
@@ -179,7 +164,6 @@ func readItem(body *Fields) engine.ItemRequest {
 	return item
 }
 
-// Area reads a number of places in a standing area.
 func Area(body *Fields) engine.AreaRequest {
 	return engine.AreaRequest{AreaID: body.Text("area_id"), Quantity: int(body.Integer("quantity", 1, engine.MaxSeatsPerHold))}
 }
@@ -188,7 +172,7 @@ func readExpected(body *Fields) engine.SeatVersion {
 	return engine.SeatVersion{SeatID: body.Text("seat_id"), Version: uint64(body.Integer("version", 0, MaxExact))}
 }
 
-// Best reads the criteria for the best seats. The caller has read their ticket types, if it accepts any.
+// Best requires that the caller has already read the ticket types, if it accepts any.
 func Best(body *Fields) *engine.BestRequest {
 	best := &engine.BestRequest{
 		Quantity:    int(body.Integer("quantity", 1, engine.MaxSeatsPerHold)),
@@ -206,7 +190,7 @@ func Best(body *Fields) *engine.BestRequest {
 	default:
 		near := body.Object("near")
 		best.NearPoint = &engine.Point{X: near.Number("x"), Y: near.Number("y")}
-		_ = near.Done() // the whole body's Done returns this error too; the same holds for best
+		_ = near.Done()
 	}
 	_ = body.Done()
 	return best

@@ -6,13 +6,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// StayNights reads the nights that a stay is to have, or returns nil if the body does not list them.
+// StayNights returns nil if the body lists no nights.
 func StayNights(body *Fields) []engine.StayNight {
 	body.AtMost("nights", engine.MaxSpan)
 	return OptionalObjects(body, "nights", readStayNight)
 }
 
-// readStayNight reads a night, whose places are named as in a claim.
 func readStayNight(body *Fields) engine.StayNight {
 	if !slices.ContainsFunc([]string{"seat_ids", "seats", "areas", "counts"}, body.Has) {
 		return engine.StayNight{EventID: body.Text("event_id")}

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Adjustment reads a change of counts. The engine checks which fields go together.
+// Adjustment leaves it to the engine to check which fields go together.
 func Adjustment(body *Fields) engine.Adjustment {
 	a := engine.Adjustment{
 		Counts:   Counts(body, "counts", -engine.MaxOnHand),
@@ -23,7 +23,7 @@ func Adjustment(body *Fields) engine.Adjustment {
 	return a
 }
 
-// Counts reads a number for each item. It returns nil if the field is not given.
+// Counts returns nil if the field is absent.
 func Counts(body *Fields, name string, least int64) engine.Counts {
 	if !body.Has(name) {
 		return nil
@@ -36,8 +36,8 @@ func Counts(body *Fields, name string, least int64) engine.Counts {
 	return counts
 }
 
-// readBasket reads the field "counts" as the areas that it is short for, which saves each claim a map. If least is 0, an item
-// with that count is left out. The areas are sorted, so that a retry which lists the items in another order is the same request.
+// readBasket reads "counts" directly as areas, which saves each claim a map. The areas are sorted, so that a retry in another
+// order is the same request.
 func readBasket(body *Fields, least int64) []engine.AreaRequest {
 	body.Forbid("cannot be combined with counts", "areas")
 	items := body.Object("counts")
@@ -54,7 +54,6 @@ func readBasket(body *Fields, least int64) []engine.AreaRequest {
 	return areas
 }
 
-// readEventID reads event_id or, in its place, stock_id.
 func readEventID(body *Fields) string {
 	if !body.Has("stock_id") {
 		return body.Text("event_id")

@@ -2,13 +2,12 @@ package request
 
 import "strings"
 
-// These functions find where the values of a JSON text end, by its quotes, brackets and commas. They know no grammar: jsontext checks
-// the syntax, in one pass. Reading token by token with it would double the time to read a claim, whose text is split again at each
-// level of a batch.
+// These functions find where the values of a JSON text end, by its quotes, brackets and commas. They know no grammar: jsontext
+// checks the syntax, in one pass. Reading token by token with it would double the time to read a claim, whose text is split again
+// at each level of a batch.
 //
-// Each takes a position, and returns the position after what it has skipped. In malformed text, that is still within the text.
+// Each returns the position after what it has skipped, which is within the text even if that is malformed.
 
-// byteAt returns the byte at a position, or 0 at the end of the text.
 func byteAt(text string, at int) byte {
 	if at < len(text) {
 		return text[at]
@@ -23,7 +22,6 @@ func skipSpace(text string, at int) int {
 	return at
 }
 
-// skipColon also skips the white space around it.
 func skipColon(text string, at int) int {
 	afterColon := min(skipSpace(text, at)+1, len(text))
 	return skipSpace(text, afterColon)
@@ -55,7 +53,6 @@ func skipString(text string, at int) int {
 		}
 		at += 1 + length
 
-		// After an odd number of backslashes, the quote is escaped.
 		backslashes := 0
 		for text[at-1-backslashes] == '\\' {
 			backslashes++
@@ -66,7 +63,6 @@ func skipString(text string, at int) int {
 	}
 }
 
-// skipValue also returns how many levels of objects and lists the value has.
 func skipValue(text string, at int) (_, levels int) {
 	switch byteAt(text, at) {
 	case '"':

@@ -20,51 +20,45 @@ import (
 type Fields struct {
 	doc     *document
 	members []member
-	names   uint64 // a Bloom filter of the members' names, which rules out most absent fields without a search
+	names   uint64 // a Bloom filter of the members' names
 
-	// parent, name and index say where this object is, for error messages. For "items[3]", parent is the enclosing object, name is
-	// "items" and index is 3. The body itself has no parent.
+	// parent, name and index locate the object for error messages. The body has no parent.
 	parent *Fields
 	name   string
 	index  int
 }
 
-// noIndex is the index of a value that is not in a list.
 const noIndex = -1
 
-// member is one name and value of an object. The value is still JSON text.
 type member struct {
 	name string
 	raw  string // one JSON value, trimmed; "" once it has been read
 
-	// If the value is a list, document.ends records where its elements end, as offsets in raw. A long list may have only its
-	// first elements recorded.
-	firstEnd uint16 // the index in document.ends of the first element's entry
+	// If the value is a list, document.ends has the offsets in raw at which its first elements end.
+	firstEnd uint16 // an index in document.ends
 	ends     uint16 // how many elements are recorded
 }
 
-// nameBit returns the bit of a name in a 64-bit Bloom filter, from the name's length and first byte.
 func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(byteAt(name, 0))) % 64) }
 
-// document is what the objects of one body share.
 type document struct {
 	syntax *jsonread.Checker
-	err    error // the first error in any of the objects
-	size   int   // the length of the body, in bytes
-	shared bool  // the strings that are read may point into the body's text; Share sets it
+	err    error
+	size   int
+	shared bool
 
-	// These arrays are the storage for all objects of the body. They are pooled, so a short body needs few allocations.
+	// Pooled storage for all objects of the body.
 	objects []Fields
 	members []member
-	ends    []int // where elements end in their lists, so that reading a list need not scan it again; at most maxEnds
+	ends    []int // so that reading a list need not scan it again; at most maxEnds
 
-	// Fields.Value decodes JSON without a schema, which takes much memory. These count what it has decoded, to limit that.
+	// What Fields.Value has decoded so far.
 	untypedFields, untypedElements int
 }
 
 var documents = sync.Pool{New: func() any { return &document{syntax: new(jsonread.Checker)} }}
 
-// ReadObject reads text as one JSON object. If text is not one, Done says why.
+// ReadObject leaves any error to Done.
 func ReadObject[T string | []byte](text T) *Fields {
 	s := string(text)
 	f, withinLimits := readObject(s)
@@ -95,7 +89,6 @@ func readObject(text string) (_ *Fields, withinLimits bool) {
 	return f, f.split(text, skipSpace(text, 0), maxMembers)
 }
 
-// object adds an empty object to the document. parent, name and index say where the object is, for error messages.
 func (d *document) object(parent *Fields, name string, index int) *Fields {
 	d.objects = append(d.objects, Fields{doc: d, parent: parent, name: name, index: index})
 	return &d.objects[len(d.objects)-1]
@@ -111,8 +104,8 @@ func Unreadable(err error) *Fields {
 // maxShared is the size up to which a body's strings may share its memory, and its own memory is reused.
 const maxShared = 4 << 10
 
-// Share lets the strings that are read from a short body point into its text. That saves an allocation for each string, but any one of
-// them then keeps the whole text in memory. So use it only if the strings are dropped when the request ends.
+// Share lets the strings read from a short body point into its text. That saves allocations, but any of them keeps the whole text
+// in memory, so use it only if they are dropped when the request ends.
 func (f *Fields) Share() { f.doc.shared = f.doc.size <= maxShared }
 
 // Free lets another body reuse the memory. It is optional. The body's objects must not be used afterwards; the values that were
@@ -126,7 +119,7 @@ func (f *Fields) Free() {
 	}
 }
 
-// keep returns a piece of the body's text that may be handed to the caller: a copy, unless Share has been called.
+// keep makes a piece of the body's text safe to hand to the caller.
 func (f *Fields) keep(piece string) string {
 	if f.doc.shared {
 		return piece
@@ -134,7 +127,7 @@ func (f *Fields) keep(piece string) string {
 	return strings.Clone(piece)
 }
 
-// split finds the members of the object that begins at text[at], up to limit. It returns false if it has stopped at that or another limit.
+// split finds the members of the object at text[at]. It returns false if it has stopped at a limit.
 func (f *Fields) split(text string, at, limit int) bool {
 	if c := byteAt(text, at); c != '{' {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
@@ -145,7 +138,6 @@ func (f *Fields) split(text string, at, limit int) bool {
 	first := len(f.doc.members)
 	at, more := skipOpening(text, at)
 	for more && byteAt(text, at) == '"' {
-		// Find the member's name and the extent of its value.
 		nameEnd := skipString(text, at)
 		name := jsonread.Unquote(text[at:nameEnd])
 		valueStart := skipColon(text, nameEnd)
@@ -156,7 +148,7 @@ func (f *Fields) split(text string, at, limit int) bool {
 			return false
 		}
 
-		// Record the member. Duplicates are found here while the object is small, and otherwise after the loop.
+		// Duplicates in larger objects are found after the loop.
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
@@ -175,10 +167,10 @@ func (f *Fields) split(text string, at, limit int) bool {
 	return true
 }
 
-// maxEnds bounds document.ends. It is enough for the longest list that is common, the API calls in one batch request.
+// maxEnds is enough for the longest common list, the calls of a batch.
 const maxEnds = 1024
 
-// skipMember is skipValue for the value of a member. If that is a list, it records in d.ends where the elements end.
+// skipMember is skipValue, but records where a list's elements end.
 func (d *document) skipMember(text string, start int) (_, levels int) {
 	if byteAt(text, start) != '[' {
 		return skipValue(text, start)
@@ -195,7 +187,6 @@ func (d *document) skipMember(text string, start int) (_, levels int) {
 	return at, levels + 1
 }
 
-// skipElement returns the position after element i of a list, which begins at list.raw[at].
 func (d *document) skipElement(list *member, i, at int) int {
 	if i < int(list.ends) {
 		return d.ends[int(list.firstEnd)+i]
@@ -204,11 +195,9 @@ func (d *document) skipElement(list *member, i, at int) int {
 	return end
 }
 
-// fewMembers is the size up to which an object is checked for duplicates by comparing each member with all before it. That is
-// quadratic, but does not allocate.
+// fewMembers is the size up to which duplicates are found by comparing all pairs, which does not allocate.
 const fewMembers = 32
 
-// refuseTwice refuses the first member whose name an earlier one has.
 func (f *Fields) refuseTwice() {
 	seen := make(map[string]bool, len(f.members))
 	for _, m := range f.members {
@@ -220,7 +209,6 @@ func (f *Fields) refuseTwice() {
 	}
 }
 
-// path returns how errors name the object.
 func (f *Fields) path() string {
 	if f.parent == nil {
 		return f.name
@@ -228,7 +216,6 @@ func (f *Fields) path() string {
 	return f.parent.pathOf(f.name, f.index)
 }
 
-// pathOf returns how errors name a field of the object, or an element of that field.
 func (f *Fields) pathOf(name string, index int) string {
 	if index != noIndex {
 		name += "[" + strconv.Itoa(index) + "]"
@@ -245,10 +232,8 @@ func (f *Fields) fail(field, what string) {
 	}
 }
 
-// Refuse records an error in a field of this object.
 func (f *Fields) Refuse(name, what string) { f.fail(f.pathOf(name, noIndex), what) }
 
-// find returns the member of that name if it has not been read, otherwise nil.
 func (f *Fields) find(name string) *member {
 	if f.names&nameBit(name) == 0 {
 		return nil
@@ -261,7 +246,6 @@ func (f *Fields) find(name string) *member {
 	return nil
 }
 
-// The values of take's argument required, and of string's argument allowEmpty.
 const (
 	fieldRequired = true
 	fieldOptional = false
@@ -270,8 +254,7 @@ const (
 	emptyRefused = false
 )
 
-// take returns a member's JSON text, and marks it as read.
-// It returns "" if there is no such member, or after an error.
+// take marks a member as read. It returns "" if there is none, or after an error.
 func (f *Fields) take(name string, required bool) string {
 	if f.doc.err != nil {
 		return ""
@@ -287,7 +270,7 @@ func (f *Fields) take(name string, required bool) string {
 	return ""
 }
 
-// Names returns the names of all fields in the sender's order. It is for objects whose field names the sender chooses.
+// Names returns the names of all fields in the sender's order.
 func (f *Fields) Names() []string {
 	names := make([]string, len(f.members))
 	for i := range f.members {
@@ -296,28 +279,26 @@ func (f *Fields) Names() []string {
 	return names
 }
 
-// Failed returns the first error so far, nil if there is none.
 func (f *Fields) Failed() error { return f.doc.err }
 
 // Has reports whether a field is given and has not been read.
 func (f *Fields) Has(name string) bool { return f.find(name) != nil }
 
-// Text returns a string field that must be given and not be empty.
+// Text requires a string that is not empty.
 func (f *Fields) Text(name string) string {
 	return f.string(name, noIndex, f.take(name, fieldRequired), emptyRefused)
 }
 
-// OptionalText returns a string field, "" if it is not given. If given, it must not be empty.
+// OptionalText returns "" for an absent field, and refuses an empty one.
 func (f *Fields) OptionalText(name string) string {
 	return f.string(name, noIndex, f.take(name, fieldOptional), emptyRefused)
 }
 
-// TextOrEmpty returns a string field that may be empty or absent, for text that people read.
+// TextOrEmpty accepts an empty or absent field.
 func (f *Fields) TextOrEmpty(name string) string {
 	return f.string(name, noIndex, f.take(name, fieldOptional), emptyAllowed)
 }
 
-// string decodes raw, the JSON text of a field or of a list's element. An empty raw means that the field is absent.
 func (f *Fields) string(name string, index int, raw string, allowEmpty bool) string {
 	switch {
 	case raw == "":
@@ -331,7 +312,7 @@ func (f *Fields) string(name string, index int, raw string, allowEmpty bool) str
 	return ""
 }
 
-// Texts returns a list of strings that must be given. The list may be empty, and so may the strings.
+// Texts requires a list, which may be empty, as may its strings.
 func (f *Fields) Texts(name string) []string {
 	size := usualList
 	if f.doc.size > maxShared { // growing a long list would allocate five times its size
@@ -347,17 +328,15 @@ func (f *Fields) Texts(name string) []string {
 	return list
 }
 
-// Integer returns an integer min ≤ n ≤ max that must be given.
 func (f *Fields) Integer(name string, min, max int64) int64 {
 	return f.integer(name, f.take(name, fieldRequired), min, max)
 }
 
-// OptionalInteger returns an integer min ≤ n ≤ max, 0 if it is not given.
+// OptionalInteger returns 0 for an absent field.
 func (f *Fields) OptionalInteger(name string, min, max int64) int64 {
 	return f.integer(name, f.take(name, fieldOptional), min, max)
 }
 
-// integer decodes raw, the JSON text of a field, and checks its range. An empty raw means that the field is absent.
 func (f *Fields) integer(name string, raw string, min, max int64) int64 {
 	if raw == "" {
 		return 0
@@ -374,14 +353,12 @@ func (f *Fields) integer(name string, raw string, min, max int64) int64 {
 	return n
 }
 
-// beginsNumber reports whether a JSON value with the first byte c is a number.
 func beginsNumber(c byte) bool {
 	isDigit := '0' <= c && c <= '9'
 	return isDigit || c == '-'
 }
 
-// TimeIn returns a time in a format of engine.ParseTime, nil if it is not given. A time without an offset is in the
-// given time zone.
+// TimeIn returns nil for an absent field. timezone applies to a time without an offset.
 func (f *Fields) TimeIn(name, timezone string) *time.Time {
 	s := f.OptionalText(name)
 	if s == "" {
@@ -395,15 +372,13 @@ func (f *Fields) TimeIn(name, timezone string) *time.Time {
 	return &t
 }
 
-// Object returns an object that must be given.
 func (f *Fields) Object(name string) *Fields { return f.wideObject(name, maxMembers) }
 
-// wideObject is like Object, with another limit on the object's fields.
 func (f *Fields) wideObject(name string, limit int) *Fields {
 	return f.inner(name, noIndex, f.take(name, fieldRequired), limit)
 }
 
-// Inner reads raw, which Raw or Any has returned, as the object in field name of f. If raw is nil, the object is empty.
+// Inner reads raw, from Raw or Any, as the object in field name. A nil raw is an empty object.
 func (f *Fields) Inner(name string, raw []byte) *Fields {
 	return f.inner(name, noIndex, string(raw), maxMembers)
 }
@@ -426,7 +401,8 @@ func (f *Fields) Raw(name string) []byte {
 	return raw
 }
 
-// Done returns the first error, nil if there is none. A field that nothing has read is an error.
+// Done refuses unread fields, and returns the body's first error. The result for an inner object may be ignored, since the outer
+// Done returns it too.
 func (f *Fields) Done() error {
 	if f.doc.err == nil {
 		for i := range f.members {

@@ -10,21 +10,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file reads a request's headers. Requests also arrive in websocket frames and in batches, where an http.Header would cost too
-// much, so the code works on the Header interface.
-
 const (
 	idempotencyHeader = "Idempotency-Key"
 	MaxKey            = 128 // characters
 )
 
-// Header gives access to the headers of a request, whether it came over HTTP, in a websocket frame or in a batch. An [http.Header]
-// implements it.
+// Header abstracts a request's headers, because an [http.Header] would cost too much for requests in websocket frames and batches.
 type Header interface {
 	Values(name string) []string
 }
 
-// First returns the first of a header's values, "" if there is none.
 func First(values []string) string {
 	if len(values) == 0 {
 		return ""
@@ -35,7 +30,7 @@ func First(values []string) string {
 // HeaderList is a Header that is much cheaper than an [http.Header] while it has only a few lines. It must not be copied.
 type HeaderList struct {
 	lines []headerLine
-	room  [3]headerLine // the initial array of lines, so that the usual headers need no allocation
+	room  [3]headerLine // the initial array of lines, which saves an allocation
 	names uint64        // a Bloom filter of the names, because most lookups are for absent headers
 }
 
@@ -44,7 +39,7 @@ type headerLine struct {
 	value [1]string // an array, so that Values can return a slice without allocating
 }
 
-// Add adds a line. Here and in Values, name must be in canonical form.
+// Add, like Values, needs name in canonical form.
 func (h *HeaderList) Add(name, value string) {
 	if h.lines == nil {
 		h.lines = h.room[:0]
@@ -53,7 +48,6 @@ func (h *HeaderList) Add(name, value string) {
 	h.lines = append(h.lines, headerLine{name, [1]string{value}})
 }
 
-// Values returns the values of a header.
 func (h *HeaderList) Values(name string) (values []string) {
 	if h.names&nameBit(name) == 0 {
 		return nil
@@ -70,14 +64,13 @@ func (h *HeaderList) Values(name string) (values []string) {
 	return values
 }
 
-// Reset removes all lines, and keeps their memory.
 func (h *HeaderList) Reset() {
 	clear(h.lines)
 	h.lines = h.lines[:0]
 	h.names = 0
 }
 
-// HTTPHeader returns h, which is an http.Header or a *HeaderList, as an http.Header.
+// HTTPHeader converts h, which must be an http.Header or a *HeaderList.
 func HTTPHeader(h Header) http.Header {
 	list, ok := h.(*HeaderList)
 	if !ok {
@@ -85,7 +78,7 @@ func HTTPHeader(h Header) http.Header {
 	}
 	all := make(http.Header, len(list.lines))
 
-	// All headers share one array for their first values. Each gets a capacity of 1, so a second value is appended to a copy.
+	// First values share one array. With a capacity of 1, a second value is appended to a copy.
 	values := make([]string, len(list.lines))
 	for i, line := range list.lines {
 		name := http.CanonicalHeaderKey(line.name)
@@ -98,7 +91,7 @@ func HTTPHeader(h Header) http.Header {
 	return all
 }
 
-// Lines returns the names and values of h, which is an http.Header or a *HeaderList.
+// Lines iterates over h, which must be an http.Header or a *HeaderList.
 func Lines(h Header) iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
 		if list, ok := h.(*HeaderList); ok {
@@ -119,7 +112,6 @@ func Lines(h Header) iter.Seq2[string, string] {
 	}
 }
 
-// BearerToken returns the token in an Authorization header, "" if it has none.
 func BearerToken(authorization string) string {
 	scheme, token, _ := strings.Cut(authorization, " ")
 	if !strings.EqualFold(scheme, "Bearer") {
@@ -128,12 +120,11 @@ func BearerToken(authorization string) string {
 	return strings.TrimSpace(token)
 }
 
-// IdempotencyKey returns the request's idempotency key, "" if it has none.
 func IdempotencyKey(h Header) (string, error) {
 	return HeaderText(h, idempotencyHeader, MaxKey)
 }
 
-// HeaderText returns the value of a header, 1 to max printable characters, or "" if the header is absent.
+// HeaderText returns "" for an absent header.
 func HeaderText(h Header, name string, max int) (string, error) {
 	given := h.Values(name)
 	if len(given) == 0 {
@@ -147,11 +138,10 @@ func HeaderText(h Header, name string, max int) (string, error) {
 	return text, nil
 }
 
-// Printable reports whether s has only printable ASCII characters.
 func Printable(s string) bool {
 	// Check eight bytes at a time. Subtracting a space sets the top bit of a control character, and adding 1 sets that of DEL.
 	// One of the two also leaves the top bit of a byte beyond ASCII set.
-	const each = 0x0101010101010101 // multiplying by this repeats a byte eight times
+	const each = 0x0101010101010101
 	for ; len(s) >= 8; s = s[8:] {
 		word := binary.LittleEndian.Uint64([]byte(s[:8]))
 		if ((word-' '*each)|(word+each))&(0x80*each) != 0 {

@@ -12,14 +12,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Query reads a query string, each parameter by name and once. Done returns the first error. A parameter given twice,
-// or one that nothing has read, is an error.
+// Query reads a query string as [Fields] reads an object. An absent parameter yields a zero value.
 type Query struct {
 	values url.Values
 	err    error
 }
 
-// ParseQuery parses a query string.
 func ParseQuery(raw string) Query {
 	if raw == "" {
 		return Query{}
@@ -31,17 +29,15 @@ func ParseQuery(raw string) Query {
 	return Query{values: values}
 }
 
-// Refuse records an error in a parameter, unless there is an earlier error.
 func (q *Query) Refuse(name, what string) {
 	if q.err == nil {
 		q.err = problem.BadField(name, what)
 	}
 }
 
-// Has reports whether a parameter is given and has not been read.
 func (q *Query) Has(name string) bool { return len(q.values[name]) > 0 }
 
-// Text returns a parameter, "" if it is not given. If given, it must not be empty.
+// Text refuses a parameter that is given but empty.
 func (q *Query) Text(name string) string {
 	given, ok := q.values[name]
 	delete(q.values, name)
@@ -56,15 +52,13 @@ func (q *Query) Text(name string) string {
 	return given[0]
 }
 
-// Texts returns the values of a parameter that may be given several times.
 func (q *Query) Texts(name string) []string {
 	given := q.values[name]
 	delete(q.values, name)
 	return given
 }
 
-// TextOrEmpty returns a parameter that may also be given and empty. Empty search boxes send such parameters, as do
-// clients that have no position in a list yet.
+// TextOrEmpty accepts an empty parameter, as sent by empty search boxes and by clients that have no cursor yet.
 func (q *Query) TextOrEmpty(name string) string {
 	if given := q.values[name]; len(given) == 1 && given[0] == "" {
 		delete(q.values, name)
@@ -72,7 +66,6 @@ func (q *Query) TextOrEmpty(name string) string {
 	return q.Text(name)
 }
 
-// Flag returns a parameter that is true or false, false if it is not given.
 func (q *Query) Flag(name string) bool {
 	text := q.Text(name)
 	if text == "" {
@@ -85,7 +78,6 @@ func (q *Query) Flag(name string) bool {
 	return v
 }
 
-// Integer returns an integer parameter min ≤ n ≤ max, 0 if it is not given.
 func (q *Query) Integer(name string, min, max uint64) uint64 {
 	text := q.Text(name)
 	if text == "" {
@@ -99,12 +91,10 @@ func (q *Query) Integer(name string, min, max uint64) uint64 {
 	return n
 }
 
-// Page returns the parameters of a paged list: the cursor after, and the limit, 0 if it is not given.
 func (q *Query) Page() (after string, limit int) {
 	return q.TextOrEmpty("after"), int(q.Integer("limit", 1, 1000))
 }
 
-// Done returns the first error, nil if there is none. A parameter that nothing has read is an error.
 func (q *Query) Done() error {
 	if q.err != nil || len(q.values) == 0 {
 		return q.err
@@ -112,13 +102,12 @@ func (q *Query) Done() error {
 	return problem.BadField(cmp.Or(q.names()[0], `""`), "is not a known parameter")
 }
 
-// NoQuery returns an error if the request has any query parameter.
 func NoQuery(r *http.Request) error {
 	q := ParseQuery(r.URL.RawQuery)
 	return q.Done()
 }
 
-// Consistency returns ctx with the consistency level that ?consistency= names. Without the parameter, reads are stale.
+// Consistency applies ?consistency= to ctx. By default, reads are stale.
 func (q *Query) Consistency(ctx context.Context) (context.Context, engine.Consistency) {
 	name := q.Text("consistency")
 	if name == "" {

@@ -1,8 +1,7 @@
-// Package request reads what clients send, strictly. A field or parameter that is unknown, given twice or of the wrong
-// type is an error, and the error names it. [Fields] reads a JSON object, [Query] a query string.
+// Package request reads what clients send, strictly. A field or parameter that is unknown, given twice or of the wrong type is an
+// error, and the error names it. [Fields] reads a JSON object, [Query] a query string.
 //
-// The body_*.go files decode the large bodies, those of reservations and of events, into the engine's types. They check the form,
-// and the engine checks what depends on the event.
+// The decoders in body_*.go check a body's form, and the engine checks what depends on the event.
 package request
 
 import (
@@ -26,22 +25,22 @@ const (
 	BodyTimeout = 15 * time.Second // for the body to arrive
 )
 
-// JSONTypes are the content types of JSON bodies. The second is that of RFC 7396, for PATCH.
+// JSONTypes includes the type of RFC 7396, for PATCH.
 var JSONTypes = []string{"application/json", "application/merge-patch+json"}
 
 // CurlType is the content type that curl -d gives every body.
 const CurlType = "application/x-www-form-urlencoded"
 
-// CheckContentType returns an error unless the body's media type is one of those allowed. A missing type, or the one that curl gives
-// every body, is accepted too, unless the request has an origin. The reason is cross-site requests: a page of another origin can send
-// such a body without a CORS preflight. Browsers always add the Origin header to those requests, which is how they are recognized.
+// CheckContentType accepts the allowed media types. It also accepts a missing type or CurlType unless the request has an Origin
+// header, because a page of another origin can send such a body without a CORS preflight, and browsers then always add that
+// header.
 func CheckContentType(h Header, allowed ...string) error {
 	if coding := First(h.Values("Content-Encoding")); coding != "" && coding != "identity" {
 		return &problem.Problem{Kind: problem.UnsupportedMedia, Detail: fmt.Sprintf("Content-Encoding %q is not supported", coding)}
 	}
 	given := First(h.Values("Content-Type"))
 	if given == "application/json" && slices.Contains(allowed, given) {
-		return nil // as most clients write it
+		return nil
 	}
 	unspecified := given == "" || given == CurlType
 	if unspecified && len(h.Values("Origin")) == 0 {
@@ -57,7 +56,6 @@ func CheckContentType(h Header, allowed ...string) error {
 	return nil
 }
 
-// isCharsetAllowed reports whether a body of a media type may have a charset. JSON must be UTF-8, and a file may have any.
 func isCharsetAllowed(media, charset string) bool {
 	switch strings.ToLower(charset) {
 	case "", "utf-8", "us-ascii":
@@ -66,13 +64,12 @@ func isCharsetAllowed(media, charset string) bool {
 	return !slices.Contains(JSONTypes, media)
 }
 
-// ReadBody reads a body of at most limit bytes, which must arrive within the given time.
 func ReadBody(w http.ResponseWriter, r *http.Request, limit int64, within time.Duration) ([]byte, error) {
 	if r.ContentLength > limit {
 		return nil, TooLarge(limit)
 	}
 	control := http.NewResponseController(w)
-	// The error is ignored. It means that w does not support deadlines, which is true of a test's recorder.
+	// A test's recorder does not support deadlines.
 	_ = control.SetReadDeadline(time.Now().Add(within))
 	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	var over *http.MaxBytesError
@@ -89,7 +86,6 @@ func ReadBody(w http.ResponseWriter, r *http.Request, limit int64, within time.D
 	return text, nil
 }
 
-// TooLarge returns the error for a body of more than limit bytes.
 func TooLarge(limit int64) error {
 	return &problem.Problem{Kind: problem.TooLarge, Detail: fmt.Sprintf("the body may have at most %d bytes", limit), Extra: map[string]any{"limit": limit}}
 }

@@ -6,11 +6,8 @@ import (
 	"strings"
 )
 
-// A hold of several events has one fencing token for each event. A request to change the hold has either the first
-// event's token as fencing_token, or the tokens of all events as fencing_tokens, by event id.
-
-// FencingTokens reads either form from a JSON body. It returns the single token or the map, and the other result is zero. If
-// required is true, one of them must be given. Errors are recorded in f, whose Done returns them.
+// FencingTokens reads either fencing_token, the token of the hold's first event, or fencing_tokens, those of all its events by
+// id. The other result is zero.
 func (f *Fields) FencingTokens(required bool) (uint64, map[string]uint64) {
 	if !f.Has("fencing_tokens") {
 		return uint64(f.integer("fencing_token", f.take("fencing_token", required), 1, MaxExact)), nil
@@ -27,7 +24,6 @@ func (f *Fields) FencingTokens(required bool) (uint64, map[string]uint64) {
 	return 0, tokens
 }
 
-// FencingTokens reads fencing_token=n, or fencing_tokens[event_id]=n for each event.
 func (q *Query) FencingTokens() (uint64, map[string]uint64) {
 	token := q.Integer("fencing_token", 1, MaxExact)
 	var tokens map[string]uint64
@@ -48,7 +44,6 @@ func (q *Query) FencingTokens() (uint64, map[string]uint64) {
 	return token, tokens
 }
 
-// names returns the sorted names of the parameters that have not been read.
 func (q *Query) names() []string {
 	return slices.Sorted(maps.Keys(q.values))
 }

@@ -12,18 +12,13 @@ import (
 	"github.com/usherhq/usher/internal/jsonread"
 )
 
-// This file holds the getters of Fields for lists, flags, numbers and untyped values. A Fields is a JSON object whose fields are
-// each read once, by name. A getter returns no error: it records the first error of the body, which Done returns, and yields a zero
-// value.
-
 // MaxExact is the largest integer that is exact in every JSON reader.
 const MaxExact = 1<<53 - 1
 
 // usualList is the capacity with which lists begin: most claims are for one seat or two.
 const usualList = 2
 
-// list iterates over a list that must be given. of names the elements in the error if the field is not a list.
-// It ends at the first error.
+// list iterates over a required list until the first error. of names the elements in an error message.
 func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		// An element takes at least two bytes, so only a large body can have too many.
@@ -31,7 +26,7 @@ func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 			f.AtMost(name, maxElements)
 		}
 
-		// Copy the member before take erases its text. The copy lets skipElement find where each element ends.
+		// Copy the member for skipElement before take erases its text.
 		var list member
 		if m := f.find(name); m != nil {
 			list = *m
@@ -64,7 +59,7 @@ func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
 		membersBefore := len(d.members)
 		inner := f.inner(name, i, raw, maxMembers)
 		list = append(list, read(inner))
-		_ = inner.Done() // f's Done returns this error too
+		_ = inner.Done()
 
 		// In a long body, the next element reuses this element's storage. A short body keeps all of it, so that Free can clear it.
 		if d.size > maxShared {
@@ -88,7 +83,6 @@ func (f *Fields) TakeEmptyList(name string) bool {
 	return !more && f.take(name, fieldRequired) != ""
 }
 
-// OptionalObjects is like Objects, but returns nil if the list is not given.
 func OptionalObjects[T any](f *Fields, name string, read func(*Fields) T) []T {
 	if !f.Has(name) {
 		return nil
@@ -96,7 +90,7 @@ func OptionalObjects[T any](f *Fields, name string, read func(*Fields) T) []T {
 	return Objects(f, name, read)
 }
 
-// Choice returns a string that must be one of from, "" if it is not given.
+// Choice returns "" for an absent field.
 func Choice[T ~string](f *Fields, name string, from ...T) T {
 	s := T(f.OptionalText(name))
 	if s != "" && !slices.Contains(from, s) {
@@ -105,7 +99,6 @@ func Choice[T ~string](f *Fields, name string, from ...T) T {
 	return s
 }
 
-// Joined returns the strings separated by commas, for an error message.
 func Joined[T ~string](list []T) string {
 	texts := make([]string, len(list))
 	for i, s := range list {
@@ -114,7 +107,6 @@ func Joined[T ~string](list []T) string {
 	return strings.Join(texts, ", ")
 }
 
-// Flag returns a boolean field, fallback if it is not given.
 func (f *Fields) Flag(name string, fallback bool) bool {
 	raw := f.take(name, fieldOptional)
 	switch {
@@ -126,7 +118,6 @@ func (f *Fields) Flag(name string, fallback bool) bool {
 	return raw[0] == 't'
 }
 
-// OptionalVersion returns the version of an event or a seat, nil if it is not given.
 func (f *Fields) OptionalVersion(name string) *uint64 {
 	if !f.Has(name) {
 		return nil
@@ -135,7 +126,6 @@ func (f *Fields) OptionalVersion(name string) *uint64 {
 	return &n
 }
 
-// Number returns a number that must be given.
 func (f *Fields) Number(name string) float64 {
 	raw := f.take(name, fieldRequired)
 	if raw == "" {
@@ -152,13 +142,11 @@ func (f *Fields) Number(name string) float64 {
 	return n
 }
 
-// IsText reports whether a field is given and is a string.
 func (f *Fields) IsText(name string) bool {
 	m := f.find(name)
 	return m != nil && m.raw[0] == '"'
 }
 
-// Forbid refuses fields that may not be given together with those already read. why is the reason in the error.
 func (f *Fields) Forbid(why string, names ...string) {
 	for _, name := range names {
 		if f.Has(name) {
@@ -167,7 +155,6 @@ func (f *Fields) Forbid(why string, names ...string) {
 	}
 }
 
-// OptionalCount returns an integer 1 ≤ n ≤ max, nil if it is not given.
 func (f *Fields) OptionalCount(name string, max int64) *int {
 	if !f.Has(name) {
 		return nil
@@ -176,17 +163,16 @@ func (f *Fields) OptionalCount(name string, max int64) *int {
 	return &n
 }
 
-// Any returns the JSON text of a field of any kind, nil if it is not given.
+// Any returns a field's JSON text, or nil if it is absent.
 func (f *Fields) Any(name string) []byte { return append([]byte(nil), f.take(name, fieldOptional)...) }
 
-// AnyText is like Any, but returns a string.
 func (f *Fields) AnyText(name string) string { return f.keep(f.take(name, fieldOptional)) }
 
 // Scalar returns a string, a boolean, a json.Number or nil. An object or a list is not decoded: it is a json.RawMessage.
 func (f *Fields) Scalar(name string) any {
 	raw := f.take(name, fieldOptional)
 	switch byteAt(raw, 0) {
-	case 0, 'n': // absent, or null
+	case 0, 'n':
 		return nil
 	case '"':
 		return f.keep(jsonread.Unquote(raw))
@@ -198,7 +184,7 @@ func (f *Fields) Scalar(name string) any {
 	return json.Number(f.keep(raw))
 }
 
-// Value is like Scalar, but decodes objects and lists as encoding/json does. It returns false if the field is not given.
+// Value is like Scalar, but decodes objects and lists.
 func (f *Fields) Value(name string) (v any, given bool) {
 	given = f.Has(name)
 	v = f.Scalar(name)
@@ -211,7 +197,6 @@ func (f *Fields) Value(name string) (v any, given bool) {
 	return v, given && f.doc.err == nil
 }
 
-// Elements returns the JSON text of each element of a list that must be given, and may have at most limit elements.
 func (f *Fields) Elements(name string, limit int) (all []string) {
 	f.AtMost(name, limit)
 	for _, raw := range f.list(name, "objects") {

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// This file appends JSON to a byte slice, for responses and frames that are too frequent for encoding/json. The bytes are
-// those that encoding/json would write. Each function first appends prefix, which is literal JSON such as `,"version":`.
+// The Append functions write the bytes that encoding/json would, for responses and frames that are too frequent for it. prefix is
+// literal JSON such as `,"version":`.
 
 // verbatim marks the ASCII characters that encoding/json does not escape.
 var verbatim = func() (is [256]bool) {
@@ -18,7 +18,6 @@ var verbatim = func() (is [256]bool) {
 	return is
 }()
 
-// AppendString appends a string.
 func AppendString(to []byte, prefix, s string) []byte {
 	for i := range len(s) {
 		if !verbatim[s[i]] {
@@ -28,17 +27,14 @@ func AppendString(to []byte, prefix, s string) []byte {
 	return append(append(append(append(to, prefix...), '"'), s...), '"')
 }
 
-// AppendInt appends a signed integer.
 func AppendInt[T ~int | ~int64](to []byte, prefix string, n T) []byte {
 	return strconv.AppendInt(append(to, prefix...), int64(n), 10)
 }
 
-// AppendUint appends an unsigned integer.
 func AppendUint[T ~uint32 | ~uint64](to []byte, prefix string, n T) []byte {
 	return strconv.AppendUint(append(to, prefix...), uint64(n), 10)
 }
 
-// appendTime appends a time in UTC.
 func appendTime(to []byte, prefix string, t time.Time) []byte {
 	return append(t.UTC().AppendFormat(append(append(to, prefix...), '"'), time.RFC3339Nano), '"')
 }

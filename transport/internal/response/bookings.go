@@ -87,7 +87,6 @@ func appendTicket(to []byte, t *engine.Ticket) []byte {
 	return append(to, '}')
 }
 
-// appendOrder appends the fields of an order, which are among those of its booking.
 func appendOrder(to []byte, o *engine.OrderDetails) []byte {
 	to = appendNonempty(to, `,"order_reference":`, o.OrderReference)
 	if len(o.Names) > 0 {

@@ -11,12 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/content"
 )
 
-// This file caches rendered responses, such as seat maps. A Wanted describes one representation of a resource, and can render it. A
-// State identifies the version of the resource that a response shows. The cache keeps one Entry for each Wanted, with a Form for
-// each content encoding that has been asked for.
-
-// Cache stores the latest response for each representation of a resource. Its size in bytes is bounded, and the least
-// recently used response is evicted first.
+// Cache is an LRU cache of the latest response for each representation of a resource.
 type Cache struct {
 	renders chan struct{} // a semaphore for the rendering of long bodies, each of which may take 10 MB
 
@@ -27,19 +22,18 @@ type Cache struct {
 	recent  *list.List        // of *Entry, most recently used first
 }
 
-// Entry is the response with one representation, at one state of the resource.
+// Entry is one representation at one state of the resource.
 type Entry struct {
 	cache *Cache
 	want  *Wanted
-	at    State       // the state of the resource that the response shows
-	head  http.Header // the headers that all forms share, without those that describe the body; never changes
-	plain *Form       // the uncompressed response
+	at    State
+	head  http.Header // the headers that all forms share; never changes
+	plain *Form
 
-	// The compressed forms are made on demand.
 	tried atomic.Bool                        // a client has asked for a compressed form before
 	coded [len(codings)]atomic.Pointer[Form] // by index in codings; nil until the form is made
 	code  sync.Mutex                         // held while the body is compressed
-	// pieces are those of the latest body of this representation that has been compressed with gzip; nil if there was none.
+	// pieces are those of this representation's latest gzipped body, or nil.
 	pieces atomic.Pointer[[]piece]
 
 	// Guarded by cache.mu.
@@ -54,12 +48,10 @@ type Form struct {
 	Body   []byte
 }
 
-// NewCache returns an empty cache that holds at most max bytes.
 func NewCache(max int) *Cache {
 	return &Cache{renders: make(chan struct{}, 2), max: max, entries: map[string]*Entry{}, recent: list.New()}
 }
 
-// find returns the cached response for the resource's current state, or nil if there is none.
 func (c *Cache) find(want *Wanted, now State) *Entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -71,8 +63,7 @@ func (c *Cache) find(want *Wanted, now State) *Entry {
 	return e
 }
 
-// get is like find, but on a miss it renders the response and caches it, replacing the older one. At most two long bodies
-// are rendered at once, and a caller that has waited for that checks the cache again.
+// get renders and caches the response on a miss. At most two long bodies are rendered at once.
 func (c *Cache) get(ctx context.Context, want *Wanted, now State) (*Entry, error) {
 	if e := c.find(want, now); e != nil {
 		return e, nil
@@ -100,7 +91,6 @@ func (c *Cache) get(ctx context.Context, want *Wanted, now State) (*Entry, error
 
 const headerSize = 1 << 10 // bytes, about, of a form's headers in memory
 
-// keep adds an entry to the cache, and drops the older entry for the same representation.
 func (c *Cache) keep(e *Entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,7 +103,6 @@ func (c *Cache) keep(e *Entry) {
 	c.grow(e, len(e.plain.Body)+e.piecesSize()+len(e.want.Name)+2*headerSize)
 }
 
-// piecesSize returns the bytes of e.pieces.
 func (e *Entry) piecesSize() (n int) {
 	if pieces := e.pieces.Load(); pieces != nil {
 		for _, p := range *pieces {
@@ -123,7 +112,7 @@ func (e *Entry) piecesSize() (n int) {
 	return n
 }
 
-// grow adds n bytes to an entry's size, and drops old entries to make room for them. The caller holds mu.
+// grow adds n bytes to an entry's size, and evicts to make room. The caller holds mu.
 func (c *Cache) grow(e *Entry, n int) {
 	if e.element == nil {
 		return
@@ -135,7 +124,7 @@ func (c *Cache) grow(e *Entry, n int) {
 	}
 }
 
-// drop removes an entry from the cache. The caller holds mu.
+// drop requires mu.
 func (c *Cache) drop(e *Entry) {
 	c.recent.Remove(e.element)
 	delete(c.entries, e.want.Name)
@@ -146,9 +135,9 @@ func (c *Cache) drop(e *Entry) {
 // minCompressedSize is the size in bytes below which compressing costs more than it saves: about one packet.
 const minCompressedSize = 1400
 
-// in returns the response in a content encoding such as gzip, or uncompressed for "". A long body is compressed at the first request. Any
-// other body is compressed only at the second: the seat map of a busy event may be outdated before anybody else asks for it, and
-// compressing it for one client would cost more than the rest of the response.
+// in returns the response in a content encoding. Unless it is Long, a body is compressed only at the second request: a busy
+// event's seat map may be outdated before anybody else asks, and compressing it for one client would cost more than the rest of
+// the response.
 func (e *Entry) in(coding string) *Form {
 	i := codingIndex(coding)
 	if i < 0 || len(e.plain.Body) < minCompressedSize {
@@ -163,7 +152,7 @@ func (e *Entry) in(coding string) *Form {
 		}
 	}
 
-	// Compress the body once, however many callers ask at the same time. Keep the result only if it is smaller.
+	// Compress once, however many callers ask at the same time.
 	e.code.Lock()
 	defer e.code.Unlock()
 	if f := e.coded[i].Load(); f != nil {
@@ -184,7 +173,6 @@ func (e *Entry) in(coding string) *Form {
 	return f
 }
 
-// form returns the entry's response with this body.
 func (e *Entry) form(coding string, body []byte) *Form {
 	h := e.head.Clone()
 	h.Set("Content-Type", cmp.Or(e.at.Type, e.want.Type))
@@ -195,8 +183,6 @@ func (e *Entry) form(coding string, body []byte) *Form {
 	return &Form{http.StatusOK, h, body}
 }
 
-// to returns the response for one client: a 304 if its If-None-Match header lists the entry's ETag, and otherwise the body in the
-// given coding.
 func (e *Entry) to(coding string, ifNoneMatch []string) *Form {
 	if len(ifNoneMatch) > 0 && content.HasETag(ifNoneMatch, e.head.Get("ETag")) {
 		return &Form{http.StatusNotModified, e.head, nil}

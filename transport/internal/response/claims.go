@@ -10,15 +10,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file writes the JSON of the two usual responses to a claim, "granted" and "seats taken", by hand, because encoding/json is
-// too slow for them. Helpers such as AppendString first append a literal prefix, and then the value. List elements are each followed
-// by a comma, and CloseList turns the last comma into the closing bracket.
-
-// UsualSize is how many bytes are enough for the response to a claim of a few seats, with ticket types and fees.
+// UsualSize is enough bytes for the response to a claim of a few seats.
 const UsualSize = 1024
 
-// AppendGranted appends the response to a granted claim. If it holds seats of several events, the fields about one event describe
-// the first item. FuzzGranted compares it with encoding/json, and fails for a field of Hold or Price that is forgotten here.
+// AppendGranted appends the response to a granted claim. If it has several events, the fields about one event describe the first.
+// FuzzGranted fails for a field of Hold or Price that is forgotten here.
 func AppendGranted(to []byte, h *engine.Hold) []byte { return appendGranted(to, h, h.Price()) }
 
 func appendGranted(to []byte, hold *engine.Hold, price *pricing.Price) []byte {
@@ -66,7 +62,6 @@ func appendGranted(to []byte, hold *engine.Hold, price *pricing.Price) []byte {
 	return append(to, '}')
 }
 
-// appendPlaces appends the fields seat_ids and areas.
 func appendPlaces(to []byte, seatIDs []string, areas []engine.AreaRequest) []byte {
 	to = append(to, `,"seat_ids":[`...)
 	for _, id := range seatIDs {
@@ -84,7 +79,6 @@ func appendPlaces(to []byte, seatIDs []string, areas []engine.AreaRequest) []byt
 	return to
 }
 
-// appendCounts appends the field counts, sorted by item, unless there are none.
 func appendCounts(to []byte, counts engine.Counts) []byte {
 	if len(counts) == 0 {
 		return to
@@ -121,8 +115,6 @@ func appendItems(to []byte, items []engine.HoldItem) []byte {
 	return CloseList(to)
 }
 
-// appendPrice appends the breakdown of a price: its places, fees, discounts and tax. A price without a list of places is left to
-// encoding/json.
 func appendPrice(to []byte, price *pricing.Price) []byte {
 	if price.Places == nil {
 		return AppendValue(to, "", price)
@@ -197,14 +189,13 @@ func appendNonzero(to []byte, field string, n int64) []byte {
 	return AppendInt(to, field, n)
 }
 
-// appendAmount appends a fee or a discount, without its closing brace.
+// appendAmount leaves the object open.
 func appendAmount(to []byte, eventID, field, name string, amount engine.Money) []byte {
 	to = appendOptional(append(to, '{'), `"event_id":`, eventID)
 	to = AppendString(to, field, name)
 	return appendMoney(append(to, `,"amount":`...), amount)
 }
 
-// appendOptional appends a field and a comma, unless the value is empty.
 func appendOptional(to []byte, field, value string) []byte {
 	if value == "" {
 		return to
@@ -217,9 +208,9 @@ func appendMoney(to []byte, m engine.Money) []byte {
 	return append(AppendString(to, `,"currency":`, m.Currency), '}')
 }
 
-// AppendTaken appends the problem document of a claim whose seats are taken, without a search for others, or whose stock is short. It
-// returns false for all other errors. It writes the same JSON as package problem, in a tenth of the time: during an on-sale most claims
-// get this response.
+// AppendTaken appends the problem document of a claim whose seats are taken, without a search for others, or whose stock is
+// short. It returns false for all other errors. It writes the same JSON as package problem in a tenth of the time, because most
+// claims of an on-sale get it.
 func AppendTaken(to []byte, err error) ([]byte, bool) {
 	taken, ok := err.(*engine.SeatsUnavailableError) // not errors.As: a wrapping error may mean that the write had an effect
 	span, isSpan := err.(*engine.SpanUnavailableError)

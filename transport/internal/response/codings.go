@@ -14,10 +14,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
-// This file compresses the bodies of cached responses.
-
-// The values of Content-Encoding. For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. It does
-// not shrink packed seat maps, but gzip does.
+// For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. It does not shrink packed seat maps,
+// but gzip does.
 const (
 	Zstd = "zstd"
 	Gzip = "gzip"
@@ -25,10 +23,9 @@ const (
 
 var codings = [...]string{Zstd, Gzip}
 
-// codingIndex returns the index of a content encoding in codings, or -1 if it is not supported.
 func codingIndex(name string) int { return slices.Index(codings[:], name) }
 
-// compress returns the entry's body in one of codings. The caller holds e.code.
+// compress requires e.code.
 func (e *Entry) compress(coding string) []byte {
 	if coding == Zstd {
 		return zstdEncode(e.plain.Body)
@@ -46,10 +43,9 @@ func newZstdEncoder() *zstd.Encoder {
 	return e
 }
 
-// zstdEncode compresses a body. The result is cloned, so that the cache does not keep a buffer's spare capacity.
+// zstdEncode clones its result, so that the cache does not keep spare capacity.
 func zstdEncode(body []byte) []byte {
-	// All calls share one encoder. The exception is tests that use testing/synctest, where a channel that is made inside a bubble must
-	// not be used outside it. The encoder has channels, so after such a test has switched reuse off, each call makes its own encoder.
+	// The encoder has channels, which must not leave a testing/synctest bubble, so such tests switch reuse off.
 	encoder := zstdEncoder
 	if reuse.Stopped() {
 		encoder = newZstdEncoder
@@ -57,7 +53,7 @@ func zstdEncode(body []byte) []byte {
 	return bytes.Clone(encoder().EncodeAll(body, make([]byte, 0, len(body)/8)))
 }
 
-// piece is a part of a body between two of State.Cuts, compressed independently of the other parts.
+// piece is the part of a body between two of State.Cuts, compressed independently.
 type piece struct {
 	hash     uint64 // of the uncompressed bytes
 	deflated []byte // whole blocks of RFC 1951, none of them final; never changes
@@ -66,7 +62,7 @@ type piece struct {
 // pieceSeed is random, so that nobody can make two pieces with the same hash.
 var pieceSeed = maphash.MakeSeed()
 
-// gzip compresses the entry's body, and reuses the pieces that an earlier version had too.
+// gzip reuses the pieces that an earlier version had too.
 func (e *Entry) gzip() []byte {
 	var earlier []piece
 	if p := e.pieces.Load(); p != nil {
@@ -106,7 +102,6 @@ var deflaters = sync.Pool{New: func() any {
 	return z
 }}
 
-// deflate returns text as piece.deflated holds it.
 func deflate(text []byte) []byte {
 	var out bytes.Buffer
 	out.Grow(len(text) / 8)

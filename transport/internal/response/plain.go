@@ -7,9 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file normalizes the engine's values before they are encoded as JSON, so that all times are in UTC and no list is null.
-
-// Hold returns a hold as JSON shows it: times in UTC, and no list null.
+// Hold returns a hold as JSON shows it: times in UTC, and no list null. The functions below do the same for their types.
 func Hold(h engine.Hold) engine.Hold {
 	h.HeldAt = h.HeldAt.UTC()
 	h.ExpiresAt = h.ExpiresAt.UTC()
@@ -21,8 +19,8 @@ func Hold(h engine.Hold) engine.Hold {
 	return h
 }
 
-// Payment returns a copy of a hold's payment, or nil for nil. next tells the buyer's page how to continue paying. Only the response
-// to the buyer who pays may contain it, so other callers give nil. It is left out unless the payment is pending.
+// Payment returns a copy of a hold's payment. next says how to continue paying, and must be nil except in the response to the
+// buyer who pays.
 func Payment(p *engine.HoldPayment, next []byte) *engine.HoldPayment {
 	if p == nil {
 		return nil
@@ -43,7 +41,6 @@ func items(items []engine.HoldItem) []engine.HoldItem {
 	return out
 }
 
-// NeverNull returns the list, or an empty one instead of nil.
 func NeverNull[T any](list []T) []T {
 	if list == nil {
 		return []T{}
@@ -51,7 +48,7 @@ func NeverNull[T any](list []T) []T {
 	return list
 }
 
-// List returns a copy of list, never nil, with each item as show returns it.
+// List maps list with show, and never returns nil.
 func List[T any](list []T, show func(T) T) []T {
 	shown := make([]T, len(list))
 	for i, item := range list {
@@ -60,7 +57,6 @@ func List[T any](list []T, show func(T) T) []T {
 	return shown
 }
 
-// Booking returns a booking as JSON shows it: times in UTC, and no list null.
 func Booking(b engine.Booking) engine.Booking {
 	b.SeatIDs = NeverNull(b.SeatIDs)
 	b.Items = items(b.Items)
@@ -73,7 +69,6 @@ func Booking(b engine.Booking) engine.Booking {
 	return b
 }
 
-// Room returns a waiting room's statistics as JSON shows them: times in UTC, and no list null.
 func Room(room engine.Room) engine.Room {
 	room.Opens = UTC(room.Opens)
 	room.ServerTime = room.ServerTime.UTC()
@@ -81,14 +76,12 @@ func Room(room engine.Room) engine.Room {
 	return room
 }
 
-// Position returns a position in a queue as JSON shows it: times in UTC.
 func Position(p engine.Place) engine.Place {
 	p.ServerTime = p.ServerTime.UTC()
 	p.OpensAt, p.ExpiresAt = UTC(p.OpensAt), UTC(p.ExpiresAt)
 	return p
 }
 
-// UTC returns the time in UTC, nil for nil.
 func UTC(t *time.Time) *time.Time {
 	if t == nil {
 		return nil
@@ -97,7 +90,6 @@ func UTC(t *time.Time) *time.Time {
 	return &out
 }
 
-// Event returns an event as JSON shows it, with times in UTC.
 func Event(e engine.Event) engine.Event {
 	e.StartsAt = e.StartsAt.UTC()
 	e.CreatedAt = e.CreatedAt.UTC()

@@ -7,9 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// AppendPosition appends the JSON of a queue ticket's position. It is written by hand because it is too frequent for encoding/json.
-// Each helper appends a literal prefix and then the value, and the optional helpers append nothing for a zero value. FuzzPosition
-// compares the result with encoding/json, and fails for a field that is forgotten here.
+// AppendPosition appends the JSON of a queue ticket's position. FuzzPosition fails for a field that is forgotten here.
 func AppendPosition(to []byte, status *engine.Place) []byte {
 	to = AppendString(to, `{"ticket":`, status.Ticket)
 	to = AppendString(to, `,"event_id":`, status.EventID)
@@ -87,7 +85,7 @@ func optionalCount(to []byte, prefix string, n int) []byte {
 	return AppendInt(to, prefix, n)
 }
 
-// optionalTexts appends a list of strings, or nothing if the list is empty. prefix must end with the opening bracket.
+// optionalTexts needs a prefix that ends with the opening bracket.
 func optionalTexts(to []byte, prefix string, list []string) []byte {
 	if len(list) == 0 {
 		return to

@@ -1,7 +1,6 @@
 // Package response encodes response bodies: JSON, QR codes, cached responses in a [Cache], and long ones as a [Stream].
 //
-// To see how a response is rendered only once per state of a resource, start with [Wanted]. plain.go prepares holds, bookings and
-// other values for JSON, over HTTP and websockets alike. The most frequent responses are written by hand, with append.go.
+// To see how a response is rendered only once per state of a resource, start with [Wanted].
 package response
 
 import (
@@ -15,10 +14,9 @@ import (
 	"time"
 )
 
-// The content types that several resources can respond with.
 const (
 	TypeJSON   = "application/json"
-	TypeNDJSON = "application/x-ndjson" // one JSON value on each line
+	TypeNDJSON = "application/x-ndjson"
 	TypeCSV    = "text/csv"
 	TypeXLSX   = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 	TypeHTML   = "text/html"
@@ -26,7 +24,6 @@ const (
 	TypePNG    = "image/png"
 )
 
-// Marshal returns v as the body of a response.
 func Marshal(v any) ([]byte, error) {
 	buffer := buffers.Get().(*bytes.Buffer)
 	defer buffers.Put(buffer)
@@ -42,7 +39,7 @@ func Marshal(v any) ([]byte, error) {
 // each long one would grow a new buffer, and leave several times its size in garbage.
 var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-// JSON responds with v. Unless the Cache-Control header is set already, the response may not be cached.
+// JSON forbids caching unless Cache-Control is set already.
 func JSON(w http.ResponseWriter, status int, v any) error {
 	data, err := Marshal(v)
 	if err != nil {
@@ -55,7 +52,7 @@ func JSON(w http.ResponseWriter, status int, v any) error {
 	h.Set("Content-Type", "application/json")
 	h.Set("Content-Length", strconv.Itoa(len(data)))
 	w.WriteHeader(status)
-	_, _ = w.Write(data) // an error means that the client has gone
+	_, _ = w.Write(data)
 	return nil
 }
 
@@ -65,5 +62,4 @@ func Itoa(n uint64) string { return strconv.FormatUint(n, 10) }
 // leader.
 const StaleHeader = "Usher-Stale"
 
-// WholeSeconds rounds to seconds, but to at least 1.
 func WholeSeconds(d time.Duration) uint64 { return uint64(max(1, math.Round(d.Seconds()))) }

@@ -7,10 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file renders a seat map as a JSON list of seats. Only a seat's status changes, so the rest of each seat's JSON is prepared
-// once for a chart, and shared by all events on that chart.
-
-// SeatTexts keeps the texts of the charts that were used last.
+// SeatTexts renders seat maps as JSON, with a cache of the charts that were used last.
 type SeatTexts struct {
 	mu   sync.Mutex
 	list []chartText // most recently used first, at most maxTexts
@@ -18,19 +15,17 @@ type SeatTexts struct {
 
 type chartText struct {
 	chart *chart.Index
-	text  func() *seatText // prepares the text on the first call, outside of SeatTexts.mu
+	text  func() *seatText // prepared on the first call, outside of SeatTexts.mu
 }
 
-// maxTexts bounds the charts kept. The texts of eight stadiums take less than 100 MB.
+// The texts of eight stadiums take less than 100 MB.
 const maxTexts = 8
 
-// Render returns the JSON of the seats from ≤ i < to. If areas is true, it adds the event's standing areas. cuts is for
-// State.Cuts.
+// Render returns the JSON of the seats from ≤ i < to. cuts is for State.Cuts.
 func (t *SeatTexts) Render(seatMap *engine.SeatMap, from, to uint32, areas bool) (body []byte, cuts []int) {
 	return t.forChart(seatMap.Chart).render(seatMap, from, to, areas)
 }
 
-// forChart returns a chart's text. The first call for a chart renders it.
 func (t *SeatTexts) forChart(index *chart.Index) *seatText {
 	t.mu.Lock()
 	at := 0
@@ -42,7 +37,6 @@ func (t *SeatTexts) forChart(index *chart.Index) *seatText {
 		t.list = append(t.list, found)
 	}
 
-	// Move the chart to the front, and forget the least recently used charts.
 	found := t.list[at]
 	copy(t.list[1:at+1], t.list[:at])
 	t.list[0] = found
@@ -51,15 +45,13 @@ func (t *SeatTexts) forChart(index *chart.Index) *seatText {
 	return found.text()
 }
 
-// seatText is the JSON of a chart's seats without their status, the only part that changes. Seat i's text before its
-// status is text[ends[i-1]:ends[i]]. Rendering a seat map then takes two copies for each seat. The text of 90,000 seats
-// takes about 9 MB.
+// seatText is the JSON of a chart's seats without their status, the only part that changes. Seat i is text[ends[i-1]:ends[i]].
+// 90,000 seats take about 9 MB.
 type seatText struct {
 	text []byte
-	ends []uint32 // len(ends) == seats, ascending
+	ends []uint32
 }
 
-// statusText is the rest of a seat's JSON, by status.
 var statusText = [4]string{`available"},`, `held"},`, `booked"},`, `blocked"},`}
 
 // seatsBetweenCuts makes a piece of about 50 kB, which is more than the 32 kB that gzip looks back.
@@ -81,14 +73,12 @@ func newSeatText(index *chart.Index) *seatText {
 	return t
 }
 
-// render returns the JSON of the seats from ≤ i < to, with the event's standing areas if areas is true.
 func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) (b []byte, cuts []int) {
-	// Estimate the size, so that the buffer need not grow.
 	start := uint32(0)
 	if from > 0 {
 		start = t.ends[from-1]
 	}
-	const envelopeSize = 220 // bytes of JSON around the list of seats
+	const envelopeSize = 220
 	size := envelopeSize + int(to-from)*len(statusText[0])
 	if to > from {
 		size += int(t.ends[to-1] - start)
@@ -104,7 +94,6 @@ func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) 
 	}
 	b = append(b, `,"seats":[`...)
 
-	// Each seat is its prepared text, followed by its status. A version goes before the closing brace.
 	for i := from; i < to; i++ {
 		if i > from && (i-from)%seatsBetweenCuts == 0 {
 			cuts = append(cuts, len(b))
@@ -123,7 +112,6 @@ func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) 
 	return append(b, '}'), cuts
 }
 
-// areaText is a standing area in the JSON of an event's seats.
 type areaText struct {
 	AreaID   string  `json:"area_id"`
 	Name     string  `json:"name"`

@@ -15,16 +15,15 @@ const streamStall = 30 * time.Second
 type Stream struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
-	kind    string      // Content-Type
-	header  http.Header // further headers; may be nil
-	Bytes   int64       // how much of the body has been written
+	kind    string
+	header  http.Header
+	Bytes   int64
 
-	// Allowed, if it is not nil, is called before each write. If it returns an error, the write fails. This ends a stream when its
-	// caller's key is no longer valid.
+	// Allowed, if not nil, can fail each write. It ends a stream whose caller's key is no longer valid.
 	Allowed func() error
 }
 
-// NewStream returns a stream of this content type. It may not be cached, unless header says otherwise.
+// NewStream forbids caching unless header, which may be nil, says otherwise.
 func NewStream(w http.ResponseWriter, kind string, header http.Header) *Stream {
 	return &Stream{w: w, control: http.NewResponseController(w), kind: kind, header: header}
 }
@@ -49,9 +48,7 @@ func (s *Stream) Write(data []byte) (int, error) {
 	return n, err
 }
 
-// BreakOff drops the connection after a part of the response, so that the client sees that the response is incomplete.
-// It logs err with the message what, at debug level if the client has hung up. It does not return: it panics with
-// [http.ErrAbortHandler].
+// BreakOff logs err and panics with [http.ErrAbortHandler], so that the client sees that the response is incomplete.
 func (s *Stream) BreakOff(log *slog.Logger, r *http.Request, what string, err error) {
 	level := slog.LevelWarn
 	if r.Context().Err() != nil {

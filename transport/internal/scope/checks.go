@@ -9,14 +9,10 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file checks whether something is in a caller's scope. A buyer's scope is their own holds and bookings, and an API key may be
-// limited to some venues or events. The caller is described by an access.Identity, which is nil for a trusted caller, who may do
-// everything.
-
-// Of returns the identity of the caller in the context, nil for one without limits.
+// Of returns the caller's identity, which is nil for a trusted caller.
 func Of(ctx context.Context) *access.Identity { return engine.CallerFrom(ctx).Identity }
 
-// Unlimited reports whether all holds and bookings are in scope, so that none has to be read.
+// Unlimited reports whether all holds and bookings are in scope.
 func Unlimited(caller *access.Identity) bool {
 	if caller == nil {
 		return true
@@ -24,7 +20,6 @@ func Unlimited(caller *access.Identity) bool {
 	return caller.Role != access.Buyer && !caller.Limited()
 }
 
-// CheckEvents returns ErrUnknownEvent if one of the events is out of scope.
 func CheckEvents(caller *access.Identity, eventIDs ...string) error {
 	for _, id := range eventIDs {
 		if !caller.Reaches(id) {
@@ -34,7 +29,7 @@ func CheckEvents(caller *access.Identity, eventIDs ...string) error {
 	return nil
 }
 
-// CheckVenues returns ErrForbidden if one of the venues is out of scope. A stock's ID stands for its venue.
+// CheckVenues takes a stock's ID for its venue.
 func CheckVenues(caller *access.Identity, venueIDs ...string) error {
 	for _, id := range venueIDs {
 		if !caller.Reaches(id) {
@@ -44,7 +39,6 @@ func CheckVenues(caller *access.Identity, venueIDs ...string) error {
 	return nil
 }
 
-// CheckFilter checks an optional event ID, such as a list's filter. It returns ErrUnknownEvent if the ID is given and out of scope.
 func CheckFilter(caller *access.Identity, eventID string) error {
 	if eventID == "" {
 		return nil
@@ -52,7 +46,6 @@ func CheckFilter(caller *access.Identity, eventID string) error {
 	return CheckEvents(caller, eventID)
 }
 
-// CheckHolder returns ErrForbidden if the caller may not act for the holder.
 func CheckHolder(caller *access.Identity, holderID string) error {
 	if caller.ActsFor(holderID) {
 		return nil
@@ -63,8 +56,7 @@ func CheckHolder(caller *access.Identity, holderID string) error {
 	return fmt.Errorf("%w: the token is for another holder", engine.ErrForbidden)
 }
 
-// Tier returns the tier, a class of buyers that a waiting room may prefer, in which a caller joins a waiting room or claims seats.
-// It is the tier that the request names, or else the tier in a buyer's token.
+// Tier returns the waiting room tier that the request names, or else the one in a buyer's token.
 func Tier(caller *access.Identity, named string) string {
 	if named == "" && caller != nil && caller.Role == access.Buyer {
 		return caller.Tier
@@ -72,7 +64,6 @@ func Tier(caller *access.Identity, named string) string {
 	return named
 }
 
-// CheckTier returns ErrForbidden if a buyer's token does not name the tier.
 func CheckTier(caller *access.Identity, tier string) error {
 	if caller != nil && caller.Role == access.Buyer && tier != caller.Tier {
 		return fmt.Errorf("%w: the token does not name the tier %q", engine.ErrForbidden, tier)
@@ -80,8 +71,7 @@ func CheckTier(caller *access.Identity, tier string) error {
 	return nil
 }
 
-// CheckChannel returns ErrForbidden unless the caller may use a sales channel without the channel's key. That is allowed if the
-// caller's token names the channel, or if the caller has the permission access.Run, as staff who sell at the counter do.
+// CheckChannel checks that the caller may use a channel without its key, as staff at the counter may.
 func CheckChannel(caller *access.Identity, channel string) error {
 	if channel == "" || caller == nil {
 		return nil

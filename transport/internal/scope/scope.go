@@ -1,8 +1,8 @@
 // Package scope limits a caller to its own objects: a buyer to its holds and bookings, and an API key for some venues to their
 // events. Everything else looks as if it did not exist. A caller without an identity has no such limit.
 //
-// Every route names a scope check. This file has the usual ones, which examine the route's path. A route whose subject is in
-// its body or query makes its own from the functions in checks.go.
+// Every route names a scope check. The usual ones examine a wildcard of the route's path. A route whose subject is in its body or
+// query makes its own from the functions in checks.go.
 package scope
 
 import (
@@ -12,34 +12,25 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// A holder is the buyer who owns a hold or a booking. A request acts for a holder if it names one (Caller.Holder), even if its
-// credentials have no limits.
-//
-// Each check has the signature that a route needs: it gets the request and the route's decoded input, of type In, which these checks
-// ignore. A name in braces, such as {event_id}, is a wildcard of the route's path.
-
 // None is for a route whose permission alone decides: its subject is public, belongs to no event and no holder, or is a list
 // that the engine limits to the caller.
 func None[In any](*dispatch.Request, In) error { return nil }
 
-// Event checks {event_id}.
 func Event[In any](r *dispatch.Request, _ In) error {
 	return CheckEvents(r.Caller.Identity, r.Path("event_id"))
 }
 
-// Stock checks {stock_id}. A key for other venues gets ErrForbidden, which tells it why it cannot create that stock. The result
-// depends only on the ID, so it does not show whether the stock exists.
+// Stock tells a key for other venues why it cannot create the stock. The result depends only on the ID, so it does not show
+// whether the stock exists.
 func Stock[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("stock_id"))
 }
 
-// Venue checks {venue_id}.
 func Venue[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("venue_id"))
 }
 
-// Chart checks {chart_id}. A key for some venues may manage only the charts whose id is such a venue's id, or begins with that id and a
-// dot. If the id could also belong to another venue, the engine decides.
+// Chart leaves the decision to the engine if the id could also belong to another venue.
 func Chart[In any](r *dispatch.Request, _ In) error { return checkChart(r) }
 
 func checkChart(r *dispatch.Request) error {
@@ -49,14 +40,13 @@ func checkChart(r *dispatch.Request) error {
 	return nil
 }
 
-// Hold checks {hold_id}.
 func Hold[In any](r *dispatch.Request, _ In) error { return HoldByID(r, r.Path("hold_id")) }
 
 // HoldByID returns ErrUnknownHold if a hold is out of scope.
 //
-// The result is still true when the route then uses the hold, because a hold's events never change, and its holder changes in only one
-// case. A waiting room can make a hold for a buyer, and that hold gets its holder when the buyer accepts it. The buyer's first read
-// counts as accepting, so the read below shows the buyer as the holder, even if an interceptor has yet to allow that.
+// The result stays true while the route runs, because a hold's events never change, and its holder changes only when a buyer
+// accepts a waiting room's hold. The buyer's first read counts as accepting, so the read below shows the buyer as the holder,
+// even if an interceptor has yet to allow that.
 func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil
@@ -72,7 +62,7 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 	return err
 }
 
-// Booking checks {booking_id}. A request that acts for a holder also finds only that holder's bookings.
+// Booking limits a request that names a holder to that holder's bookings, even if its credentials have no limits.
 func Booking[In any](r *dispatch.Request, _ In) error { return checkBooking(r) }
 
 func checkBooking(r *dispatch.Request) error {
@@ -89,7 +79,7 @@ func checkBooking(r *dispatch.Request) error {
 	return nil
 }
 
-// WaitlistEntry checks {entry_id}. A request that acts for a holder finds only that holder's entries.
+// WaitlistEntry limits a request that names a holder to that holder's entries.
 func WaitlistEntry[In any](r *dispatch.Request, _ In) error { return checkWaitlistEntry(r) }
 
 func checkWaitlistEntry(r *dispatch.Request) error {
@@ -103,7 +93,7 @@ func checkWaitlistEntry(r *dispatch.Request) error {
 	return nil
 }
 
-// QueueTicket checks the event of {ticket}. It does not check the holder: whoever has a queue ticket may use it.
+// QueueTicket checks the event but not the holder: whoever has a queue ticket may use it.
 func QueueTicket[In any](r *dispatch.Request, _ In) error {
 	if !r.Caller.Identity.Limited() {
 		return nil
@@ -119,7 +109,6 @@ func checkQueueTicket(r *dispatch.Request, ticket string) error {
 	return err
 }
 
-// actsFor reports whether the request may touch a holder's objects: it acts for that holder, or for no holder in particular.
 func actsFor(r *dispatch.Request, holderID string) bool {
 	return r.Caller.Holder == "" || r.Caller.Holder == holderID
 }

@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// A request's subject is the object that its path names, such as an event or a hold. A caller's scope is the set of objects that the
-// caller may see.
-
 // Subject returns an error if what the request's path names does not exist, or is out of scope. The pipeline calls it before
 // it reads a body. Any other failure is left to the route, whose response says whether a write was applied.
 func Subject(r *dispatch.Request) error {
@@ -27,8 +24,7 @@ func Subject(r *dispatch.Request) error {
 	return nil
 }
 
-// subjects maps each wildcard of a route's path, such as {event_id}, to a check that the object it names exists and is in the
-// caller's scope.
+// subjects maps each wildcard of a route's path to its check.
 var subjects = map[string]func(r *dispatch.Request, id string) error{
 	"event_id": func(r *dispatch.Request, id string) error {
 		if err := CheckEvents(r.Caller.Identity, id); err != nil {

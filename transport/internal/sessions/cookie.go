@@ -16,16 +16,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file stores the session of a member of staff in their browser, and decides which requests may use it.
+// A session's secret is in a cookie that scripts cannot read. A request may use the cookie only if it comes from the origin that
+// signed in, and gives the session's ID in a header. Without that header, the buyers' page, which shares the console's origin,
+// would act as staff.
 //
-// A session has an ID and a secret. The secret is in a cookie that scripts cannot read. A request may use the cookie only if it comes from
-// the origin that signed in, and also gives the session's ID in a header. Without that header, the buyers' page, which has the same origin
-// as the console, would act with the rights of staff.
-//
-// The cookie's name includes the ID, because cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
-// The name has no __Host- prefix, which would send the secret to every path of the host, such as those of an application that embeds
-// Usher. Without the prefix, another subdomain can set a cookie with the same name. That does no harm, because a cookie is used only if
-// it holds the secret of the session that the request's header names.
+// The cookie's name includes the ID, because cookies ignore ports, and two servers on one host would overwrite each other's. It
+// has no __Host- prefix, which would send the secret to every path of the host, including an embedding application's. Another
+// subdomain can therefore set a cookie of the same name, but a cookie is used only if it holds the secret of the session that the
+// header names.
 
 // Header names the session of a request. It is not among the headers that CORS allows.
 const Header = "Usher-Session"
@@ -37,7 +35,6 @@ const (
 	hostOnly       = "__Host-" // no other host name can set a cookie with this prefix. It needs HTTPS and the path /
 )
 
-// Named returns the id of the session that a request names, "" if it names none.
 func Named(r *http.Request, isSocket bool) string {
 	if named := r.Header[Header]; named != nil {
 		return named[0]
@@ -52,14 +49,14 @@ func Named(r *http.Request, isSocket bool) string {
 	return ""
 }
 
-// Secret returns the secret of the session that a request has named, or an error if the request may not use it. The cookie's value
-// is the secret, "|", and the origin that signed in.
+// Secret returns the secret of the named session if the request may use it. The cookie's value is the secret, "|", and the origin
+// that signed in.
 func Secret(h request.Header, id string) (string, error) {
 	secret, signedInAt, _ := strings.Cut(cookieValue(h, cookiePrefix+id), "|")
 	site, origin := header(h, "Sec-Fetch-Site"), header(h, "Origin")
 
-	// A request that names its session without the header is a websocket's handshake. CORS does not protect a handshake, but
-	// browsers always send its origin, so the origin is required.
+	// Only a websocket's handshake names its session without the header. CORS does not protect a handshake, but browsers always
+	// send its origin.
 	socketWithoutOrigin := h.Values(Header) == nil && origin == ""
 	crossSite := site != "" && site != "same-origin"
 	otherOrigin := secret != "" && origin != "" && origin != signedInAt
@@ -72,8 +69,7 @@ func Secret(h request.Header, id string) (string, error) {
 	return secret, nil
 }
 
-// isSecretOf reports whether a secret has the form of this session's secret: for the session "ses_ID", it begins with "uss_ID_". Package
-// access finds a session by its secret alone, so this check is what ties the secret to the session that the request names.
+// isSecretOf ties a secret to the session that the request names, since package access finds a session by its secret alone.
 func isSecretOf(id, secret string) bool {
 	return access.IsSessionID(id) && strings.HasPrefix(secret, "uss_"+strings.TrimPrefix(id, "ses_")+"_")
 }
@@ -96,7 +92,6 @@ func checkOwnPage(c *dispatch.Request) error {
 	return &problem.Problem{Kind: problem.OriginRefused, Detail: fmt.Sprintf("pages of %q may not sign in or out: only this server's own may", origin)}
 }
 
-// isOwnPage goes by the header Sec-Fetch-Site if there is one, and otherwise compares the Origin with the host of the request.
 func isOwnPage(site, origin, host string) bool {
 	if site != "" {
 		return site == "same-origin"
@@ -108,15 +103,13 @@ func isOwnPage(site, origin, host string) bool {
 	return err == nil && u.Host != "" && strings.EqualFold(u.Host, host)
 }
 
-// browser is the sender of a request to sign in or out.
 type browser struct {
 	origin  string
-	base    string // the path below which Usher is served; empty at the root
+	base    string
 	headers request.Header
-	set     http.Header // the response's headers, in which cookies are set
+	set     http.Header // the response's headers
 }
 
-// readBrowser decodes a request to sign in or out. It rejects the request if it comes from another origin's page.
 func (s *Service) readBrowser(c *dispatch.Request) browser {
 	c.Reject(checkOwnPage(c))
 	c.IdempotencyKey() // checked, but not used: a secret is never stored, so no response can be repeated
@@ -126,14 +119,14 @@ func (s *Service) readBrowser(c *dispatch.Request) browser {
 
 func (b browser) secure() bool { return strings.HasPrefix(b.origin, "https:") }
 
-// setCookie sets a cookie that lasts for ttl, or removes it if that is 0.
+// setCookie removes the cookie if ttl is 0.
 func (b browser) setCookie(name, value string, ttl time.Duration) {
 	path := b.base + cookiePath
 	if strings.HasPrefix(name, hostOnly) {
 		path = "/"
 	}
-	const removeNow = -1                                  // as http.Cookie.MaxAge
-	seconds := int((ttl + time.Second - 1) / time.Second) // rounded up
+	const removeNow = -1
+	seconds := int((ttl + time.Second - 1) / time.Second)
 	b.set.Add("Set-Cookie", (&http.Cookie{
 		Name: name, Value: value, Path: path, MaxAge: cmp.Or(seconds, removeNow),
 		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: b.secure(),

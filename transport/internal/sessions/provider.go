@@ -14,16 +14,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file signs people in through an identity provider (OpenID Connect). begin starts an attempt and returns the provider's
-// URL. The browser comes back with a code, which identify exchanges for the person.
-
 const (
 	attemptPrefix = "usher_sign_in_"
 	attemptLife   = 15 * time.Minute
 )
 
-// attemptCookie returns the name of the cookie that holds the secret of the attempt with the given OAuth state. Over HTTPS, the
-// name's prefix keeps other hosts from setting the cookie.
 func (b browser) attemptCookie(state string) string {
 	if b.secure() {
 		return hostOnly + attemptPrefix + state
@@ -31,8 +26,8 @@ func (b browser) attemptCookie(state string) string {
 	return attemptPrefix + state
 }
 
-// attemptOf derives the random values of an attempt (OAuth's state, nonce and PKCE verifier) from a secret in the browser's cookie, so no
-// node needs to remember them. The provider sends the browser back to pagePath, the console's sign-in screen.
+// attemptOf derives OAuth's state, nonce and PKCE verifier from a secret in the browser's cookie, so that no node needs to
+// remember them.
 func (b browser) attemptOf(secret string) access.SignInAttempt {
 	derive := func(purpose string) string {
 		sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
@@ -47,7 +42,6 @@ type redirect struct {
 	URL string `json:"url"`
 }
 
-// begin starts an attempt to sign in. It stores a new secret in the browser's cookie, and returns the provider's page to go to.
 func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 	if s.Provider == nil {
 		return redirect{}, errNoProvider
@@ -62,8 +56,6 @@ func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 	return redirect{address}, nil
 }
 
-// identify completes an attempt. It checks that the state which the provider sent back belongs to the secret in this browser's cookie, and
-// then exchanges the code for the person. r embeds the browser, which supplies the headers and the methods for the attempt.
 func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person, error) {
 	if s.Provider == nil {
 		return access.Person{}, errNoProvider
@@ -77,7 +69,6 @@ func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person,
 	return person, providerError(err)
 }
 
-// providerError reports an error as a failure of the identity provider, unless it says that the person was refused.
 func providerError(err error) error {
 	if err == nil || errors.Is(err, access.ErrUnauthenticated) || errors.Is(err, engine.ErrForbidden) {
 		return err

@@ -1,11 +1,5 @@
-// Package sessions has the routes by which people sign in and admins manage their sessions, and reads a session from a request. Only
-// nodes serve these routes: a gateway must never see a person's credentials.
-//
-//	sessions  the routes for admins: list, revoke, make a one-time link
-//	signin    the routes for browsers: sign in and out
-//	staff     the staff list, and links by mail
-//	provider  signing in through an identity provider
-//	cookie    how a browser holds a session, and which requests may use it
+// Package sessions has the routes by which people sign in and admins manage their sessions, and reads a session from a request.
+// Only nodes serve these routes: a gateway must never see a person's credentials.
 package sessions
 
 import (
@@ -27,29 +21,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the Service, and the routes with which admins list sessions, revoke them and make one-time sign-in links.
-// dispatch.Define builds a route from a method, a path, a permission, a check of the caller's scope, and three functions: one
-// decodes the request, one does the work, and one encodes the result.
-
-// pagePath is the console's screen that takes a link's token, and the response of an identity provider.
+// pagePath is the console's screen that takes a link's token or an identity provider's response.
 const pagePath = "/console/sign-in"
 
 // Service serves the routes for sessions and staff.
 type Service struct {
 	Access     *access.Access          // nil if an application authenticates the callers
-	Length     time.Duration           // how long a session lasts; 0 means the default
-	Provider   access.IdentityProvider // nil if there is no identity provider
-	URL        string                  // the origin and base path at which people reach the console; "" if that is not configured
+	Length     time.Duration           // of a session; 0 means the default
+	Provider   access.IdentityProvider // may be nil
+	URL        string                  // the console's origin and base path; may be ""
 	RequireURL bool                    // if URL is empty, the address is not guessed from the request
 	TLS        bool                    // the main listener speaks HTTPS
-	Limiter    *limits.Limiter         // limits the requests for sign-in links by mail
-	// Keyless says what the context's caller may do without a key: one of the constants below.
+	Limiter    *limits.Limiter
+	// Keyless returns Everything, OnlyPublic or Nothing: what the context's caller may do without a key.
 	Keyless func(context.Context) (string, error)
 	// TrustsCallers says that callers without a key have full access even when keys exist.
 	TrustsCallers bool
 }
 
-// What callers without a key may do.
 const (
 	Everything = "everything"
 	OnlyPublic = "public"
@@ -58,7 +47,6 @@ const (
 
 var errNoSessions = &problem.Problem{Kind: problem.NotFound, Detail: "this server has no sessions: the application that embeds it authenticates callers"}
 
-// ifAvailable returns call, or one that fails if there are no sessions.
 func ifAvailable[In, Out any](s *Service, call func(context.Context, In) (Out, error)) func(context.Context, In) (Out, error) {
 	if s.Access == nil {
 		return func(context.Context, In) (none Out, _ error) { return none, errNoSessions }
@@ -66,7 +54,7 @@ func ifAvailable[In, Out any](s *Service, call func(context.Context, In) (Out, e
 	return call
 }
 
-// AdminRoutes returns the routes for admins. consoleAt guesses Service.URL from a request, for the address of a link.
+// AdminRoutes returns the routes for admins. consoleAt guesses Service.URL from a request.
 func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispatch.Route {
 	list := func(ctx context.Context, _ dispatch.None) ([]access.Session, error) { return s.Access.Sessions(ctx) }
 	readLink := func(c *dispatch.Request) linkRequest { return s.readLink(c, consoleAt(c)) }
@@ -80,8 +68,7 @@ func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispat
 // URLOf returns the origin and base path at which a request has reached the main listener.
 func (s *Service) URLOf(c *dispatch.Request) string { return s.originOf(c) + c.BasePath() }
 
-// originOf returns the origin at which a request has reached the main listener. It believes the Origin header only if the request comes
-// from one of this server's own pages (checkOwnPage).
+// originOf believes the Origin header only from this server's own pages.
 func (s *Service) originOf(c *dispatch.Request) string {
 	if origin := header(c.Header, "Origin"); isOrigin(origin) && checkOwnPage(c) == nil {
 		return origin
@@ -92,7 +79,6 @@ func (s *Service) originOf(c *dispatch.Request) string {
 	return "http://" + HostOf(c)
 }
 
-// HostOf returns the host that an HTTP request has asked for.
 func HostOf(c *dispatch.Request) string {
 	if conn, ok := c.Conn.(interface{ Host() string }); ok {
 		return conn.Host()
@@ -105,7 +91,6 @@ func header(h request.Header, name string) string { return request.First(h.Value
 // maxOrigin is the length of a scheme, the longest domain and a port. It keeps a link within a QR code.
 const maxOrigin = 8 + 253 + 6
 
-// isOrigin reports whether text consists of the scheme http or https and a host, with nothing after it.
 func isOrigin(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || len(text) > maxOrigin {
@@ -115,8 +100,7 @@ func isOrigin(text string) bool {
 	return isWeb && u.Host != "" && text == u.Scheme+"://"+u.Host
 }
 
-// IsURL reports whether text is an origin, with or without a base path. It rejects the base path /console, which people are likely to
-// include by accident, and which links add themselves.
+// IsURL accepts an origin with an optional base path, but not /console, which people are likely to include by accident.
 func IsURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil {
@@ -131,11 +115,9 @@ type linkRequest struct {
 	origin string // the address that precedes /console in the link
 }
 
-// Exposed implements [dispatch.Exposer].
 func (r *linkRequest) Exposed() any { return &r.NewLink }
 
-// readLink decodes a request for a one-time sign-in link. guessed is the console's address if neither the request nor the
-// configuration gives one. The request needs no idempotency key: a link that was made twice expires unused.
+// readLink needs no idempotency key: a link that was made twice expires unused.
 func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	if s.RequireURL {
 		guessed = ""
@@ -152,18 +134,16 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	} else if !IsURL(r.origin) {
 		body.Refuse("origin", "must be the address that precedes /console, such as https://tickets.example.com")
 	}
-	c.IdempotencyKey() // checked, but not used
+	c.IdempotencyKey()
 	return r
 }
 
-// link is the response with a new sign-in link, as a URL and as a QR code.
 type link struct {
 	access.Link
 	URL string `json:"url"`
 	QR  string `json:"qr_svg"`
 }
 
-// createLink makes a one-time sign-in link on behalf of the admin in ctx.
 func (s *Service) createLink(ctx context.Context, r linkRequest) (link, error) {
 	r.By = engine.CallerFrom(ctx).Identity
 	made, err := s.Access.CreateLink(ctx, r.NewLink)
@@ -178,7 +158,7 @@ func (s *Service) createLink(ctx context.Context, r linkRequest) (link, error) {
 	return link{made, address, string(code.SVG())}, nil
 }
 
-// linkCreated responds with a new link, which includes its token. It forbids caching, whatever an application's middleware has set.
+// linkCreated forbids caching, whatever a middleware has set, because the response has the token.
 func linkCreated(l link) dispatch.Response {
 	res := dispatch.Created("/v1/sessions/"+l.SessionID, l)
 	res.Header = http.Header{"Cache-Control": {"no-store"}}

@@ -10,22 +10,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file signs staff in and out of the console. A person signs in with an API key, a one-time link, or the code from an identity
-// provider. The browser then holds the session's secret in a cookie.
-//
-// dispatch.Define builds a route from a method, a path, a permission, a check of the caller's scope, and three functions: one
-// decodes the request, one does the work, and one encodes the result.
-
 const signInPath = "/v1/sign-in"
 
-// removeCookie is the lifetime with which setCookie removes a cookie.
 const removeCookie = 0
 
-// BrowserRoutes returns the routes for signing in and out. A server that waits for its first key serves them too, so that an admin
-// with a link can create that key in the console.
+// BrowserRoutes returns the routes for signing in and out. They are served before there is a first key, so that an admin with a
+// link can create it.
 func (s *Service) BrowserRoutes() []dispatch.Route {
-	// Anybody may call these routes. ifAvailable makes a route fail if the server has no sessions, because an application
-	// authenticates its callers. begin starts a sign-in at the identity provider.
 	routes := []dispatch.Route{
 		dispatch.Define("GET", signInPath, access.See, scope.None, dispatch.ReadNothing, s.options, dispatch.OK),
 		dispatch.Define("POST", signInPath, access.See, scope.None, s.readSignIn, ifAvailable(s, s.signIn), signedIn),
@@ -34,15 +25,13 @@ func (s *Service) BrowserRoutes() []dispatch.Route {
 		dispatch.Define("POST", signInPath+"/oidc", access.See, scope.None, s.readBrowser, ifAvailable(s, s.begin), dispatch.OK),
 	}
 
-	// These routes use cookies, so each call must be a real HTTP request, and not part of a batch or a websocket frame. Marking a route
-	// as Long has that effect. EvenIfClosed serves them while the server waits for its first key.
+	// Cookies need a real HTTP request, and Long keeps a route out of batches and websockets.
 	for i, route := range routes {
 		routes[i] = route.Long().EvenIfClosed()
 	}
 	return routes
 }
 
-// options tells the sign-in page which ways of signing in the server offers, and what callers without a key may do.
 type options struct {
 	Sessions      bool   `json:"sessions"`
 	Keyless       string `json:"keyless"`
@@ -62,8 +51,7 @@ func (s *Service) options(ctx context.Context, _ dispatch.None) (o options, err 
 	return o, err
 }
 
-// signInRequest holds one of three credentials: a one-time link's token, an API key, or an identity provider's code and state. The
-// embedded browser describes the sender: it has the request's origin and headers, and sets cookies on the response.
+// signInRequest has one credential: a link's token, an API key, or an identity provider's code and state.
 type signInRequest struct {
 	browser
 	link, key   string
@@ -86,7 +74,6 @@ func (s *Service) readSignIn(c *dispatch.Request) signInRequest {
 	return r
 }
 
-// signIn starts a session, records that in the audit log, and gives the browser the session's secret in a cookie.
 func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, error) {
 	caller := engine.Caller{Address: engine.CallerFrom(ctx).Address} // drops the identity of whoever was signed in before
 	started, err := s.start(engine.WithCaller(ctx, caller), r)
@@ -94,7 +81,7 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 		return access.Session{}, err
 	}
 
-	// Write the audit entry, now that it is known who signs in. If that fails, the browser does not get the secret.
+	// If the audit entry cannot be written, the browser does not get the secret.
 	caller.Identity = &access.Identity{Role: started.Role, KeyID: started.SessionID, Name: started.Name}
 	entry, err := dispatch.BeginAudit(engine.WithCaller(ctx, caller), s.Access, r.headers, access.AuditEntry{Action: "POST " + signInPath, Privilege: dispatch.SignIn})
 	if err != nil {
@@ -102,7 +89,6 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 	}
 	s.Access.End(entry, http.StatusCreated, "/v1/sessions/"+started.SessionID)
 
-	// Replace the browser's earlier session, and remove the cookie that tied a sign-in at an identity provider to this browser.
 	_ = s.signOut(ctx, r.browser) // if that fails, the earlier session ends by itself
 	if r.state != "" {
 		r.setCookie(r.attemptCookie(r.state), "", removeCookie)
@@ -111,7 +97,6 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 	return started.Session, nil
 }
 
-// start checks the request's credential, and starts a session for its owner.
 func (s *Service) start(ctx context.Context, r signInRequest) (access.Started, error) {
 	switch {
 	case r.key != "":
@@ -130,7 +115,7 @@ func signedIn(s access.Session) dispatch.Response {
 	return dispatch.Created("/v1/sessions/"+s.SessionID, s)
 }
 
-// signOut ends the session that the request names, if any. The cookie stays after an error, so that a retry can finish.
+// signOut keeps the cookie after an error, so that a retry can finish.
 func (s *Service) signOut(ctx context.Context, b browser) error {
 	id := header(b.headers, Header)
 	secret, err := Secret(b.headers, id)

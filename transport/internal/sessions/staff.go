@@ -11,12 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file serves the staff list, which admins manage: the people who may sign in to the console, each with a role and optionally
-// limited to some venues. It also lets a member of staff ask for a sign-in link by mail.
-
-// staffRoutes returns the routes that list, add, change and remove members of staff. They need an admin's permission, access.Govern. Each
-// names a function that decodes the request, one that does the work, and one that encodes the result. ifAvailable makes a route fail if
-// the server has no sessions, because an application authenticates its callers.
 func (s *Service) staffRoutes() []dispatch.Route {
 	const all, one = "/v1/staff", "/v1/staff/{staff_id}"
 	list := func(ctx context.Context, _ dispatch.None) ([]access.Staff, error) { return s.Access.Staff(ctx) }
@@ -29,7 +23,7 @@ func (s *Service) staffRoutes() []dispatch.Route {
 	}
 }
 
-// readVenues reads the venues to which a person is limited. It returns nil, which means all venues, if the list is absent or empty.
+// readVenues returns nil for all venues.
 func readVenues(body *request.Fields) []string {
 	if !body.Has("venues") || body.TakeEmptyList("venues") {
 		return nil
@@ -65,15 +59,13 @@ func readStaffID(c *dispatch.Request) string {
 	return c.Path("staff_id")
 }
 
-// readLinkByMail decodes a request for a sign-in link by mail, and rejects it if it comes from a page of another origin. The request
-// cannot choose where the link leads: the mailer's configuration says that.
+// readLinkByMail does not let the request choose where the link leads. The mailer's configuration says that.
 func (s *Service) readLinkByMail(c *dispatch.Request) access.LinkByMail {
 	c.Reject(checkOwnPage(c))
 	body := c.Body()
 	return access.LinkByMail{Email: body.Text("email"), Language: body.TextOrEmpty("language"), SessionLength: s.Length}
 }
 
-// mailLink asks for a sign-in link to be mailed, within the limiter's bounds on such mails, and responds with 202.
 func (s *Service) mailLink(ctx context.Context, r access.LinkByMail) (dispatch.Response, error) {
 	err := s.Limiter.MailLink(engine.CallerFrom(ctx), "the console", r.Email, func() error { return s.Access.MailLink(ctx, r) })
 	return dispatch.Response{Status: http.StatusAccepted, Value: struct{}{}}, err

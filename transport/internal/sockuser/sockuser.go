@@ -25,7 +25,7 @@ func Check(client, server netip.AddrPort) error {
 	return err
 }
 
-// connection identifies the client's socket, whose local address is client. The server's own socket has the two the other way round.
+// connection identifies the client's socket, whose local address is client.
 type connection struct{ client, server netip.AddrPort }
 
 func plain(a netip.AddrPort) netip.AddrPort {

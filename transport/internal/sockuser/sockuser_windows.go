@@ -16,7 +16,6 @@ const (
 	established            = 5 // MIB_TCP_STATE_ESTAB
 )
 
-// owner is how the rows of both families end.
 type owner struct {
 	PID     uint32
 	Created int64 // when the socket was bound, as a FILETIME
@@ -71,7 +70,6 @@ func end(address []byte, port [4]byte) netip.AddrPort {
 	return plain(netip.AddrPortFrom(addr, binary.BigEndian.Uint16(port[:])))
 }
 
-// table returns the machine's TCP connections of one family.
 func table[Row any](family uintptr) ([]Row, error) {
 	const unsorted, reserved = 0, 0
 	const firstRow = 8 // bytes: the number of rows, and padding
@@ -89,7 +87,6 @@ func table[Row any](family uintptr) ([]Row, error) {
 	}
 }
 
-// check accepts a process of this process's user, and an elevated one.
 func (o owner) check() error {
 	process, err := windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION, false, o.PID)
 	if err != nil {
@@ -107,7 +104,6 @@ func (o owner) check() error {
 		return ErrUnknown
 	}
 
-	// Compare the users.
 	var token windows.Token
 	if err := windows.OpenProcessToken(process, windows.TOKEN_QUERY, &token); err != nil {
 		return ErrUnknown

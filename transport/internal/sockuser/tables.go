@@ -16,7 +16,6 @@ import (
 	"strings"
 )
 
-// checkUID accepts this process's user and root.
 func checkUID(uid int) error {
 	if uid != os.Geteuid() && uid != 0 {
 		return ErrOtherUser
@@ -32,7 +31,6 @@ const (
 	procInode  = 9
 )
 
-// userInProc finds the client's uid in a table in the format of Linux's /proc/net/tcp or tcp6.
 func (c connection) userInProc(table io.Reader) (int, error) {
 	port := fmt.Appendf(nil, ":%04X ", c.client.Port())
 	rows := bufio.NewScanner(table)
@@ -67,8 +65,7 @@ func procAddress(text string) netip.AddrPort {
 	return plain(netip.AddrPortFrom(addr, uint16(port)))
 }
 
-// userInLsof finds the client's uid in the output of lsof -nP -F un. The first letter of a line says what it holds: p begins a process,
-// u is that process's uid, and n names one of its sockets.
+// userInLsof reads the output of lsof -nP -F un, in which p begins a process, u is its uid, and n names one of its sockets.
 func (c connection) userInLsof(output string) (int, error) {
 	socket := "n" + c.client.String() + "->" + c.server.String()
 	uid := ""

@@ -1,4 +1,4 @@
-// Package testutil has the helpers that the tests of several packages in transport share.
+// Package testutil has test helpers for transport.
 //
 // [AllocatedBytes] and [AllocatesAtMost] count all bytes, including garbage, so the result does not depend on when the collector
 // runs. The count is that of the whole process: do not use them in parallel tests.
@@ -9,7 +9,6 @@ import (
 	"testing"
 )
 
-// AllocatedBytes returns how many bytes fn allocates.
 func AllocatedBytes(fn func()) int {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -18,10 +17,10 @@ func AllocatedBytes(fn func()) int {
 	return int(after.TotalAlloc - before.TotalAlloc)
 }
 
-// slack covers what does not grow with the input: buffers, lazy initialization, and the runtime's own goroutines.
+// slack covers buffers, lazy initialization and the runtime's own goroutines.
 const slack = 1 << 20
 
-// AllocatesAtMost fails the test if fn allocates more than limit bytes, plus 1 MiB for fixed costs.
+// AllocatesAtMost allows 1 MiB more than limit.
 func AllocatesAtMost(t testing.TB, limit int, fn func()) {
 	t.Helper()
 	if got := AllocatedBytes(fn); got > limit+slack {

@@ -14,7 +14,6 @@ func Filled[T any]() (v T) {
 	return v
 }
 
-// fill sets v and everything in it. n counts the values that have been set, and makes each of them different.
 func fill(v reflect.Value, n *int) {
 	*n++
 	switch {
