@@ -25,8 +25,8 @@ var errMissingAnswers = errors.New("it does not answer all calls of the batch")
 // batch is one request to POST /v1/batch. A call's id is its index.
 type batch struct {
 	passengers []*passenger
-	size       int          // at least that of the body, in bytes
-	unsettled  atomic.Int32 // passengers
+	size       int // at least that of the body, in bytes
+	unsettled  atomic.Int32
 
 	ctx    context.Context // belongs to no caller
 	cancel context.CancelFunc

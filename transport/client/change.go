@@ -22,7 +22,7 @@ type Change struct {
 }
 
 func (c *Change) UnmarshalJSON(text []byte) error {
-	type fields Change // without this method
+	type fields Change
 	*c = Change{}
 	if err := json.Unmarshal(text, (*fields)(c)); err != nil {
 		return err

@@ -72,7 +72,6 @@ func (c *cluster) leave(s *server, avoid time.Duration, successor *server) {
 	c.current.CompareAndSwap(s, successor)
 }
 
-// neighbor returns the next server in the list that is not avoided, or s if there is none.
 func (c *cluster) neighbor(s *server) *server {
 	c.mu.Lock()
 	defer c.mu.Unlock()

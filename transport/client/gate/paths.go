@@ -78,7 +78,6 @@ func anyMatches(routes []route, path string, q *query) bool {
 	return slices.ContainsFunc(routes, func(r route) bool { return r.matches(path, q) })
 }
 
-// mayMatch is the generous match of a guard.
 func (r route) mayMatch(foldedPath string, q *query) bool {
 	lacks := func(wanted parameter) bool { return !q.mayHave(wanted) }
 	return mayBeBelow(foldedPath, r.path) && !slices.ContainsFunc(r.query, lacks)
