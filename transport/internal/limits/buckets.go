@@ -6,22 +6,17 @@ import (
 	"time"
 )
 
-// This file stores the token buckets of the rate limits. A bucket gains one token per interval, up to a burst, and each action takes
-// one. Buckets are found by a hash: its top bits choose a stripe, which has its own lock, and its next bits a row of eight buckets.
-
-// buckets holds a token bucket for each caller and limit, in a bounded amount of memory. It stores only the time at which a
-// bucket will be full again, so a full bucket needs no memory. When there is no room, the fullest bucket is evicted, so
-// that the heaviest users are remembered longest.
+// buckets holds a token bucket for each caller and limit, in bounded memory. It stores only when a bucket will be full again, so
+// a full bucket needs no memory. The fullest bucket is evicted first, so that the heaviest users are remembered longest.
 type buckets [1 << stripeBits]stripe
 
-// stripe holds the buckets whose ids begin with the same bits. It doubles its rows up to maxRows before it evicts a bucket
-// that is not full.
+// stripe holds the buckets whose ids have the same top bits. The next bits choose the row.
 type stripe struct {
 	mu   sync.Mutex
 	rows []row // a power of two
 }
 
-// row holds the buckets of a stripe whose next bits are the same too. It fills two CPU cache lines.
+// row fills two CPU cache lines.
 type row [8]bucket
 
 type bucket struct {
@@ -42,21 +37,20 @@ func newBuckets() *buckets {
 	return b
 }
 
-// take takes a token from a bucket that gains one token per interval, and holds at most burst/interval tokens. It returns 0 if it has
-// taken a token, and otherwise how long to wait for the next token.
+// take takes a token from a bucket that gains one per interval, up to burst/interval. It returns 0, or how long to wait if there
+// is no token.
 func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wait time.Duration) {
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	found := s.findOrMakeRoom(id, now)
-	full := now // a bucket that is not stored is full
+	full := now
 	if found.id == id {
 		full = max(found.full, now)
 	}
 
-	// Taking a token postpones the time at which the bucket is full by one interval. The bucket is empty if that is more than a
-	// burst away.
+	// The bucket is empty if taking a token would put full more than a burst away.
 	full += int64(interval)
 	wait = time.Duration(full-now) - burst
 	if wait > 0 {
@@ -66,8 +60,7 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 	return 0
 }
 
-// findOrMakeRoom returns the bucket with this id, or else a bucket that the caller may overwrite. Rather than evict a bucket that is
-// not full, it grows the stripe while that is allowed. The caller holds mu.
+// findOrMakeRoom is like find, but grows the stripe rather than evict a bucket that is not full.
 func (s *stripe) findOrMakeRoom(id uint64, now int64) *bucket {
 	for {
 		found := s.find(id)
@@ -79,7 +72,6 @@ func (s *stripe) findOrMakeRoom(id uint64, now int64) *bucket {
 	}
 }
 
-// giveBack puts a token back.
 func (b *buckets) giveBack(id uint64, interval time.Duration) {
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
@@ -95,15 +87,14 @@ func (s *stripe) grow() {
 	s.rows = make([]row, 2*len(old))
 	for _, r := range old {
 		for _, b := range r {
-			if b.full > 0 { // the bucket has been used
+			if b.full > 0 {
 				*s.find(b.id) = b
 			}
 		}
 	}
 }
 
-// find returns the bucket with this id. If there is none, it returns the fullest bucket of the row, which the caller may overwrite.
-// The caller holds mu.
+// find returns the bucket with this id, or else the row's fullest, which the caller may overwrite. The caller holds mu.
 func (s *stripe) find(id uint64) *bucket {
 	// The high word of this product is the id's bits after the stripe's bits, as many as it takes to number the rows.
 	rowIndex, _ := bits.Mul64(id<<stripeBits, uint64(len(s.rows)))

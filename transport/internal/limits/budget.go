@@ -7,11 +7,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The budget is a server's pools of memory, CPUs and slots, which all callers share. A request takes units from a pool, and gives them
-// back when it ends. The share of a Party (a caller, or a group of callers) is not fixed. It is a fraction of what the pool has left, so
-// it shrinks as more parties become busy, and something always remains for the next party. The groups are, for example, all buyers of one
-// organizer (a tenant with its own venues), or all visitors (callers without credentials). Network switches divide their buffers in this
-// way (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches").
+// A party's share of a pool is a fraction of what the pool has left, so it shrinks as more parties become busy, and something
+// always remains for the next party. Network switches divide their buffers in this way (Choudhury and Hahne, "Dynamic queue
+// length thresholds for shared-memory packet switches").
 
 // SmallBody is the size in bytes up to which the body of an HTTP request or response is not counted. A connection's buffers
 // are as large, so the limit on connections bounds such bodies, and claims need no lock.
@@ -21,7 +19,7 @@ const SmallBody = 16 << 10
 // SmallBody, because a connection can have a thousand such responses.
 const SmallFrame = 1 << 10
 
-// BudgetSizes holds the sizes of the pools that can be configured. All must be positive.
+// BudgetSizes must all be positive.
 type BudgetSizes struct {
 	RequestBytes, ResponseBytes int
 	Uploads, Exports, FeedWaits int
@@ -39,8 +37,8 @@ type Budget struct {
 	Exports   *Pool // lists that are streamed to callers with a key
 	Downloads *Pool // lists that are streamed to buyers and visitors
 	FeedWaits *Pool // long polls of the feed of changed bookings
-	Sockets   *Pool // open websockets
-	SpanMaps  *Pool // distinct seat maps over several events (spans and packages) that websockets follow; a large map takes several slots
+	Sockets   *Pool
+	SpanMaps  *Pool // seat maps of spans and packages that websockets follow; a large map takes several slots
 }
 
 // downloadsPerExport sizes the pool of buyers and visitors. They are many, and their lists are short.
@@ -49,8 +47,8 @@ const downloadsPerExport = 4
 // spanMapSlots sizes the pool of live maps of spans and packages, so that all of them can be read in about a second.
 const spanMapSlots = 4096
 
-// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front of a waiting room. Visitors may take at most 19/20 of
-// the websockets. The reserve is smaller than the remaining 1/20, so shops can still connect when visitors have used up their share.
+// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front. That is less than the 1/20 which visitors must
+// leave, so shops can still connect.
 const reserveDivisor = 25
 
 // NewBudget returns a budget. The only errors are the Registerer's, which may be nil.
@@ -75,9 +73,6 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 		SpanMaps:  pool("span-maps", "slots for live maps of spans and packages", spanMapSlots),
 	}
 
-	// Choose how each pool is divided among parties. Strict sharing grants nothing beyond a party's share. Wide sharing lets one party
-	// have nearly all. Soft sharing lets a group of callers have up to half, and always grants the first request of a party that holds
-	// nothing.
 	b.Requests.sharing = strict
 	b.Responses.sharing = strict
 	b.Sockets.sharing = wide
@@ -91,7 +86,6 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 	return b, r.Register(all)
 }
 
-// ForLists returns the pool of a party's streamed lists.
 func (b *Budget) ForLists(p Party) *Pool {
 	if p.kind == buyer || p.kind == visitor {
 		return b.Downloads
@@ -105,7 +99,6 @@ var (
 	rejectedMetric = prometheus.NewDesc("usher_budget_rejected_total", "Calls that were rejected, and unread responses that were dropped, because a share of the budget was used up.", []string{"budget"}, nil)
 )
 
-// collector exports the size, use and rejections of each pool as Prometheus metrics.
 type collector []*Pool
 
 func (c collector) Describe(to chan<- *prometheus.Desc) { prometheus.DescribeByCollect(c, to) }

@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
-// A server's memory, CPUs and slots are kept in pools, so that no caller can use them up. This file decides whose share of a pool a
-// caller uses. An organizer is a tenant with its own venues and keys, the operators run the server, and a visitor has no credentials.
-
 // Party is a caller, or a group of callers, that has a share of each pool. Parties form a tree, and what one of them holds
 // counts for its parents too:
 //
@@ -31,16 +28,15 @@ type Party struct {
 type partyKind uint8
 
 const (
-	staff    partyKind = iota // an organizer, or the operators
-	buyers                    // all buyers of an organizer, or of the operators
-	buyer                     // one buyer
-	visitor                   // the visitors of one network or, without a network, all visitors
-	provider                  // all senders of payment providers' webhooks
-	tickets                   // all queue tickets whose turn has come or is near
-	ticket                    // one such ticket
+	staff partyKind = iota // an organizer, or the operators
+	buyers
+	buyer
+	visitor // the visitors of one network or, without a network, all visitors
+	provider
+	tickets
+	ticket
 )
 
-// PartyOf returns a caller's party.
 func PartyOf(c engine.Caller) Party {
 	switch i := c.Identity; {
 	case i == nil:
@@ -54,7 +50,6 @@ func PartyOf(c engine.Caller) Party {
 	}
 }
 
-// VisitorParty returns the party of a caller without a key.
 func VisitorParty(a netip.Addr) Party { return Party{kind: visitor, network: guest.NetworkOf(a)} }
 
 // ProviderParty returns the party of a webhook's sender, whose signature has yet to be verified.
@@ -68,7 +63,6 @@ func TicketParty(eventID string, n uint32) Party {
 	return Party{kind: ticket, holder: fmt.Sprintf("%d of %s", n, eventID)}
 }
 
-// parent returns the group that p belongs to. It returns false for a party at the top of the tree.
 func (p Party) parent() (_ Party, ok bool) {
 	switch {
 	case p.kind == buyer:
@@ -83,14 +77,13 @@ func (p Party) parent() (_ Party, ok bool) {
 	return Party{}, false
 }
 
-// single reports whether the party is one buyer or one network, rather than a group.
 func (p Party) single() bool { return p.kind == buyer || p.network.IsValid() }
 
-// weight says how many units of a pool must stay free for each unit that the party holds. With weight 2, for example, a party can hold a
-// third of an otherwise empty pool.
+// weight says how many units of a pool must stay free for each unit that the party holds. With weight 2, a party can hold a third
+// of an otherwise empty pool.
 //
-// The operators have weight 0, and may use the whole pool. An installation with one organizer need not limit its keys to venues, and all
-// those keys then count as the operators.
+// The operators may use the whole pool, because an installation with one organizer need not limit its keys to venues, and those
+// keys count as the operators.
 func (p Party) weight() int {
 	switch {
 	case p == Party{}:
@@ -103,7 +96,6 @@ func (p Party) weight() int {
 	return 2
 }
 
-// String names the party in errors and in the log.
 func (p Party) String() string {
 	owner := "the operators"
 	if p.organizer != "" {

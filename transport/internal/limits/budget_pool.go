@@ -13,46 +13,37 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file decides whether a request for memory or slots fits into a pool. Requests are made for a Party: a caller, or a group of
-// callers. Each party with open grants has an account, and accounts form a tree, so a request must fit into the share of its own
-// account and of each parent. A share is not fixed: it depends on how much of the pool is still free (see fits).
-//
-// A grant is what one request holds of a pool. A queue ticket is a buyer's position in a waiting room, and tickets near the front
-// have their own parties.
-
 // Pool is an amount of bytes or slots, of which each party has a share. Its methods are safe for concurrent use. A nil Pool
 // grants everything.
 type Pool struct {
-	name, what string // for errors: the pool's name, and a description of its units
+	name, what string
 	size       int
 	reserve    int // units of size that only queue tickets ([AllTicketsParty]) may use
 	sharing    sharing
 	log        *slog.Logger
-	logged     rate.Sometimes // limits the warnings in the log
+	logged     rate.Sometimes
 
 	mu       sync.Mutex
-	root     account              // the parent of all others; root.used is what the pool has given out
-	accounts map[Party]*account   // the accounts of the parties that have grants
-	bodies   map[heldBody]bodyUse // response bodies, which count once for an account however many of its grants hold them
-	unread   list.List            // of *Grant: responses that wait for their clients and can be cut off, oldest first
+	root     account // the parent of all others
+	accounts map[Party]*account
+	bodies   map[heldBody]bodyUse
+	unread   list.List // of *Grant: responses that can be cut off, oldest first
 	rejected uint64
-	watcher  func(change int) // set by Watch; may be nil
+	watcher  func(change int)
 }
 
-// sharing says how large the shares of a pool are.
 type sharing int
 
 const (
-	// slots sizes the shares by [Party.weight]. In a small pool, the share of one buyer or network would round down to 0, so each of them
-	// may always have one slot if its group has room.
+	// slots follows [Party.weight]. In a small pool, the share of one buyer or network would round down to 0, so each may always
+	// have one slot if its group has room.
 	slots sharing = iota
 	// strict follows [Party.weight]. It is for bytes, of which one request can ask for any number.
 	strict
 	// soft lets a group hold up to half of the pool. A party that holds nothing always passes the check of its own share, so the pool can
 	// give out more than its size.
 	soft
-	// wide is for websockets, of which one party may need nearly all. A party may hold wideShare times as many as stay free, which is 95%
-	// of an otherwise empty pool.
+	// wide is for websockets, of which one party may need nearly all. A party may hold wideShare times as many as stay free.
 	wide
 )
 
@@ -61,18 +52,16 @@ const wideShare = 19
 // perTicket is how many slots one queue ticket may hold: for two tabs, and for a connection that has died unnoticed.
 const perTicket = 3
 
-// account records what a party holds.
 type account struct {
 	party  Party
-	parent *account // nil for the root
-	grants int      // the number of its own open grants, plus the number of its children
-	used   int      // including what its children hold
-	own    queue    // its own requests that wait for room
-	all    queue    // rotates between own and the queues of its children
-	burden int      // scratch space of Pool.victim
+	parent *account
+	grants int   // its own open grants, plus its children
+	used   int   // including what its children hold
+	own    queue // its own requests that wait for room
+	all    queue // rotates between own and the queues of its children
+	burden int   // scratch space of Pool.victim
 }
 
-// newPool returns a pool. Errors call it name, and say that it has size of what.
 func newPool(name, what string, size int, log *slog.Logger) *Pool {
 	return &Pool{
 		name: name, what: what, size: size, sharing: slots, log: log, logged: rate.Sometimes{Interval: time.Minute},
@@ -80,14 +69,13 @@ func newPool(name, what string, size int, log *slog.Logger) *Pool {
 	}
 }
 
-// Stats returns how much is in use, and how often a share was used up.
 func (p *Pool) Stats() (used int, rejected uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.root.used, p.rejected
 }
 
-// Watch makes the pool report the units that are taken or given back, except bodies. It is for tests. f must not use the pool.
+// Watch is for tests. It reports the units that are taken or given back, except bodies. f must not use the pool.
 func (p *Pool) Watch(f func(change int)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -104,12 +92,12 @@ func (p *Pool) Open(party Party) *Grant {
 	return p.open(party)
 }
 
-// Take grants n units. If they do not fit into the party's share, the error is the response to the caller.
+// Take grants n units, or returns the error for the client.
 func (p *Pool) Take(party Party, n int) (*Grant, error) {
 	return p.Wait(context.Background(), party, n, 0)
 }
 
-// TryTake is like Take, for a caller who has an alternative: it returns nil, and counts no rejection.
+// TryTake is like Take, but returns nil instead of an error, and counts no rejection.
 func (p *Pool) TryTake(party Party, n int) *Grant {
 	if p == nil {
 		return nil
@@ -125,7 +113,6 @@ func (p *Pool) TryTake(party Party, n int) *Grant {
 	return g
 }
 
-// HasRoom reports whether Take would succeed now.
 func (p *Pool) HasRoom(party Party, n int) bool {
 	if p == nil {
 		return true
@@ -137,7 +124,6 @@ func (p *Pool) HasRoom(party Party, n int) bool {
 	return p.exceeded(a, n) == nil
 }
 
-// Wait is like Take, but waits for room as [Grant.Wait] does.
 func (p *Pool) Wait(ctx context.Context, party Party, n int, timeout time.Duration) (*Grant, error) {
 	g := p.Open(party)
 	if err := g.Wait(ctx, n, timeout); err != nil {
@@ -147,7 +133,7 @@ func (p *Pool) Wait(ctx context.Context, party Party, n int, timeout time.Durati
 	return g, nil
 }
 
-// exceeded returns the account, a or one of its parents, whose share n more units would exceed. It returns nil if they fit.
+// exceeded returns the account, a or an ancestor, whose share n more units would exceed, or nil.
 func (p *Pool) exceeded(a *account, n int) *account {
 	for ; a != &p.root; a = a.parent {
 		if !p.fits(a, n) {
@@ -157,46 +143,37 @@ func (p *Pool) exceeded(a *account, n int) *account {
 	return nil
 }
 
-// fits reports whether n more units are within an account's own share. A party's weight says how many units must stay free for each
-// unit that it holds. A party is single if it is one buyer or one network, and not a group.
 func (p *Pool) fits(a *account, n int) bool {
 	left := p.size - p.root.used - n
 	isOperators := a.party == Party{}
 	switch {
 	case a.party.kind == ticket:
-		// A queue ticket has a fixed share.
 		return a.used+n <= perTicket
 	case a.used == 0 && p.grantsFirstRequest(a.party):
 		// The party's parents are still checked, by exceeded.
 		return true
 	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
-		// The rest of the pool is reserved for queue tickets.
 		return false
 	case p.sharing == wide && !isOperators:
-		// The party may hold wideShare times what stays free. The operators fall under the usual rule, which lets them have all.
 		return left >= 0 && a.used+n <= wideShare*left+1
 	case p.sharing == soft && !a.party.single():
-		// A group may hold as much as stays free, which is half.
 		return a.used+n <= left+1
 	}
 
-	// The usual rule: for each unit that the party holds, as many units as its weight must stay free.
 	return left >= 0 && a.party.weight()*(a.used+n) <= left+1 // the 1 lets somebody have the last slot
 }
 
-// grantsFirstRequest reports whether a party that holds nothing gets its first request, whatever its share.
 func (p *Pool) grantsFirstRequest(party Party) bool {
 	switch p.sharing {
 	case soft:
 		return true
 	case strict:
-		return false // one request can ask for any number of bytes
-	default: // a pool of slots or websockets
+		return false
+	default:
 		return party.single()
 	}
 }
 
-// unusedReserve returns how much of the reserve the queue tickets have not taken.
 func (p *Pool) unusedReserve() int {
 	if a := p.accounts[AllTicketsParty()]; a != nil {
 		return max(0, p.reserve-a.used)
@@ -204,7 +181,6 @@ func (p *Pool) unusedReserve() int {
 	return p.reserve
 }
 
-// reject counts a rejection because the share of the party full is used up, and returns the error for the client.
 func (p *Pool) reject(full Party) error {
 	p.mu.Lock()
 	p.rejected++
@@ -221,8 +197,7 @@ func (p *Pool) warn(full Party) {
 
 func (p *Pool) open(party Party) *Grant { return &Grant{pool: p, account: p.join(party)} }
 
-// join returns a party's account, which it creates if necessary, together with its parents. Each call must be matched by a call of
-// leave.
+// join returns a party's account. Each call must be matched by a call of leave.
 func (p *Pool) join(party Party) *account {
 	a := p.accounts[party]
 	if a == nil {
@@ -240,7 +215,6 @@ func (p *Pool) join(party Party) *account {
 	return a
 }
 
-// leave undoes one join, and deletes the accounts that are no longer used.
 func (p *Pool) leave(a *account) {
 	for ; a != &p.root; a = a.parent {
 		a.grants--

@@ -8,14 +8,11 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file limits how many holds a buyer may abandon. Each claim takes rate-limit tokens, which are given back if the claim is
-// refused or its hold is booked.
-
-// held remembers the rate-limit tokens that each hold has taken, to refund them when it is booked. It has two generations. When
-// the newer one is full, the older one is dropped, and its holds get no refund.
+// held remembers the tokens that each hold has taken, to give them back when it is booked, so that only abandoned holds count.
+// When the newer generation is full, the older one is dropped without refunds.
 type held struct {
 	mu       sync.Mutex
-	now, old map[uint64]spent // the newer and the older generation, by the hash of the hold's ID
+	now, old map[uint64]spent // by the hash of the hold's ID
 }
 
 const heldKept = 65_536 // holds in each generation
@@ -32,26 +29,24 @@ func (l *Limiter) Hold(c engine.Caller) (decided func(holdID string), err error)
 	}
 	return func(holdID string) {
 		if holdID == "" {
-			l.giveBack(tokens) // the claim was refused
+			l.giveBack(tokens)
 			return
 		}
 
-		// Remember the tokens until the hold is booked. A retry of an earlier claim costs nothing.
+		// A retry of an earlier claim costs nothing.
 		if isNew := l.held.put(maphash.String(l.seed, holdID), tokens); !isNew {
 			l.giveBack(tokens)
 		}
 	}, nil
 }
 
-// Booked gives back the tokens that a hold has taken, because it was not abandoned.
 func (l *Limiter) Booked(holdID string) {
 	if l != nil {
 		l.giveBack(l.held.remove(maphash.String(l.seed, holdID)))
 	}
 }
 
-// Replaced transfers the tokens of a hold to the hold with the ID by, which a change of seats has made from it. A change abandons
-// nothing.
+// Replaced transfers a hold's tokens to the hold that a change of seats has made from it.
 func (l *Limiter) Replaced(holdID, by string) {
 	if l == nil {
 		return
@@ -61,7 +56,6 @@ func (l *Limiter) Replaced(holdID, by string) {
 	}
 }
 
-// put remembers what a hold has cost. It returns false if that is known: then the claim was a retry of an earlier one.
 func (h *held) put(hold uint64, s spent) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -79,7 +73,6 @@ func (h *held) put(hold uint64, s spent) bool {
 	return true
 }
 
-// remove forgets a hold, and returns its tokens. The result is empty for an unknown hold.
 func (h *held) remove(hold uint64) spent {
 	h.mu.Lock()
 	defer h.mu.Unlock()

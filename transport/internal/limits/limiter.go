@@ -17,18 +17,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Limiter enforces a process's rate limits with token buckets. Most actions count twice: for the caller (an API key, or a holder, which
-// is a buyer with a token), and for the caller's network address. Its methods are safe for concurrent use.
+// Limiter enforces rate limits with token buckets. Most actions count twice: for the caller and for the caller's network. Its
+// methods are safe for concurrent use.
 type Limiter struct {
-	rates   Rates // the value of each limit; 0 means no limit
+	rates   Rates // 0 means no limit
 	log     *slog.Logger
 	seed    maphash.Seed
-	begun   time.Time                 // the zero of the Limiter's clock
-	buckets func() *buckets           // made for the first caller who is limited
-	refused [count]prometheus.Counter // by limit; count is the number of limits
-	logged  [count]atomic.Int64       // when a refusal was last logged, on the Limiter's clock
-	held    held                      // the tokens that each hold has taken, to give them back when it is booked
-	sockets sockets                   // the open websockets
+	begun   time.Time       // the zero of the Limiter's clock
+	buckets func() *buckets // made for the first caller who is limited
+	refused [count]prometheus.Counter
+	logged  [count]atomic.Int64 // the last refusal in the log, on the Limiter's clock
+	held    held
+	sockets sockets
 }
 
 // NewLimiter returns a Limiter. The only errors are the Registerer's, which may be nil.
@@ -41,7 +41,7 @@ func NewLimiter(v Rates, log *slog.Logger, r prometheus.Registerer) (*Limiter, e
 		if given == 0 {
 			given = rules[i].defaultValue
 		}
-		l.rates[i] = max(given, 0) // a negative value means no limit
+		l.rates[i] = max(given, 0)
 		l.refused[i] = refused.WithLabelValues(rules[i].name)
 		l.logged[i].Store(-int64(logEvery)) // so that the first refusal is logged
 	}
@@ -51,7 +51,6 @@ func NewLimiter(v Rates, log *slog.Logger, r prometheus.Registerer) (*Limiter, e
 	return l, r.Register(refused)
 }
 
-// logEvery is how often the log names a caller who is refused, for each limit.
 const logEvery = time.Minute
 
 func (l *Limiter) now() int64 { return int64(time.Since(l.begun)) }
@@ -69,7 +68,6 @@ func (l *Limiter) Call(c engine.Caller) error {
 	return err
 }
 
-// Join counts a request for a position in a queue.
 func (l *Limiter) Join(c engine.Caller) error {
 	if !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return nil
@@ -78,8 +76,7 @@ func (l *Limiter) Join(c engine.Caller) error {
 	return err
 }
 
-// Limits reports whether any limit applies to the caller. Buyers and visitors are always limited, API keys only if KeyCalls is set,
-// and trusted callers never. A nil Limiter limits nobody.
+// Limits reports whether any limit applies to the caller. A nil Limiter limits nobody.
 func (l *Limiter) Limits(c engine.Caller) bool {
 	if l == nil || c.Identity == nil { // a trusted caller has no identity
 		return false
@@ -87,30 +84,25 @@ func (l *Limiter) Limits(c engine.Caller) bool {
 	return l.rates[KeyCalls] > 0 || isBuyerOrVisitor(c.Identity)
 }
 
-// isBuyerOrVisitor reports whether a caller has a buyer's token or no credentials at all, rather than an API key.
 func isBuyerOrVisitor(i *access.Identity) bool {
 	return i.Role == access.Buyer || i.Role == access.Nobody
 }
 
-// spent records the tokens that one action has taken, so that they can be given back: the first from the caller's bucket, and the
-// second from the address's.
+// spent records the tokens that one action has taken from the caller's bucket and from the address's.
 type spent [2]takenToken
 
-// takenToken records where a token came from. Its zero value means that no token was taken.
+// takenToken is zero if no token was taken.
 type takenToken struct {
-	bucket   uint64        // the bucket's id
-	interval time.Duration // how often that bucket gains a token
+	bucket   uint64
+	interval time.Duration
 }
 
-// noAddressLimit tells take that an action does not count for the caller's address.
 const noAddressLimit Limit = 0
 
-// take takes a token under the limit own from the caller's bucket, and a token under the limit byAddress from the address's bucket.
-// If either bucket is empty, it takes nothing, and returns the error for the client.
+// take takes a token from both the caller's and the address's bucket, or from neither.
 func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (spent, error) {
 	now := l.now()
 
-	// Count the action for the caller.
 	ofCaller, wait := l.takeToken(l.callerHash(c), own, l.rates[own], now)
 	if wait > 0 {
 		return spent{}, l.refuse(c, own, l.rates[own], wait)
@@ -119,7 +111,6 @@ func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (spent, error) {
 		return spent{ofCaller}, nil
 	}
 
-	// Count it for the address. The callers whose addresses a proxy hides share one bucket, so they are allowed more.
 	allowed := l.rates[byAddress]
 	if behindProxy(c.Address) {
 		allowed *= proxyFactor
@@ -132,14 +123,12 @@ func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (spent, error) {
 	return spent{ofCaller, ofAddress}, nil
 }
 
-// takeToken takes a token from the bucket that a caller or an address, given by its hash, has for one limit. allowed is the number of
-// tokens that the bucket gains in the limit's period. If the bucket is empty, wait is the time until it gains the next token.
+// takeToken returns the time until the next token if the bucket is empty. allowed is the number of tokens in the limit's period.
 func (l *Limiter) takeToken(hash uint64, limit Limit, allowed int, now int64) (taken takenToken, wait time.Duration) {
 	if allowed == 0 || hash == 0 {
-		return takenToken{}, 0 // the limit is turned off, or the caller is a visitor, who has no bucket of their own
+		return takenToken{}, 0 // the limit is off, or the caller is a visitor
 	}
 
-	// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
 	const goldenRatio = 0x9e3779b97f4a7c15 // spreads small numbers over all 64 bits
 	id := hash ^ uint64(limit+1)*goldenRatio
 	interval := rules[limit].per / time.Duration(allowed)
@@ -157,11 +146,10 @@ func (l *Limiter) giveBack(s spent) {
 	}
 }
 
-// addressHash returns the hash under which an address is limited. Its lowest bit is set, so that it is never 0.
+// addressHash never returns 0.
 func (l *Limiter) addressHash(a netip.Addr) uint64 { return l.address(a) | 1 }
 
-// callerHash returns the hash under which a caller is limited. A visitor, who has no credentials, is limited by address alone, so its
-// hash is 0. All other hashes have their lowest bit set, so that they are never 0.
+// callerHash returns 0 only for a visitor, who is limited by address alone.
 func (l *Limiter) callerHash(c engine.Caller) uint64 {
 	switch i := c.Identity; {
 	case i.Role == access.Buyer:
@@ -173,8 +161,7 @@ func (l *Limiter) callerHash(c engine.Caller) uint64 {
 	}
 }
 
-// key hashes the name of the caller's API key, so that a replacement key shares its limits. The hash includes the organizer (the tenant
-// who owns the key), because different organizers may use the same name.
+// key hashes the name of an API key, so that a replacement key shares its limits. Different organizers may use the same name.
 func (l *Limiter) key(i *access.Identity) uint64 {
 	if i.Organizer == "" {
 		return maphash.String(l.seed, i.Name)
@@ -182,7 +169,6 @@ func (l *Limiter) key(i *access.Identity) uint64 {
 	return maphash.String(l.seed, i.Organizer)*31 + maphash.String(l.seed, i.Name)
 }
 
-// address returns a number for the network that an address counts as. All addresses that a proxy hides count as one network.
 func (l *Limiter) address(a netip.Addr) uint64 {
 	network := guest.NetworkOf(a)
 	if !network.IsValid() {
@@ -195,7 +181,6 @@ func (l *Limiter) address(a netip.Addr) uint64 {
 // behindProxy reports whether many callers may have the same address, because a proxy does not tell theirs.
 func behindProxy(a netip.Addr) bool { return !guest.NetworkOf(a).IsValid() }
 
-// refuse returns the response to a caller who must wait.
 func (l *Limiter) refuse(c engine.Caller, limit Limit, allowed int, wait time.Duration) error {
 	l.refused[limit].Inc()
 	now := l.now()

@@ -13,12 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file rate-limits the mail that anybody may ask for: confirmation codes and links. These limits apply to every caller, since
-// they protect the recipient. They count a recipient separately for each network, so that a stranger cannot use up a buyer's
-// allowance. The engine also has daily limits for the whole cluster: see guest.MailLimits.
-//
-// In this file, address is a mail address, and a mailbox is its normalized form. A network is the caller's IPv4 address or IPv6
-// prefix, which the limit AddressMails counts. Each limit is a token bucket.
+// The limits on mail apply to every caller, since they protect the recipient. They count a recipient separately for each network,
+// so that a stranger cannot use up a buyer's allowance. The engine also has daily limits for the whole cluster: see
+// guest.MailLimits.
 
 // networksPerMailbox is how many networks can each use their full RecipientCodes limit for one mailbox.
 const networksPerMailbox = 10
@@ -52,7 +49,7 @@ func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
 	if allowed == 0 {
 		return nil
 	}
-	bucket := maphash.String(l.seed, "codes from all networks\x00"+mailbox) | 1 // a bucket's id is never 0
+	bucket := maphash.String(l.seed, "codes from all networks\x00"+mailbox) | 1
 	interval := rule.per / time.Duration(allowed*networksPerMailbox)
 	if wait := l.buckets().take(bucket, l.now(), interval, rule.burst); wait > 0 {
 		return l.refuse(c, RecipientCodes, allowed, wait)
@@ -62,8 +59,8 @@ func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
 
 // MailLink counts a request for a mailed link, and calls send. If send fails, the request does not count. what names the link's target.
 //
-// The limit is per exact address, not per normalized mailbox. A link is mailed only to an address that is on record. If all spellings of a
-// mailbox shared a limit, a stranger could use it up with spellings for which no mail is sent.
+// The limit is per exact address, not per normalized mailbox. A link is mailed only to an address on record, so a stranger could
+// otherwise use up the limit with spellings for which no mail is sent.
 func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() error) error {
 	if l == nil {
 		return send()
@@ -79,8 +76,8 @@ func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() er
 	return err
 }
 
-// asRecipient returns a made-up buyer who stands for one recipient and the caller's network, so that take gives this pair its own
-// bucket. The buyer's ID is a hash, because rejected callers are logged.
+// asRecipient returns a made-up buyer, so that one recipient and the caller's network get a bucket of their own. The ID is a
+// hash, because rejected callers are logged.
 func (l *Limiter) asRecipient(c engine.Caller, kind, recipient string) engine.Caller {
 	holder := strconv.FormatUint(maphash.String(l.seed, recipient)^l.address(c.Address), 36)
 	c.Identity = &access.Identity{Role: access.Buyer, Name: "mailed " + kind, Holder: holder}

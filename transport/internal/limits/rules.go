@@ -5,11 +5,9 @@ import (
 	"time"
 )
 
-// Limit identifies a rate limit.
 type Limit int
 
-// The limits. Each name says for whom the limit counts, and what it counts. Holder is a buyer with a token, Address an IP address, Key an
-// API key, and Recipient a mailbox. A Challenge is one request for a mailed confirmation code.
+// Each name says for whom the limit counts, and what it counts. A Challenge is one request for a mailed confirmation code.
 const (
 	HolderCalls Limit = iota
 	AddressCalls
@@ -27,19 +25,19 @@ const (
 	RecipientCodes
 	ChallengeCodes
 	AddressCodes
-	count // the number of limits
+	count
 )
 
 // Rates holds the value of each limit, in the unit of its rule. 0 means the default, and a negative value means no limit.
 type Rates [count]int
 
-// rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the values.
+// docs/operations/rate-limits.md gives the reasons for these values.
 var rules = [count]struct {
 	name         string        // in errors, metrics and flags
-	defaultValue int           // the default; 0 means no limit
-	message      string        // the error's text, with %d for the value
+	defaultValue int           // 0 means no limit
+	message      string        // with %d for the value
 	per          time.Duration // the period of the rate; 0 for a limit on concurrent use
-	burst        time.Duration // the burst: for how long unused allowance accumulates
+	burst        time.Duration // for how long unused allowance accumulates
 }{
 	HolderCalls:    {"holder-calls", 20, "a holder may make %d calls a second", time.Second, 10 * time.Second},
 	AddressCalls:   {"address-calls", 1000, "an address may make %d calls a second", time.Second, 10 * time.Second},
@@ -65,7 +63,6 @@ const proxyFactor = 20
 
 func (l Limit) String() string { return rules[l].name }
 
-// Named returns the limit with this name.
 func Named(name string) (Limit, error) {
 	names := make([]string, count)
 	for l := range count {

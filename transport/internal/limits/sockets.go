@@ -10,24 +10,21 @@ import (
 // socketWait is how long a caller with too many websockets is told to wait. It is a guess, since nobody knows when one will end.
 const socketWait = 10 * time.Second
 
-// sockets counts the open websockets of each holder and each address. It has at most two entries per websocket.
 type sockets struct {
 	mu   sync.Mutex
 	open map[uint64]int // by the hash of a holder or an address
 }
 
-// Open counts a websocket against the limits of its holder and its address. The returned function must be called when the websocket
-// has ended, or has another caller.
+// Open counts a websocket. ended must be called when the websocket ends or gets another caller.
 func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	if !l.Limits(c) || !isBuyerOrVisitor(c.Identity) {
 		return func() {}, nil
 	}
 
-	// Find the hashes under which the websocket counts. A hash is 0 if its limit does not apply. An address that a proxy hides is
-	// bounded only by the limit on all websockets.
+	// A hash is 0 if its limit does not apply. An address that a proxy hides is bounded only by the limit on all websockets.
 	var holder, address uint64
 	if l.rates[HolderSockets] > 0 {
-		holder = l.callerHash(c) // 0 for a visitor, who has no credentials
+		holder = l.callerHash(c)
 	}
 	if l.rates[AddressSockets] > 0 && !behindProxy(c.Address) {
 		address = l.addressHash(c.Address)
@@ -42,7 +39,6 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 		return nil, l.refuse(c, AddressSockets, allowed, socketWait)
 	}
 
-	// Both limits allow the websocket, so count it for both.
 	ids := [2]uint64{holder, address}
 	l.sockets.add(ids, 1)
 	return sync.OnceFunc(func() {
@@ -52,7 +48,7 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	}), nil
 }
 
-// add changes the counts. The caller holds mu.
+// add requires mu.
 func (s *sockets) add(ids [2]uint64, by int) {
 	for _, id := range ids {
 		if id == 0 {

@@ -8,14 +8,11 @@ import (
 	"sync/atomic"
 )
 
-// Front is an [http.Server] with a fast path, "the front", which parses and serves simple HTTP/1.1 requests before net/http sees
-// them. All other requests on the same connections go to net/http. The front parses only requests whose end is beyond doubt, so
-// the two parsers cannot disagree. This file starts and stops the server; the requests are handled in front_conn.go.
+// Front is an [http.Server] that serves simple HTTP/1.1 requests before net/http sees them.
 type Front struct {
-	// Malformed responds to a request that net/http cannot parse. It replaces net/http's own plain-text response, and is given that
-	// response's status. It may be nil.
+	// Malformed, if not nil, replaces net/http's response to a request that it cannot parse, and is given that response's status.
 	Malformed func(x *Exchange, status int)
-	// Linger is called after the response to a request that was not read to its end, before the connection is closed. It may be nil.
+	// Linger, if not nil, is called before closing a connection whose request was not read to its end.
 	Linger func(net.Conn)
 
 	http    *http.Server
@@ -45,8 +42,7 @@ func NewFront(server *http.Server, tracker *Tracker, serve func(*Exchange)) *Fro
 	return s
 }
 
-// Serve serves the connections of l until the server is stopped or l fails. Unlike [http.Server.Serve], it does not retry a temporary
-// error. It may be called once.
+// Serve may be called once. Unlike [http.Server.Serve], it does not retry a temporary error.
 func (s *Front) Serve(l net.Listener) error {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	wrapped := &frontListener{Listener: l, server: s, ctx: ctx, cancel: cancel}
@@ -54,7 +50,6 @@ func (s *Front) Serve(l net.Listener) error {
 	return s.http.Serve(wrapped)
 }
 
-// Shutdown closes the listener and the idle connections, and waits for the requests in flight. If ctx ends first, it returns ctx's error.
 func (s *Front) Shutdown(ctx context.Context) error {
 	s.stop((*frontConn).closeIfWaiting)
 	if err := s.http.Shutdown(ctx); err != nil {
@@ -70,7 +65,6 @@ func (s *Front) Shutdown(ctx context.Context) error {
 	}
 }
 
-// Close closes the listener and all connections at once, without waiting for their requests.
 func (s *Front) Close() error {
 	s.stop(func(c *frontConn) {
 		_ = Below(c).Close()
@@ -79,7 +73,6 @@ func (s *Front) Close() error {
 	return s.http.Close()
 }
 
-// stop marks the server as stopping, and calls end for each open connection.
 func (s *Front) stop(end func(*frontConn)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -92,7 +85,7 @@ func (s *Front) stop(end func(*frontConn)) {
 	}
 }
 
-// add registers a new connection. While the server stops, that is unnecessary: the connection ends with its first read.
+// add ignores a connection while the server stops, since it ends with its first read.
 func (s *Front) add(c *frontConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -101,7 +94,6 @@ func (s *Front) add(c *frontConn) {
 	}
 }
 
-// remove forgets a connection that has ended or has been hijacked. Removing the last one completes a shutdown.
 func (s *Front) remove(c *frontConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,23 +11,18 @@ import (
 	"time"
 )
 
-// frontListener is the listener that a Front gives to net/http. It wraps each HTTP/1.1 connection in a frontConn, which serves simple
-// requests before net/http sees them. HTTP/2 must stay unwrapped, because net/http serves it only on a bare *tls.Conn. Only the TLS
-// handshake tells which protocol a client speaks, so the listener completes that handshake before it returns a connection.
-//
-// Without TLS, net/http's goroutine accepts connections directly. With the first TLS connection, the listener changes its mode: a
-// background goroutine accepts, each handshake runs on its own goroutine so that a slow client delays nobody, and Accept receives
-// the finished connections from a channel.
+// frontListener wraps each HTTP/1.1 connection in a frontConn. HTTP/2 must stay unwrapped, because net/http serves it only on a
+// bare *tls.Conn. Only the TLS handshake tells the protocol, so the listener completes it. From the first TLS connection on,
+// accepts and handshakes run in the background, so that a slow client delays nobody.
 type frontListener struct {
 	net.Listener
 	server  *Front
 	ctx     context.Context // ends when the listener is closed or fails
 	cancel  context.CancelCauseFunc
-	ready   chan net.Conn  // carries finished connections to Accept; nil until the first TLS connection
-	running sync.WaitGroup // the background goroutine and the handshakes
+	ready   chan net.Conn // nil until the first TLS connection
+	running sync.WaitGroup
 }
 
-// Accept returns the next connection that is ready for net/http.
 func (l *frontListener) Accept() (net.Conn, error) {
 	if l.ready == nil {
 		if conn := l.acceptOne(); conn != nil {
@@ -44,7 +39,6 @@ func (l *frontListener) Accept() (net.Conn, error) {
 	}
 }
 
-// acceptInBackground accepts connections until the listener is closed or fails.
 func (l *frontListener) acceptInBackground() {
 	for l.ctx.Err() == nil {
 		if conn := l.acceptOne(); conn != nil {
@@ -53,8 +47,7 @@ func (l *frontListener) acceptInBackground() {
 	}
 }
 
-// acceptOne accepts a connection, and returns it if it is ready for net/http. It returns nil if the listener has failed, or if the
-// connection needs a TLS handshake. In that case it starts the handshake, which delivers the connection later.
+// acceptOne returns nil if the listener has failed, or if a TLS handshake will deliver the connection later.
 func (l *frontListener) acceptOne() net.Conn {
 	accepted, err := l.Listener.Accept()
 	if err != nil {
@@ -75,7 +68,6 @@ func (l *frontListener) acceptOne() net.Conn {
 	return &frontConn{Conn: accepted, server: l.server, direct: newDirect(accepted)}
 }
 
-// handshake completes a TLS handshake, and delivers the connection to Accept.
 func (l *frontListener) handshake(conn *tls.Conn) {
 	server := l.server
 	defer func() {
@@ -100,7 +92,6 @@ func (l *frontListener) handshake(conn *tls.Conn) {
 	}
 }
 
-// deliver hands a connection to Accept, or closes it if the listener ends first.
 func (l *frontListener) deliver(conn net.Conn) {
 	select {
 	case l.ready <- conn:
@@ -109,7 +100,6 @@ func (l *frontListener) deliver(conn net.Conn) {
 	}
 }
 
-// Close closes the listener, and ends the handshakes that are in progress.
 func (l *frontListener) Close() error {
 	l.cancel(net.ErrClosed)
 	return l.Listener.Close()

@@ -10,32 +10,32 @@ import (
 	"time"
 )
 
-// frontConn is the connection that net/http reads from. It hides the front, a fast path that serves simple HTTP/1.1 requests itself.
+// frontConn is the connection that net/http reads from.
 //
-// When net/http calls Read to wait for the next request, Read serves requests until one arrives that the front does not want. That
-// request is forwarded: net/http gets exactly its bytes, so that nothing is left in net/http's buffer when it waits again. If the
-// end of a request is in doubt, the front steps aside, and forwards the whole rest of the connection.
+// When net/http calls Read to wait for the next request, Read serves requests until one arrives that the front does not want.
+// net/http gets exactly that request's bytes, so that nothing is left in its buffer when it waits again. If the end of a request
+// is in doubt, net/http gets the whole rest of the connection.
 //
-// The front thus runs on net/http's goroutine and reads into net/http's buffer. It needs no goroutine or buffer of its own.
+// The front thus runs on net/http's goroutine, and reads into net/http's buffer.
 type frontConn struct {
 	net.Conn
 	server  *Front
-	direct  *direct      // faster reads and writes; nil unless Conn is a TCP socket on Linux
-	tracked *TrackedConn // the connection's entry in the server's Tracker
-	phase   atomic.Int32 // one of the phase constants; a shutdown changes it from another goroutine
+	direct  *direct // nil unless Conn is a TCP socket on Linux
+	tracked *TrackedConn
+	phase   atomic.Int32 // a shutdown changes it from another goroutine
 
 	// The following fields need no lock, because net/http never runs two calls of Read and stateChanged at once.
 
-	betweenRequests bool   // net/http waits for the first byte of a request
-	hadRequest      bool   // at least one request has begun on this connection
+	betweenRequests bool // net/http waits for the first byte of a request
+	hadRequest      bool
 	toForward       int64  // bytes of the current request that net/http has yet to read, or forwardAll
-	unread          []byte // bytes that have been read from the socket, but are neither served nor forwarded yet
+	unread          []byte // read from the socket, but neither served nor forwarded yet
 
 	headDeadline time.Time // when the headers of a request that was forwarded incomplete are due; otherwise zero
 	idleSince    time.Time // the start of the idle timeout, if the front has set that as the read deadline; otherwise zero
 
-	lastWasPost          bool // the latest request was a POST
-	lastForwardedWasPost bool // the latest request that net/http got was a POST
+	lastWasPost          bool
+	lastForwardedWasPost bool
 
 	responding atomic.Bool // net/http has begun to write the current response
 }
@@ -43,7 +43,6 @@ type frontConn struct {
 // forwardAll is the value of frontConn.toForward once the connection belongs to net/http alone.
 const forwardAll = -1
 
-// These are the phases of a connection.
 const (
 	phaseForwarding int32 = iota // net/http has the request
 	phaseWaiting                 // the front waits for a request
@@ -52,7 +51,6 @@ const (
 	phaseClosed                  // the connection was closed while the front waited
 )
 
-// Read gives net/http the next bytes of a request that the front does not serve.
 func (c *frontConn) Read(buffer []byte) (int, error) {
 	switch {
 	case c.phase.Load() == phaseUpgraded:
@@ -65,7 +63,6 @@ func (c *frontConn) Read(buffer []byte) (int, error) {
 	return c.forward(buffer)
 }
 
-// serveThenForward serves requests until one is for net/http, and returns the first bytes of that request.
 func (c *frontConn) serveThenForward(buffer []byte) (int, error) {
 	c.betweenRequests = false
 	if err := c.serveRequests(buffer); err != nil {
@@ -79,13 +76,11 @@ func (c *frontConn) serveThenForward(buffer []byte) (int, error) {
 	return n, err
 }
 
-// forward copies the next bytes of the current request into buffer, but none beyond that request's end.
 func (c *frontConn) forward(buffer []byte) (n int, err error) {
 	if c.toForward != forwardAll {
 		buffer = buffer[:min(int64(len(buffer)), c.toForward)]
 	}
 
-	// The bytes that the front has already read come first, and then the socket.
 	if len(c.unread) > 0 {
 		n = copy(buffer, c.unread)
 		c.unread = c.unread[n:]
@@ -116,7 +111,6 @@ func (c *frontConn) watchForHangUp(scratch []byte) error {
 	return err
 }
 
-// stateChanged is called whenever net/http reports a new state of the connection.
 func (c *frontConn) stateChanged(state http.ConnState) {
 	switch state {
 	case http.StateNew:
@@ -140,8 +134,8 @@ func (c *frontConn) stateChanged(state http.ConnState) {
 	}
 }
 
-// Close closes the connection, with two exceptions. While the front serves a request, only a shutdown calls Close, and the connection
-// ends after the response. And a socket that a websocket has taken over stays open.
+// Close spares a socket that a websocket has taken over, and one whose request the front is serving. In the latter case only a
+// shutdown calls Close, and the connection ends after the response.
 func (c *frontConn) Close() error {
 	c.phase.CompareAndSwap(phaseWaiting, phaseClosed)
 	if phase := c.phase.Load(); phase == phaseServing || phase == phaseUpgraded {
@@ -150,24 +144,21 @@ func (c *frontConn) Close() error {
 	return c.Conn.Close()
 }
 
-// closeIfWaiting closes the socket if the front is waiting for a request.
 func (c *frontConn) closeIfWaiting() {
 	if c.phase.CompareAndSwap(phaseWaiting, phaseClosed) {
 		_ = Below(c).Close()
 	}
 }
 
-// NetConn returns the wrapped connection, so that [Below] can find the socket.
 func (c *frontConn) NetConn() net.Conn { return c.Conn }
 
-// secureConn is a frontConn over a *tls.Conn. It adds the method from which net/http sets Request.TLS.
+// secureConn adds the method from which net/http sets Request.TLS.
 type secureConn struct{ *frontConn }
 
 func (c secureConn) ConnectionState() tls.ConnectionState {
 	return c.Conn.(*tls.Conn).ConnectionState()
 }
 
-// outer returns the connection as net/http and the tracker know it: with TLS, that is a secureConn.
 func (c *frontConn) outer() net.Conn {
 	if _, secure := c.Conn.(*tls.Conn); secure {
 		return secureConn{c}
@@ -175,7 +166,6 @@ func (c *frontConn) outer() net.Conn {
 	return c
 }
 
-// fronted is implemented by *frontConn and secureConn. It finds the frontConn in a connection that net/http hands back.
 type fronted interface{ front() *frontConn }
 
 func (c *frontConn) front() *frontConn { return c }

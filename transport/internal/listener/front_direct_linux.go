@@ -10,16 +10,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// direct reads and writes a TCP socket with raw system calls, which bypass Go's scheduler. That is safe because the socket never
-// blocks. It is faster because, in an ordinary system call, the scheduler hands the CPU to another thread whenever the kernel takes a
-// little longer. One goroutine at a time may use a direct.
+// direct reads and writes a TCP socket with raw system calls, which is safe because the socket never blocks. In an ordinary
+// system call, the scheduler hands the CPU to another thread whenever the kernel takes a little longer. One goroutine at a time
+// may use a direct.
 type direct struct {
 	raw syscall.RawConn
-	// read and write are the callbacks for raw, which calls them again when the socket is ready if they return false. They are created
-	// once, to save an allocation for each call, and so take their arguments from the fields below.
+	// The callbacks for raw are created once, to save an allocation for each call, and so use the fields below for their
+	// arguments and results.
 	read, write func(fd uintptr) (done bool)
 
-	// The arguments and results of the current call.
 	vector [2]syscall.Iovec // the buffers; a read uses only the first
 	n      uintptr          // bytes transferred
 	errno  syscall.Errno
@@ -41,7 +40,7 @@ func newDirect(c net.Conn) *direct {
 			buffer := &d.vector[0]
 			d.n, _, d.errno = syscall.RawSyscall6(unix.SYS_RECVFROM, fd, uintptr(unsafe.Pointer(buffer.Base)), uintptr(buffer.Len), 0, 0, 0)
 			if d.errno != syscall.EINTR {
-				return d.errno != syscall.EAGAIN // EAGAIN means that nothing has arrived yet
+				return d.errno != syscall.EAGAIN
 			}
 		}
 	}
@@ -53,13 +52,11 @@ func newDirect(c net.Conn) *direct {
 	return d
 }
 
-// setBuffer makes buffer the i-th argument of the next system call.
 func (d *direct) setBuffer(i int, buffer []byte) {
 	d.vector[i].Base = unsafe.SliceData(buffer)
 	d.vector[i].SetLen(len(buffer))
 }
 
-// Read waits until bytes arrive or the connection's read deadline is over, and reads them into buffer.
 func (d *direct) Read(buffer []byte) (int, error) {
 	d.setBuffer(0, buffer)
 	err := d.raw.Read(d.read)
@@ -78,8 +75,8 @@ func (d *direct) Read(buffer []byte) (int, error) {
 // maxDirect bounds the bytes of one raw write, during which the goroutine cannot be preempted.
 const maxDirect = 256 << 10
 
-// tryWrite writes as much of head and body as the socket takes without waiting, and returns what is left of each. After an error it
-// returns both unchanged, so that the caller's ordinary write reports the error.
+// tryWrite writes what the socket takes without waiting. After an error it returns head and body unchanged, so that the caller's
+// ordinary write reports the error.
 func (d *direct) tryWrite(head, body []byte) (headLeft, bodyLeft []byte) {
 	d.setBuffer(0, head)
 	d.setBuffer(1, body[:min(len(body), maxDirect)])

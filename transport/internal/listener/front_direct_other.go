@@ -7,8 +7,7 @@ import (
 	"net"
 )
 
-// On Linux, direct reads and writes a socket with raw system calls. Other systems do not keep those calls stable, so here it is only a
-// stub: newDirect returns nil, and connections use their own Read and Write.
+// direct is a stub, because only Linux keeps its raw system calls stable.
 type direct struct{ io.Reader }
 
 func newDirect(net.Conn) *direct { return nil }

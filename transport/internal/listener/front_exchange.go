@@ -20,10 +20,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// The front is a fast path that serves simple HTTP/1.1 requests before net/http sees them. It offers each such request to the server's
-// function as an Exchange. The function either sends a response, or returns without one, which leaves the request to net/http. This
-// file is the request's side of an Exchange, and front_response.go is the response's side.
-
 // Exchange is one request on the fast path, with at most a short body, and its response. It is valid only during the call of the
 // server's function, but the strings that it returns may be kept.
 type Exchange struct {
@@ -31,27 +27,27 @@ type Exchange struct {
 	Target string // the path and the query, as they were sent
 
 	conn    *frontConn // its unread bytes begin with this request
-	head    head       // the request line and the headers
-	body    string     // set by ReadBody
-	bodyErr error      // set by ReadBody
-	sentAt  time.Time  // when the response was written; zero until then
-	connErr error      // why the connection ends with this request; nil if it goes on
+	head    head
+	body    string
+	bodyErr error
+	sentAt  time.Time // when the response was written; zero until then
+	connErr error     // why the connection ends with this request; nil if it goes on
 
 	// These fields are kept when the Exchange is reused, to save allocations.
 
 	responseHeader []byte // the headers given to Add, each preceded by CRLF
 	output         []byte // the bytes of the response's first write
 	dateHeader     []byte // the formatted Date header, preceded by CRLF
-	dateSecond     int64  // the Unix time that dateHeader shows
+	dateSecond     int64
 }
 
 var exchanges = sync.Pool{New: func() any { return new(Exchange) }}
 
-// offer offers the request at the start of c.unread, whose head is h, to the server's function. It returns when the response was
-// sent, or the zero time if the request is left to net/http. An error means that no further request may be read from the connection.
+// offer offers the request at the start of c.unread to the server's function. sentAt is zero if the request is left to net/http.
+// After an error, no further request may be read.
 func (c *frontConn) offer(h *head) (sentAt time.Time, err error) {
-	// Some requests are not even offered. net/http has its own rules for bytes that follow a websocket's handshake, and for the
-	// unfinished body of a connection's last request.
+	// net/http has its own rules for bytes that follow a websocket's handshake, and for the unfinished body of a connection's
+	// last request.
 	method := h.servableMethod()
 	bytesAfterHead := int64(len(c.unread) - h.size)
 	dataFollowsHandshake := h.upgrade && bytesAfterHead > 0
@@ -60,7 +56,6 @@ func (c *frontConn) offer(h *head) (sentAt time.Time, err error) {
 		return time.Time{}, nil
 	}
 
-	// Call the server's function.
 	c.tracked.SetBusy(true)
 	x := exchanges.Get().(*Exchange)
 	x.conn = c
@@ -69,7 +64,6 @@ func (c *frontConn) offer(h *head) (sentAt time.Time, err error) {
 	x.head = *h
 	c.server.serve(x)
 
-	// Collect the outcome, and recycle the Exchange with its buffers.
 	sentAt, err = x.sentAt, x.connErr
 	if x.head.closes && !sentAt.IsZero() {
 		err = io.EOF
@@ -85,11 +79,9 @@ func (c *frontConn) offer(h *head) (sentAt time.Time, err error) {
 // MaxFrontBody is the longest body of a request that the front serves, in bytes. A connection has a buffer of that size anyway.
 const MaxFrontBody = 4 << 10
 
-// servableMethods lists the methods of the requests that the front serves.
 var servableMethods = [...]string{http.MethodGet, http.MethodPost, http.MethodOptions, http.MethodDelete, http.MethodPut, http.MethodPatch}
 
-// servableMethod returns the request's method as a constant string, which needs no allocation. It returns "" if the front does not
-// serve the request: its method is rare, its body is too long, or it is a GET with a body.
+// servableMethod returns the method as a constant, which needs no allocation, or "" if the front does not serve the request.
 func (h *head) servableMethod() string {
 	for _, method := range &servableMethods {
 		if string(h.method) != method {
@@ -104,7 +96,6 @@ func (h *head) servableMethod() string {
 	return ""
 }
 
-// Conn returns the client's connection.
 func (x *Exchange) Conn() net.Conn { return x.conn.Conn }
 
 // Context returns a context that ends soon after the client has gone.
@@ -113,8 +104,7 @@ func (x *Exchange) Context() context.Context { return x.conn.tracked.Context() }
 // ReadHeader adds the request's headers to list, except for Host, which it returns. It returns false unless there is exactly one
 // valid Host header. The request must then be left to net/http.
 func (x *Exchange) ReadHeader(list *request.HeaderList) (host string, ok bool) {
-	// The headers are copied once, and all names and values point into that copy. They were validated when the head was scanned, so
-	// each line has a colon and ends with CRLF.
+	// All names and values point into one copy. scan has checked that each line has a colon and ends with CRLF.
 	rest := bytes.Clone(x.head.headerLines)
 	hosts := 0
 	for len(rest) > 0 {
@@ -135,8 +125,7 @@ func (x *Exchange) ReadHeader(list *request.HeaderList) (host string, ok bool) {
 	return host, hosts == 1 && httpguts.ValidHostHeader(host)
 }
 
-// canonicalizeName rewrites the name at the start of a valid header line in place, as from "content-TYPE" to "Content-Type". It
-// returns the index of the colon. Package textproto would allocate for each name that a browser or a proxy sends in lower case.
+// canonicalizeName rewrites the name of a valid header line in place. Package textproto would allocate for each name in lower case.
 func canonicalizeName(line []byte) (colon int) {
 	const caseDistance = 'a' - 'A'
 	startsWord := true
@@ -153,7 +142,6 @@ func canonicalizeName(line []byte) (colon int) {
 	return colon
 }
 
-// Length returns the declared length of the body, in bytes.
 func (x *Exchange) Length() int64 { return x.head.bodySize }
 
 // Arrived reports whether the whole body is here, so that ReadBody will not wait. Browsers send a body after its head, in a TCP
@@ -185,8 +173,7 @@ func (x *Exchange) ReadBody() (string, error) {
 	return x.body, nil
 }
 
-// Request converts the request to an [http.Request] without a body. It takes the parsed Target, and the host and headers that
-// ReadHeader has found.
+// Request returns an [http.Request] without a body, from the parsed Target and the results of ReadHeader.
 func (x *Exchange) Request(ctx context.Context, target url.URL, host string, header *request.HeaderList) *http.Request {
 	r := http.Request{
 		Method:     x.Method,

@@ -37,7 +37,7 @@ func Handling(h http.Handler, paths []string) func(*Exchange) {
 
 type buffered struct {
 	header http.Header
-	status int // 0 until it is written
+	status int
 	body   []byte
 }
 

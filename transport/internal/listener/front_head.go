@@ -8,17 +8,12 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// This file parses the head of a request, which is its request line and headers, for the fast path that runs before net/http. Both
-// parsers read from the same connection, so they must agree on where each request ends, or one request could be smuggled inside
-// another. This parser therefore accepts only a strict subset of HTTP/1.1. It calls anything else unusual, and leaves it to net/http.
-
-// scan parses the head at the start of text. The result points into text. If the head is not valid, only its size is set, to
-// incomplete or unusual.
+// scan parses the head (request line and headers) at the start of text. The result points into text. If the head is not valid,
+// only its size is set, to incomplete or unusual.
 //
-// A valid head is plain HTTP/1.1 for a path, with CRLF after each line and at most one Content-Length. It has no header that changes
-// how the connection goes on, except to close it or to open a websocket.
+// A valid head is plain HTTP/1.1 for a path, with CRLF after each line and at most one Content-Length. It has no header that
+// changes how the connection goes on, except to close it or to open a websocket.
 func scan(text []byte) head {
-	// Parse the request line, such as "GET /v1/events HTTP/1.1".
 	line, rest, lineSize := cutLine(text)
 	if lineSize == incomplete || lineSize == unusual {
 		return head{size: lineSize}
@@ -29,7 +24,6 @@ func scan(text []byte) head {
 	}
 	headersStart := lineSize
 
-	// Check each header up to the empty line, and note the few that decide where the request ends.
 	var framing framingHeaders
 	for {
 		line, rest, lineSize = cutLine(rest)
@@ -52,7 +46,6 @@ func scan(text []byte) head {
 	return h
 }
 
-// parseRequestLine returns the method and the target of a request line. usual is false unless the line asks for a path with HTTP/1.1.
 func parseRequestLine(line []byte) (method, target []byte, usual bool) {
 	method, afterMethod, _ := bytes.Cut(line, []byte(" "))
 	target, version, _ := bytes.Cut(afterMethod, []byte(" "))
@@ -61,33 +54,27 @@ func parseRequestLine(line []byte) (method, target []byte, usual bool) {
 	return method, target, methodIsToken && targetIsPath && string(version) == "HTTP/1.1"
 }
 
-// head describes the request line and the headers of a request.
 type head struct {
-	size           int   // in bytes, including the empty line at the end; or incomplete, or unusual
-	bodySize       int64 // in bytes, from Content-Length
+	size           int // in bytes, including the empty line at the end; or incomplete, or unusual
+	bodySize       int64
 	method, target []byte
 	headerLines    []byte // each line with its CRLF
 	closes         bool   // the connection ends after the response
 	upgrade        bool   // the request is a websocket's handshake
 }
 
-// These values stand in for the size of a head, or of a line, that could not be parsed.
 const (
 	incomplete = 0  // the end has not arrived yet
 	unusual    = -1 // the text is outside the subset, and is left to net/http
 )
 
-// isValid reports whether the head is complete and within the subset.
 func (h *head) isValid() bool { return h.size > 0 }
 
-// requestSize returns the length of a valid head and its body together, in bytes.
 func (h *head) requestSize() int { return h.size + int(h.bodySize) }
 
-// framingHeaders holds the values of the headers that decide where a request ends and what follows it. A value is nil if its header
-// is absent.
+// framingHeaders holds the headers that decide where a request ends and what follows it. An absent header is nil.
 type framingHeaders struct{ contentLength, connection, upgrade []byte }
 
-// noteLine checks the syntax of a header's line, and notes the header. It returns false if the line or the header is unusual.
 func (f *framingHeaders) noteLine(line []byte) (usual bool) {
 	colon := tokenLength(line)
 	hasName := colon > 0 && colon < len(line) && line[colon] == ':'
@@ -97,8 +84,6 @@ func (f *framingHeaders) noteLine(line []byte) (usual bool) {
 	return f.note(line[:colon], line[colon+1:])
 }
 
-// note stores the value of a framing header, and ignores other headers. It returns false if the header is unusual: a framing header
-// that is repeated or empty, Transfer-Encoding, or Expect.
 func (f *framingHeaders) note(name, value []byte) (usual bool) {
 	var field *[]byte
 	switch {
@@ -116,7 +101,6 @@ func (f *framingHeaders) note(name, value []byte) (usual bool) {
 	return !repeated && len(*field) > 0
 }
 
-// applyTo sets h.upgrade, h.bodySize and h.closes from the noted headers. It returns false if their values are unusual.
 func (f *framingHeaders) applyTo(h *head) (usual bool) {
 	// The only usual upgrade is a websocket's handshake, as browsers send it.
 	if f.upgrade != nil {
@@ -138,8 +122,7 @@ func (f *framingHeaders) applyTo(h *head) (usual bool) {
 	return f.connection == nil || h.closes || equalFold(f.connection, "keep-alive")
 }
 
-// cutLine returns the first line of text without its CRLF, the text after that line, and the line's size including the CRLF. The size
-// is incomplete if the line has not ended, and unusual if it ends with a bare LF.
+// cutLine returns the first line without its CRLF. size includes the CRLF, or is incomplete or unusual.
 func cutLine(text []byte) (line, rest []byte, size int) {
 	switch end := bytes.IndexByte(text, '\n'); {
 	case end < 0:
@@ -151,13 +134,11 @@ func cutLine(text []byte) (line, rest []byte, size int) {
 	}
 }
 
-// equalFold reports whether text is the ASCII word, ignoring case. Comparing the lengths excludes characters that only Unicode's rules
-// fold to ASCII, such as the Kelvin sign, since these take several bytes.
+// equalFold compares the lengths to exclude characters that only Unicode folds to ASCII, such as the Kelvin sign.
 func equalFold(text []byte, word string) bool {
 	return len(text) == len(word) && bytes.EqualFold(text, []byte(word))
 }
 
-// tokenLength returns the length of the token at the start of text. A token is HTTP's syntax for methods and header names.
 func tokenLength(text []byte) int {
 	for i, b := range text {
 		if !httpguts.IsTokenRune(rune(b)) {
@@ -171,7 +152,7 @@ func tokenLength(text []byte) int {
 func isText(text []byte) bool {
 	const (
 		del      = 0x7f
-		eachByte = 0x0101010101010101 // a product with this repeats a byte eight times
+		eachByte = 0x0101010101010101
 		topBits  = 0x80 * eachByte
 	)
 

@@ -8,14 +8,8 @@ import (
 	"time"
 )
 
-// This file is the request loop of the front, the fast path that serves simple HTTP/1.1 requests before net/http sees them. The loop
-// reads a request's head, which is its request line and headers, into c.unread. It then either serves the request, or returns so
-// that the request is forwarded to net/http.
-
-// serveRequests serves requests until c.unread begins with one for net/http. It then sets c.toForward to that request's length, or to
-// forwardAll if the front cannot take the connection back afterwards. An error means that the connection has ended.
-//
-// buffer is net/http's read buffer. The loop borrows it, so c.unread may point into buffer afterwards.
+// serveRequests serves requests until c.unread begins with one for net/http, and sets c.toForward. An error means that the
+// connection has ended. c.unread may afterwards point into buffer, which is net/http's.
 func (c *frontConn) serveRequests(buffer []byte) error {
 	defer func() {
 		if c.phase.Load() != phaseUpgraded {
@@ -24,7 +18,7 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 	}()
 	c.idleSince = time.Time{}
 	for {
-		// Wait for the next request. In this phase, a shutdown may close the connection.
+		// In this phase, a shutdown may close the connection.
 		c.phase.Store(phaseWaiting)
 		if c.server.stopping.Load() {
 			return io.EOF
@@ -42,7 +36,6 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 			return io.EOF // a shutdown came first
 		}
 
-		// Offer the request to the server's function.
 		c.lastWasPost = string(h.method) == http.MethodPost
 		if c.lastWasPost || h.upgrade {
 			growStack(0)
@@ -52,7 +45,6 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 			return err
 		}
 
-		// If no response was sent, the request is for net/http.
 		if sentAt.IsZero() {
 			c.prepareForwarding(&h)
 			return nil
@@ -61,8 +53,6 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 	}
 }
 
-// prepareForwarding records how much net/http may read of the request whose head is h. After an upgrade, or a request that closes
-// the connection, the front does not take the connection back, so net/http gets everything.
 func (c *frontConn) prepareForwarding(h *head) {
 	c.lastForwardedWasPost = c.lastWasPost
 	if h.upgrade || h.closes {
@@ -72,8 +62,6 @@ func (c *frontConn) prepareForwarding(h *head) {
 	}
 }
 
-// finishServed drops the bytes of a request whose response the front has sent at sentAt. It restarts the idle timeout, unless that
-// was done a moment ago.
 func (c *frontConn) finishServed(h *head, sentAt time.Time) {
 	c.unread = c.unread[h.requestSize():]
 	c.tracked.SetBusy(false)
@@ -94,10 +82,9 @@ const (
 	headBegun = 4
 )
 
-// readHead reads until c.unread begins with a complete head, and returns that head. If the head is unusual, too long or too slow, the
-// result is not valid, and net/http has to judge the request. readHead fails only if reading fails before a head has begun.
+// readHead returns an invalid head if it is unusual, too long or too slow, for net/http to judge. It fails only if reading fails
+// before a head has begun.
 func (c *frontConn) readHead(buffer []byte) (head, error) {
-	// Wait for the first bytes.
 	if len(c.unread) == 0 {
 		c.unread = buffer[:0:len(buffer)] // a larger buffer of the front's own is not kept while the connection is idle
 	}
@@ -123,13 +110,13 @@ func (c *frontConn) readHead(buffer []byte) (head, error) {
 			return h, nil
 		}
 
-		// Start the timeout for the rest of the head. For a connection's first head, net/http has started it already.
+		// For a connection's first head, net/http has started the timeout already.
 		if c.hadRequest && c.headDeadline.IsZero() {
 			c.headDeadline = time.Now().Add(c.server.http.ReadHeaderTimeout)
 			c.replaceIdleTimeout(c.headDeadline)
 		}
 
-		// Read more, and scan again. An error need not be reported, since net/http's own read will get it too.
+		// An error need not be reported, since net/http's own read will get it too.
 		mayComplete := h.size == incomplete && len(c.unread) < maxBytes && reads < maxReads
 		if mayComplete && c.fill(len(c.unread)+1) == nil {
 			continue
@@ -140,25 +127,21 @@ func (c *frontConn) readHead(buffer []byte) (head, error) {
 	}
 }
 
-// padLineBreaks prepares a head that the front could not parse for net/http. If the last request that net/http has served was a POST, it
-// skips up to four bytes of line breaks before the next head. The front has already skipped the line breaks that are allowed. So four extra
-// bytes are put in front, and net/http skips those instead of more of the client's input.
+// padLineBreaks prepends four bytes for net/http to skip, as it does with line breaks after a POST. The front has already skipped
+// those that are allowed, and net/http must not skip more of the client's input.
 func (c *frontConn) padLineBreaks() {
 	if c.lastForwardedWasPost {
 		c.unread = append([]byte("\r\n\r\n"), c.unread...)
 	}
 }
 
-// replaceIdleTimeout sets a read deadline for the rest of a request, and notes that the idle timeout must be set again afterwards.
 func (c *frontConn) replaceIdleTimeout(deadline time.Time) {
 	c.idleSince = time.Time{}
 	_ = c.SetReadDeadline(deadline)
 }
 
-// minReadRoom is the least free space, in bytes, that a read from the socket is given.
 const minReadRoom = 1 << 10
 
-// fill reads from the socket until c.unread holds at least size bytes.
 func (c *frontConn) fill(size int) error {
 	var socket io.Reader = c.Conn
 	if c.direct != nil {
@@ -175,11 +158,10 @@ func (c *frontConn) fill(size int) error {
 	return nil
 }
 
-// growStack gives the goroutine the 16 KiB of stack that a POST or a websocket's handshake needs. The runtime would otherwise double the
-// stack at the deepest call, and would have to adjust three times as many frames.
+// growStack gives the goroutine the 16 KiB of stack that a POST or a websocket's handshake needs. The runtime would otherwise
+// double the stack at the deepest call, and would have to adjust three times as many frames.
 //
-// Call it with 0. It then returns at once, but the runtime has already made room for its large frame. The code for other arguments
-// only keeps the compiler from removing that frame.
+// Call it with 0. The code for other arguments only keeps the compiler from removing its large frame.
 //
 //go:noinline
 func growStack(i int) byte {

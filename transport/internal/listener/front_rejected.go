@@ -7,10 +7,7 @@ import (
 	"time"
 )
 
-// net/http rejects a request that it cannot parse with a line of plain text, and has no hook to change that response. But it writes
-// to a frontConn, which can recognize the response and let Front.Malformed send a better one.
-
-// Write writes net/http's response to the client. It replaces the response to a request that net/http could not parse.
+// Write lets Front.Malformed replace the plain-text response to a request that net/http cannot parse. net/http has no hook for that.
 func (c *frontConn) Write(data []byte) (int, error) {
 	if c.server.Malformed == nil {
 		return c.Conn.Write(data)
@@ -27,7 +24,7 @@ func (c *frontConn) Write(data []byte) (int, error) {
 	}
 
 	// The request's method is unknown, so treat it as a POST: it may have been a write.
-	status, _ := strconv.Atoi(string(bytes.Fields(statusLine)[1])) // as in "HTTP/1.1 400 Bad Request"
+	status, _ := strconv.Atoi(string(bytes.Fields(statusLine)[1]))
 	x := &Exchange{Method: http.MethodPost, conn: c, head: head{closes: true}}
 	c.server.Malformed(x, status)
 	return len(data), x.connErr
@@ -37,8 +34,8 @@ func (c *frontConn) Write(data []byte) (int, error) {
 // matches it, because that has a Date header.
 const parseErrorHeader = "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n"
 
-// CloseWrite closes the sending side, and calls Front.Linger. net/http calls it after responding to a request that was not read to its
-// end, so that the client can read the response before the connection is reset.
+// CloseWrite is called by net/http after a request that was not read to its end, so that the client can read the response before
+// the reset.
 func (c *frontConn) CloseWrite() (err error) {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		err = half.CloseWrite()
@@ -49,11 +46,9 @@ func (c *frontConn) CloseWrite() (err error) {
 	return err
 }
 
-// resetDelay is how long a client has to read a response before the connection may be reset. It is the same as net/http's.
+// resetDelay is how long a client that may still be sending has to read its response, as in net/http.
 const resetDelay = 500 * time.Millisecond
 
-// awaitReading lets a client that may still be sending read its response, as net/http does after a request that it has not read to
-// its end.
 func (c *frontConn) awaitReading() {
 	_ = c.CloseWrite() // the connection ends anyway
 	time.Sleep(resetDelay)

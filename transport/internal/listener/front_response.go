@@ -8,16 +8,11 @@ import (
 	"time"
 )
 
-// This file writes the response to an Exchange, which is a request that is served on the fast path, without net/http. The server's
-// function calls Add or Set for each header, and then Send once. Headers are kept as the text that goes on the wire, not in a map.
-
-// Send writes the response, on a TCP socket usually with one system call. It calls beforeWaiting before any write that can wait for the
-// client. If writing fails, the connection is closed.
+// Send calls beforeWaiting before any write that can wait for the client. If writing fails, the connection is closed.
 func (x *Exchange) Send(status int, body []byte, beforeWaiting func()) {
 	// Consume the request's body even if nobody wanted it, because the next request begins after it.
 	_, _ = x.ReadBody()
 
-	// Format the status line and the headers.
 	conn := x.conn
 	now := time.Now()
 	if !allowsBody(status) {
@@ -26,23 +21,20 @@ func (x *Exchange) Send(status int, body []byte, beforeWaiting func()) {
 	x.output = x.appendHead(x.output[:0], status, len(body), now)
 	x.sentAt = now
 
-	// Avoid separate writes for the head and a short body. What then remains to be written is in first and rest.
+	// Avoid separate writes for the head and a short body.
 	var first, rest []byte
 	if conn.direct != nil {
-		// A raw TCP socket takes both in one system call, which never waits. Usually it takes everything.
 		first, rest = conn.direct.tryWrite(x.output, body)
 		if len(first) == 0 && len(rest) == 0 {
 			return
 		}
 	} else {
-		// Other connections, such as those with TLS, take one buffer at a time. Fill the head's buffer up with the start of the body.
 		copied := min(len(body), max(0, tlsRecordSize-len(x.output)))
 		x.output = append(x.output, body[:copied]...)
 		first = x.output
 		rest = body[copied:]
 	}
 
-	// Write the remainder in the ordinary way, which waits for a slow client until the deadline.
 	beforeWaiting()
 	_ = conn.SetWriteDeadline(now.Add(conn.server.http.WriteTimeout))
 	x.write(first)
@@ -51,23 +43,20 @@ func (x *Exchange) Send(status int, body []byte, beforeWaiting func()) {
 	x.sentAt = time.Now()
 }
 
-// tlsRecordSize is the most data that one TLS record holds, in bytes. Send copies a body behind its head only up to this size.
+// tlsRecordSize is the most data that one TLS record holds, in bytes.
 const tlsRecordSize = 16 << 10
 
-// write writes data to the client, unless an earlier write has failed. An error ends the connection.
 func (x *Exchange) write(data []byte) {
 	if len(data) > 0 && x.connErr == nil {
 		_, x.connErr = x.conn.Conn.Write(data)
 	}
 }
 
-// allowsBody reports whether a response with this status may have a body.
 func allowsBody(status int) bool {
 	return status != http.StatusNoContent && status != http.StatusNotModified
 }
 
-// appendHead appends the response's status line, its headers and the empty line that ends them. Each header begins with the CRLF that
-// ends the line before it.
+// appendHead begins each header with the CRLF that ends the line before it.
 func (x *Exchange) appendHead(text []byte, status, bodyLength int, now time.Time) []byte {
 	text = append(text, "HTTP/1.1 "...)
 	text = strconv.AppendInt(text, int64(status), 10)
@@ -83,7 +72,6 @@ func (x *Exchange) appendHead(text []byte, status, bodyLength int, now time.Time
 		text = append(text, "\r\nConnection: close"...)
 	}
 
-	// The date is formatted again only when the second has changed.
 	if x.dateSecond != now.Unix() {
 		x.dateSecond = now.Unix()
 		x.dateHeader = append(x.dateHeader[:0], "\r\nDate: "...)
@@ -113,7 +101,7 @@ func (x *Exchange) Add(name, value string) {
 	text = append(text, value...)
 	x.responseHeader = text
 
-	// A line break in the value would let it inject another header. Like net/http, replace line breaks with spaces.
+	// A line break would inject another header. net/http also replaces it with a space.
 	added := text[start:]
 	if bytes.IndexByte(added, '\r') >= 0 || bytes.IndexByte(added, '\n') >= 0 {
 		copy(added, lineBreaksToSpaces.Replace(string(added)))
@@ -122,13 +110,11 @@ func (x *Exchange) Add(name, value string) {
 
 var lineBreaksToSpaces = strings.NewReplacer("\r", " ", "\n", " ")
 
-// Set replaces all values that have been added for a header with this value.
 func (x *Exchange) Set(name, value string) {
 	x.remove(name)
 	x.Add(name, value)
 }
 
-// remove cuts every line of the named header out of the response's headers.
 func (x *Exchange) remove(name string) {
 	lineStart := []byte("\r\n" + name + ":")
 	for {

@@ -11,11 +11,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A websocket begins as an HTTP request, the handshake, whose handler then hijacks the connection. The handshake is served either by
-// the front (the fast path before net/http) with a handshakeWriter, or by net/http with an upgradeWriter. Both writers give the
-// websocket the bare connection, without the frontConn around it.
-
-// IsUpgrade reports whether the request is a websocket's handshake.
 func (x *Exchange) IsUpgrade() bool { return x.head.upgrade }
 
 // Upgrade gives a handshake to the server's handler, which must either hijack the connection or write a short response.
@@ -38,14 +33,13 @@ func (x *Exchange) Upgrade(r *http.Request) {
 		return
 	}
 
-	// The handler has refused the websocket. Send its response.
 	for name, value := range request.Lines(w.header) {
 		x.Add(name, value)
 	}
 	x.Send(cmp.Or(w.status, http.StatusOK), w.body, func() {})
 }
 
-// handshakeWriter is the [http.ResponseWriter] for a handshake that the front serves. It collects the response in memory.
+// handshakeWriter buffers the response to a handshake that the front serves.
 type handshakeWriter struct {
 	x      *Exchange
 	header http.Header
@@ -65,7 +59,6 @@ func (w *handshakeWriter) Write(b []byte) (int, error) {
 // handshakeBytes is enough for the usual response to a handshake.
 const handshakeBytes = 256
 
-// Hijack takes the connection from both the front and net/http. Its buffers are as small as possible.
 func (w *handshakeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	w.x.conn.phase.Store(phaseUpgraded)
 	w.x.connErr = http.ErrHijacked // ends the front's loop, and tells Upgrade that no response is needed
@@ -74,8 +67,7 @@ func (w *handshakeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, 0), bufio.NewWriterSize(c, handshakeBytes)), nil
 }
 
-// SetWriteDeadline sets the connection's deadline, unless a websocket has the socket. net/http calls this method even after it has
-// failed to read a request, and would break the websocket's writes.
+// SetWriteDeadline spares a websocket's socket. net/http calls it even after a failed read, which would break the websocket's writes.
 func (c *frontConn) SetWriteDeadline(t time.Time) error {
 	if c.phase.Load() == phaseUpgraded {
 		return nil
@@ -83,7 +75,6 @@ func (c *frontConn) SetWriteDeadline(t time.Time) error {
 	return c.Conn.SetWriteDeadline(t)
 }
 
-// withUpgradeWriter gives h an upgradeWriter for each request that asks for another protocol.
 func withUpgradeWriter(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet && r.Header["Upgrade"] != nil {
@@ -96,11 +87,10 @@ func withUpgradeWriter(h http.Handler) http.Handler {
 // upgradeWriter is the [http.ResponseWriter] for a handshake that net/http serves.
 type upgradeWriter struct{ http.ResponseWriter }
 
-// Unwrap gives http.ResponseController the inner writer.
 func (w upgradeWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// Hijack returns the bare connection, since a websocket needs its file descriptor to wait without a buffer. The frontConn is
-// kept only if it still holds unread bytes, from a client that has sent much more without waiting for the response.
+// Hijack returns the bare connection, since a websocket needs its file descriptor to wait without a buffer. The frontConn is kept
+// only if it still holds unread bytes.
 func (w upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	c, rw, err := http.NewResponseController(w.ResponseWriter).Hijack()
 	if f, ok := c.(fronted); ok && len(f.front().unread) == 0 {
@@ -109,8 +99,8 @@ func (w upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return c, rw, err
 }
 
-// WriteHeader also closes the connection after a 503 or a 429, which tell the client to come back later. A full server has few file
-// descriptors to spare. If this connection stayed open, the next client would have to wait until it was closed as idle.
+// WriteHeader closes the connection after a 503 or a 429. A full server has few file descriptors, and the next client would
+// otherwise wait until this connection was closed as idle.
 func (w upgradeWriter) WriteHeader(status int) {
 	if status == http.StatusServiceUnavailable || status == http.StatusTooManyRequests {
 		w.Header().Set("Connection", "close")

@@ -5,9 +5,6 @@ import (
 	"syscall"
 )
 
-// This file asks the operating system two questions: how many files are open, and whether a client has hung up. Each system answers
-// them in its own file, with countFiles and peerClosed.
-
 // CountFiles returns how many files and sockets this process has open, 0 if the system does not tell.
 func CountFiles() int { return countFiles() }
 

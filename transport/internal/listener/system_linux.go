@@ -6,7 +6,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// countFiles returns the number of the process's open file descriptors.
 func countFiles() int {
 	const dir = "/proc/self/fd"
 	if info, err := os.Stat(dir); err == nil && info.Size() > 0 { // since Linux 6.2, the directory's size is that number
@@ -15,7 +14,7 @@ func countFiles() int {
 	return countEntries(dir)
 }
 
-// peerClosed reports whether the peer of a socket has hung up, even if unread bytes precede the hang-up. It does not wait.
+// peerClosed detects a hang-up even behind unread bytes.
 func peerClosed(fd uintptr) bool {
 	ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}, 0)
 	return ready > 0

@@ -8,8 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// countEntries returns how many entries a directory has, or 0 if it cannot be read. It reads only their names: macOS would fail to
-// stat a descriptor that has been closed meanwhile.
+// countEntries reads only the names: macOS would fail to stat a descriptor that has been closed meanwhile.
 func countEntries(name string) int {
 	dir, err := os.Open(name)
 	if err != nil {
@@ -20,8 +19,8 @@ func countEntries(name string) int {
 	return len(names)
 }
 
-// atEnd reports whether the next read of a socket would find the end of the stream, or a reset. It needs only POSIX, but unread
-// bytes hide a hang-up from it. It does not wait, because package net has made the socket non-blocking.
+// atEnd peeks for the end of the stream or a reset, which unread bytes hide. It does not wait, because package net has made the
+// socket non-blocking.
 func atEnd(fd uintptr) bool {
 	n, _, err := unix.Recvfrom(int(fd), make([]byte, 1), unix.MSG_PEEK)
 	endOfStream := n == 0 && err == nil

@@ -15,7 +15,7 @@ var (
 // countFiles returns the number of the process's handles. Besides files and sockets, that includes a few hundred threads and events.
 func countFiles() int {
 	var n uint32
-	_, _, _ = getProcessHandleCount.Call(uintptr(windows.CurrentProcess()), uintptr(unsafe.Pointer(&n))) // n stays 0 after an error
+	_, _, _ = getProcessHandleCount.Call(uintptr(windows.CurrentProcess()), uintptr(unsafe.Pointer(&n)))
 	return int(n)
 }
 
@@ -31,8 +31,7 @@ const (
 	pollRdNorm = 0x0100
 )
 
-// peerClosed reports whether the peer of a socket has hung up. It does not wait. It relies on POLLHUP, which on Windows means that the
-// peer has disconnected or aborted, and not that both sides have.
+// peerClosed relies on POLLHUP, which on Windows means that the peer has disconnected or aborted, and not that both sides have.
 func peerClosed(fd uintptr) bool {
 	const sockets, timeout = 1, 0
 	poll := pollFD{socket: fd, events: pollRdNorm}

@@ -11,16 +11,12 @@ import (
 	"time"
 )
 
-// This file makes a listener speak TLS. Clients that speak plain HTTP to it get an explanation instead of a closed
-// connection.
-
 // TLS returns a listener that speaks TLS on l. If a client sends a plain HTTP request instead, plain makes the response, and the
 // connection then ends.
 func TLS(l net.Listener, cfg *tls.Config, plain func(*http.Request) *http.Response) net.Listener {
 	return tls.NewListener(&tlsListener{l, plain}, cfg)
 }
 
-// tlsListener is the listener below TLS. It wraps each connection in a sniffedConn.
 type tlsListener struct {
 	net.Listener
 	plain func(*http.Request) *http.Response
@@ -34,13 +30,12 @@ func (l *tlsListener) Accept() (net.Conn, error) {
 	return &sniffedConn{Conn: c, plain: l.plain}, nil
 }
 
-// sniffedConn is the connection below TLS. It examines the first byte that arrives, to detect plain HTTP.
+// sniffedConn detects plain HTTP below TLS.
 type sniffedConn struct {
 	net.Conn
 	plain func(*http.Request) *http.Response // nil after the first read
 }
 
-// Read reads from the socket. If the client's first bytes are plain HTTP, Read responds to that request and returns an error.
 func (c *sniffedConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	plain := c.plain
@@ -56,11 +51,9 @@ func (c *sniffedConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// NetConn returns the socket, so that [Below] can find it.
 func (c *sniffedConn) NetConn() net.Conn { return c.Conn }
 
-// CloseWrite closes the sending side. net/http looks for this method, so that a client can read the response to a
-// request that was not read to its end.
+// CloseWrite lets a client read net/http's response to a request that was not read to its end.
 func (c *sniffedConn) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
@@ -75,7 +68,6 @@ const (
 	plainTimeout    = 2 * time.Second
 )
 
-// refuse responds to a plain HTTP request, of which firstBytes have already been read.
 func (c *sniffedConn) refuse(firstBytes []byte, plain func(*http.Request) *http.Response) error {
 	if err := c.SetDeadline(time.Now().Add(plainTimeout)); err != nil {
 		return err
@@ -95,7 +87,7 @@ func (c *sniffedConn) refuse(firstBytes []byte, plain func(*http.Request) *http.
 		return err
 	}
 
-	// Read whatever else the client sends. Closing a connection with unread input resets it, and the response could be lost.
+	// Closing a connection with unread input resets it, and the response could be lost.
 	_, err = io.Copy(io.Discard, in)
 	return err
 }

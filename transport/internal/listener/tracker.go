@@ -15,46 +15,42 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// Tracker knows the open HTTP connections of a server, except for websockets. It has two jobs: it closes idle connections when there are
-// too many, and it cancels a request whose client has hung up. Its methods are safe for concurrent use.
+// Tracker knows a server's open HTTP connections, except for websockets. It closes idle ones when there are too many, and cancels
+// a request whose client has hung up. Its methods are safe for concurrent use.
 //
-// Tracking must cost a request almost nothing. So a connection only counts its changes between idle and busy, without a lock or a
-// clock. A periodic sweep compares each count with the previous one, and so learns how long the connection has been in its state.
+// To cost a request no lock or clock, a connection only counts its changes between idle and busy. A periodic sweep learns from
+// that count how long the connection has been in its state.
 type Tracker struct {
 	Most    int            // the number of connections above which idle ones are closed
-	Proxies []netip.Prefix // the addresses of proxies, whose connections carry the requests of many clients
+	Proxies []netip.Prefix // their connections carry the requests of many clients
 
-	all sync.Map   // maps each net.Conn to its *TrackedConn
+	all sync.Map   // net.Conn to *TrackedConn
 	mu  sync.Mutex // held during a sweep, and by Shed
 }
 
-// TrackedConn is a Tracker's entry for one connection. A nil pointer stands for a connection that is not tracked.
+// TrackedConn is nil for a connection that is not tracked.
 type TrackedConn struct {
 	socket net.Conn // the connection below TLS, since closing a TLS connection may block
-	// changes counts the changes between idle and busy. A connection begins idle, so the count is odd while it is busy.
+	// changes counts the changes between idle and busy, and is odd while busy.
 	changes atomic.Uint64
-	// ctx ends when the client has gone. It is nil until Context is called.
-	ctx atomic.Pointer[cancelable]
+	ctx     atomic.Pointer[cancelable]
 
 	// Tracker.mu guards these fields.
 	sweptChanges uint64    // the value of changes at the last sweep
 	since        time.Time // when a sweep first saw that value
 }
 
-// isBusy reports whether a connection with this count of changes has a request in flight.
 func isBusy(changes uint64) bool { return changes%2 == 1 }
 
-// cancelable is a context with its cancel function, so that one atomic pointer can hold both.
 type cancelable struct {
 	context.Context
 	cancel func()
 }
 
 const (
-	// sweepEvery is the interval between sweeps, and so also the precision of the tracker's times.
+	// sweepEvery is also the precision of the tracker's times.
 	sweepEvery = 250 * time.Millisecond
-	// minIdle is how long a connection must have been idle before it is closed to make room. A client that has just
-	// connected, or has just got a response, is probably sending a request.
+	// minIdle spares a client that has just connected or got a response, and is probably sending a request.
 	minIdle = 500 * time.Millisecond
 	// shedDivisor makes Shed close 1/16 of all connections at once, so that they seldom have to be sorted.
 	shedDivisor = 16
@@ -62,12 +58,10 @@ const (
 	fewConns = 16
 )
 
-// Opened adds a connection, which is idle.
 func (t *Tracker) Opened(c net.Conn) {
 	t.all.Store(c, &TrackedConn{socket: Below(c), since: time.Now()})
 }
 
-// Closed removes a connection that has been closed, or has become a websocket, and ends its Context.
 func (t *Tracker) Closed(c net.Conn) {
 	if entry, found := t.all.LoadAndDelete(c); found {
 		if ctx := entry.(*TrackedConn).ctx.Load(); ctx != nil {
@@ -76,7 +70,6 @@ func (t *Tracker) Closed(c net.Conn) {
 	}
 }
 
-// Len counts the connections.
 func (t *Tracker) Len() (n int) {
 	for range t.all.Range {
 		n++
@@ -84,17 +77,15 @@ func (t *Tracker) Len() (n int) {
 	return n
 }
 
-// SetBusy records whether a connection has a request in flight. Only the connection's goroutine calls it.
 func (t *Tracker) SetBusy(c net.Conn, busy bool) { t.Find(c).SetBusy(busy) }
 
-// SetBusy records whether the connection has a request in flight. Only the connection's goroutine calls it.
+// SetBusy must be called only by the connection's goroutine.
 func (e *TrackedConn) SetBusy(busy bool) {
 	if e != nil && isBusy(e.changes.Load()) != busy {
 		e.changes.Add(1)
 	}
 }
 
-// Find returns the entry of a connection, nil if it has none.
 func (t *Tracker) Find(c net.Conn) *TrackedConn {
 	found, _ := t.all.Load(c)
 	entry, _ := found.(*TrackedConn)
@@ -114,7 +105,6 @@ func (e *TrackedConn) Context() context.Context {
 	return e.ctx.Load().Context
 }
 
-// Run sweeps the connections periodically, and sheds some whenever there are too many, until ctx ends.
 func (t *Tracker) Run(ctx context.Context) {
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
@@ -130,8 +120,6 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// sweep notes which connections have changed their state, and cancels the requests whose clients have gone. It returns the number of
-// connections.
 func (t *Tracker) sweep() (count int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -146,7 +134,7 @@ func (t *Tracker) sweep() (count int) {
 			continue
 		}
 
-		// Looking for a hang-up takes a system call, so it is done only for a request that has lasted since the previous sweep.
+		// hungUp takes a system call, so only a request that has lasted since the previous sweep is checked.
 		if ctx := entry.ctx.Load(); ctx != nil && isBusy(changes) && hungUp(entry.socket) {
 			ctx.cancel()
 		}
@@ -154,13 +142,11 @@ func (t *Tracker) sweep() (count int) {
 	return count
 }
 
-// Shed closes some connections to make room for new clients. It begins with the network (an IPv4 address or an IPv6 prefix) that has
-// the most connections, and there with the connections that have been idle longest.
+// Shed makes room for new clients. It closes the longest idle connections of the networks that have the most.
 func (t *Tracker) Shed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	// Group the connections by network, and put the largest group first.
 	byNetwork := map[netip.Prefix][]*TrackedConn{}
 	total := 0
 	for _, value := range t.all.Range {
@@ -193,19 +179,18 @@ func (t *Tracker) Shed() {
 	}
 }
 
-// longestIdleFirst orders idle connections before busy ones, and each kind by how long it has been in that state, longest first.
 func longestIdleFirst(a, b *TrackedConn) int {
-	idleFirst := cmp.Compare(a.sweptChanges%2, b.sweptChanges%2) // the count is even while a connection is idle
+	idleFirst := cmp.Compare(a.sweptChanges%2, b.sweptChanges%2)
 	return cmp.Or(idleFirst, a.since.Compare(b.since))
 }
 
-// isLongIdle reports whether the connection has been idle for at least minIdle. The caller holds Tracker.mu.
+// isLongIdle requires Tracker.mu.
 func (e *TrackedConn) isLongIdle(now time.Time) bool {
 	unchanged := e.changes.Load() == e.sweptChanges
 	return unchanged && !isBusy(e.sweptChanges) && now.Sub(e.since) >= minIdle
 }
 
-// networkOf returns the network of a connection's client. For a proxy it returns the zero Prefix, which is not valid.
+// networkOf returns the zero Prefix for a proxy.
 func (t *Tracker) networkOf(entry *TrackedConn) netip.Prefix {
 	peer, _ := entry.socket.RemoteAddr().(*net.TCPAddr)
 	if addr := peer.AddrPort().Addr().Unmap(); !proxy.Within(t.Proxies, addr) {

@@ -2,22 +2,14 @@ package live
 
 import "github.com/usherhq/usher/engine"
 
-// This file sends an event's seat changes to browsers. Each event that somebody watches has a hub: one goroutine that
-// wakes when seats change, and calls advance at most once in a tick (50 ms by default). All code here runs on that
-// goroutine, so it takes no lock of the hub. Sending a frame only queues it for a websocket, and never waits for a client.
+// An event's hub calls advance at most once in a tick. All this code runs on the hub's goroutine, and takes no lock of the hub.
 //
-// An event's version counts its seat changes. Versions are comparable only within an epoch, which changes when, for
-// example, the event is restored from a backup. A snapshot is the status of all seats at one version, and a delta lists
-// the seats that changed between two versions. Both also give the free places of the event's standing areas.
-//
-// A subscription begins as a newcomer, whose browser has no seat map, or an old one from before it reconnected. Once it
-// has been brought up to date it is a follower, and needs only deltas. h.turns holds the followers, because in a large
-// crowd they take turns: each tick serves only some, and the others get a larger delta later.
+// A subscription begins as a newcomer, whose browser has no seat map or an old one. Once it is up to date it is a follower, and
+// needs only deltas. In a large crowd followers take turns: each tick serves only some, and the others get a larger delta later.
 
-// advance brings the hub to the event's current version, and sends the changes to followers and newcomers. It reads the
-// event once for all of them. It returns errEpochMoved if the epoch changed during the read; the hub then tries again.
+// advance brings the hub, its followers and its newcomers to the event's current version, with one read for all. It returns
+// errEpochMoved if the epoch changed during the read, and the hub then tries again.
 func (h *hub) advance() error {
-	// Find out where the event stands now.
 	current, err := h.seats.SeatVersion(h.ctx, h.eventID)
 	if err != nil {
 		return err
@@ -28,21 +20,19 @@ func (h *hub) advance() error {
 		}
 	}
 
-	// Without newcomers, there may be nothing to read.
 	hasNewcomers := len(h.newcomers) > 0
 	if !hasNewcomers && current.Version == h.version {
-		// No seat has changed. But in a large crowd followers take turns, and some may still wait for earlier changes.
+		// Followers may still wait for their turn at earlier changes.
 		h.sendTurns()
 		return nil
 	}
 	if !hasNewcomers && h.turns.len() == 0 {
-		// Nobody watches the seats. Skip the changes, and forget the counts of the areas, which are now out of date.
+		// Nobody watches the seats, so the changes are skipped.
 		h.version = current.Version
 		h.areas = nil
 		return nil
 	}
 
-	// Decide what each newcomer needs, and read that together with what the followers need.
 	plan := h.planNewcomers(current)
 	update, err := h.readUpdate(plan)
 	if err != nil {
@@ -50,17 +40,15 @@ func (h *hub) advance() error {
 	}
 	h.updateAreas(update)
 
-	// Serve the followers first, which moves the hub to the new version. The newcomers then join them at that version.
+	// Serving the followers moves the hub to the new version, at which the newcomers join them.
 	h.sendToFollowers(update)
 	h.sendToNewcomers(plan, update)
 	return nil
 }
 
-// enterEpoch starts over in the event's new epoch. The followers' versions mean nothing there, and the event may even
-// have another chart, so all followers become newcomers who need a snapshot.
+// enterEpoch makes all followers newcomers who need a snapshot. Their versions mean nothing in the new epoch, and the chart may differ.
 func (h *hub) enterEpoch(current engine.Cursor) error {
-	// The ID may belong to a new event, created after the old one was deleted, so the hub needs a new watcher to wake it.
-	// A hub that combines the seat maps of several nights keeps its watcher.
+	// The ID may belong to a new event, created after the old one was deleted, which needs a new watcher.
 	isSingleEvent := h.nights == nil
 	if isSingleEvent {
 		watcher, err := h.server.backend.Signals(h.ctx, h.eventID, current.Epoch)
@@ -72,7 +60,6 @@ func (h *hub) enterEpoch(current engine.Cursor) error {
 		h.wake() // another tick picks up the changes from before the new watcher began
 	}
 
-	// Forget all that belongs to the old epoch.
 	h.epoch = current.Epoch
 	h.version = current.Version
 	h.areas = nil
@@ -81,28 +68,26 @@ func (h *hub) enterEpoch(current engine.Cursor) error {
 		h.newcomers = append(h.newcomers, s)
 	}
 	h.turns.backlog = backlog{}
-	h.heat.restart() // the overlay that shows how contested the seats are depends on the chart too
+	h.heat.restart() // the heat depends on the chart too
 	return nil
 }
 
 const (
-	// These limits bound the work of one tick. The newcomers beyond them are served in the next tick.
-	newcomersPerTick = 1024 // newcomers that the hub considers
-	versionsPerTick  = 64   // different versions from which they resume
+	// These limits bound the work of one tick.
+	newcomersPerTick = 1024
+	versionsPerTick  = 64 // different versions from which newcomers resume
 
 	// maxResumeSeats is the number of changed seats above which a snapshot is shorter than a delta.
 	maxResumeSeats = 16384
 )
 
-// newcomerPlan groups the newcomers by what they get in this tick.
 type newcomerPlan struct {
-	needSnapshot   []*seatSub            // these have no usable seat map
-	resuming       map[uint64][]*seatSub // these need only a delta; the key is the version that they have
+	needSnapshot   []*seatSub
+	resuming       map[uint64][]*seatSub // by the version that they have
 	resumeVersions []uint64              // the keys of resuming, in a fixed order
-	postponed      []*seatSub            // these wait for the next tick
+	postponed      []*seatSub
 }
 
-// planNewcomers decides what each newcomer gets in this tick. current is the event's version on this server.
 func (h *hub) planNewcomers(current engine.Cursor) newcomerPlan {
 	plan := newcomerPlan{resuming: map[uint64][]*seatSub{}}
 	considered := min(len(h.newcomers), newcomersPerTick)
@@ -118,7 +103,6 @@ func (h *hub) planNewcomers(current engine.Cursor) newcomerPlan {
 			known.waited++
 			plan.postponed = append(plan.postponed, s)
 		default:
-			// This replica has not caught up in time.
 			plan.needSnapshot = append(plan.needSnapshot, s)
 		}
 	}
@@ -126,7 +110,6 @@ func (h *hub) planNewcomers(current engine.Cursor) newcomerPlan {
 	return plan
 }
 
-// resume plans a delta from the given version for a newcomer. It postpones the newcomer if that would exceed versionsPerTick.
 func (p *newcomerPlan) resume(s *seatSub, version uint64) {
 	if p.resuming[version] == nil {
 		if len(p.resumeVersions) == versionsPerTick {
@@ -138,7 +121,6 @@ func (p *newcomerPlan) resume(s *seatSub, version uint64) {
 	p.resuming[version] = append(p.resuming[version], s)
 }
 
-// seatUpdate is what one tick has read of the event.
 type seatUpdate struct {
 	version       uint64          // the event's new version, at which all the deltas end
 	sinceHub      engine.Delta    // from the hub's version, for the followers
@@ -147,15 +129,13 @@ type seatUpdate struct {
 	sinceSnapshot engine.Delta    // from the snapshot's version
 }
 
-// readUpdate reads the snapshot and the deltas that the followers and the planned newcomers need.
-//
-// Seats keep changing meanwhile. So it reads the snapshot first, and then all deltas in one call, including the delta
-// since the snapshot. A newcomer thus misses no change, and gets no change twice.
+// readUpdate reads the snapshot first, and then all deltas in one call, including the delta since the snapshot. Although seats
+// keep changing, a newcomer thus misses no change, and gets none twice.
 func (h *hub) readUpdate(plan newcomerPlan) (seatUpdate, error) {
 	var update seatUpdate
 	fromVersions := append([]uint64{h.version}, plan.resumeVersions...)
 
-	// Resuming newcomers may need the counts of all areas. If the hub does not know them, it takes them from a snapshot.
+	// Resuming newcomers may need the counts of all areas, which only a snapshot has.
 	needsAreas := len(plan.resumeVersions) > 0 && h.areas == nil
 	if len(plan.needSnapshot) > 0 || needsAreas {
 		const anyVersion = 0
@@ -167,7 +147,6 @@ func (h *hub) readUpdate(plan newcomerPlan) (seatUpdate, error) {
 		fromVersions = append(fromVersions, snapshot.Version)
 	}
 
-	// Read the deltas, and make sure that both reads belong to the hub's epoch.
 	changes, err := h.seats.Changes(h.ctx, h.eventID, fromVersions...)
 	if err != nil {
 		return seatUpdate{}, err
@@ -177,7 +156,6 @@ func (h *hub) readUpdate(plan newcomerPlan) (seatUpdate, error) {
 		return seatUpdate{}, errEpochMoved
 	}
 
-	// The deltas come in the order of fromVersions.
 	update.version = changes.Version
 	update.sinceHub = changes.Deltas[0]
 	update.sinceResumed = changes.Deltas[1 : 1+len(plan.resumeVersions)]
@@ -187,7 +165,6 @@ func (h *hub) readUpdate(plan newcomerPlan) (seatUpdate, error) {
 	return update, nil
 }
 
-// updateAreas brings the hub's count of the free places in each standing area to the update's version.
 func (h *hub) updateAreas(update seatUpdate) {
 	changed := update.sinceHub.Areas
 	if update.snapshot != nil {
@@ -203,8 +180,6 @@ func (h *hub) updateAreas(update seatUpdate) {
 	}
 }
 
-// sendToFollowers moves the hub to the event's new version, and serves the followers whose turn it is. With few
-// followers, that is all of them. The others get the delta's changes from the backlog when their turn comes.
 func (h *hub) sendToFollowers(update seatUpdate) {
 	if update.version != h.version {
 		h.turns.recordDelta(update.sinceHub, h.version)
@@ -214,7 +189,6 @@ func (h *hub) sendToFollowers(update seatUpdate) {
 	h.sendTurns()
 }
 
-// sendToNewcomers carries out the plan. If newcomers remain, it asks for another tick.
 func (h *hub) sendToNewcomers(plan newcomerPlan, update seatUpdate) {
 	h.newcomers = plan.postponed
 	for i, version := range plan.resumeVersions {
@@ -228,9 +202,8 @@ func (h *hub) sendToNewcomers(plan newcomerPlan, update seatUpdate) {
 	}
 }
 
-// sendMissedChanges sends newcomers who resume from the same version the changes since then, and makes them followers.
 func (h *hub) sendMissedChanges(subs []*seatSub, missed engine.Delta) {
-	// After very many changes a snapshot is shorter. Without their version, the newcomers get one in the next tick.
+	// Without their version, the newcomers get a snapshot in the next tick.
 	if len(missed.Seats) > maxResumeSeats {
 		for _, s := range subs {
 			s.since = nil
@@ -239,11 +212,10 @@ func (h *hub) sendMissedChanges(subs []*seatSub, missed engine.Delta) {
 		return
 	}
 
-	// A broadcast encodes its message once, and shares the bytes among the subscriptions.
 	delta := deltaBroadcast(h.eventID, h.items, missed)
 	allAreas := areasBroadcast(h.eventID, h.version, h.areas)
 	for _, s := range subs {
-		// The "recovered" frame responds to the subscription, and tells the browser to keep its seat map.
+		// The "recovered" frame tells the browser to keep its seat map.
 		s.send(recoveredFrame(s.id, h.eventID, h.epoch, h.version))
 		if !delta.isEmpty {
 			delta.send(s)
@@ -257,7 +229,6 @@ func (h *hub) sendMissedChanges(subs []*seatSub, missed engine.Delta) {
 	}
 }
 
-// sendSnapshot sends newcomers the whole seat map and the changes since it was read, and makes them followers.
 func (h *hub) sendSnapshot(subs []*seatSub, seatMap *engine.SeatMap, sinceSnapshot engine.Delta) {
 	snapshot := snapshotBroadcast(seatMap)
 	if h.nights != nil {
@@ -273,9 +244,8 @@ func (h *hub) sendSnapshot(subs []*seatSub, seatMap *engine.SeatMap, sinceSnapsh
 	}
 }
 
-// addFollower makes a follower of a newcomer that has been sent the seats up to the hub's version.
 func (h *hub) addFollower(s *seatSub) {
 	s.since = nil
 	h.turns.add(s, h.version)
-	h.stale.sendIfStale(s) // warns the browser if this server has lost contact with the leader
+	h.stale.sendIfStale(s)
 }

@@ -1,31 +1,10 @@
-// Package live pushes changes to browsers and shops over websockets: changes to an event's seats and settings, a stock's counts, a holder, a
-// hold, a waiting list entry or a queue ticket.
+// Package live pushes changes to browsers and shops over websockets: changes to an event's seats and settings, a stock's counts,
+// a holder, a hold, a waiting list entry or a queue ticket.
 //
 // A client subscribes to what it wants to follow. Each event and each waiting room with subscribers has a hub: one goroutine that
 // reads each change once, and queues a frame for every subscriber. A subscriber to seats gets a snapshot and then deltas. Each
-// delta begins at the version that the subscriber was last sent, so it cannot miss a change, and subscribers with the same version
-// share one encoded frame. Read advance.go first.
-//
-// # Files
-//
-//	live, upgrade, slots         the server, and who may open a websocket
-//	conn, frame, messages        one websocket and its bounded queue of frames
-//	reader, clientframe, opening reading and parsing the client's requests
-//	writer, writers              writing the queued frames
-//	socket*                      the network connection below a websocket
-//	caller, tokens               who the client is, and when its token expires
-//	calls, responses             API calls over the websocket
-//	subscription, subscribe      the kinds of subscription, and how they start
-//	hub*, inbox                  an event's hub
-//	advance, broadcast, wire_*   snapshots and deltas of seats, and their encodings
-//	turns, backlog, framebudget  who gets a delta in a tick, under load
-//	priority, own, watchers      who may wait longer for a turn, and who need not wait
-//	heat*, focus                 how contested the seats are
-//	settings, stale, unpublished other changes of an event
-//	hold*, waitlist              a buyer's holds, holder and waiting list entries
-//	nights*                      the combined seat maps of spans and packages
-//	room*, ticketsub             a waiting room's hub, and its queue tickets
-//	tunnel, remote, sink         subscriptions that a gateway forwards to a node
+// delta begins at the version that the subscriber was last sent, so it cannot miss a change, and subscribers with the same
+// version share one encoded frame. Read advance.go first.
 //
 // # Goroutines
 //

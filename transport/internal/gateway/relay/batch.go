@@ -13,23 +13,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// A gateway sends its clients' calls to a node in messages of many calls. This file serves the frequent kinds together: claims,
-// queue joins and reads of queue positions. No call in a batch may block. A call that would have to is answered with api.ErrNotAsync
-// internally, and is then served on its own.
-
-// batch holds the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated, limited
-// and measured by the pipeline, and has its own response. The embedded session supplies Pipeline, and Batches, which has the API's
-// methods for many calls at once.
+// batch holds the calls of one kind that came in one message, which become one call of the engine. Each is still authenticated,
+// limited and measured separately. No call in a batch may block: one that would gets api.ErrNotAsync, and is served on its own.
 type batch struct {
-	*session // the gateway's link
-	begun    time.Time
-	times    *timing.Context // measures where the calls wait, which they do together
-	calls    []*exchange     // each call's request, on its way through the pipeline
-	done     []atomic.Bool   // by call: it has been responded to; after a panic, the engine may still decide such a call
+	*session
+	begun time.Time
+	times *timing.Context // shared, since the calls wait together
+	calls []*exchange
+	done  []atomic.Bool // by call: it has been responded to; after a panic, the engine may still decide such a call
 }
 
-// serveTogether makes a batch of the calls, and runs serve on it. The calls must already be included in l.batched, the link's count
-// of unanswered calls in batches. After a panic, each call without a response gets an error.
+// serveTogether runs serve on a batch of the calls, which must already be counted in l.batched.
 func (l *session) serveTogether(calls []*exchange, serve func(*batch)) {
 	b := &batch{session: l, begun: time.Now(), times: timing.Measure(l.ctx), calls: calls, done: make([]atomic.Bool, len(calls))}
 	defer func() {
@@ -43,16 +37,15 @@ func (l *session) serveTogether(calls []*exchange, serve func(*batch)) {
 	serve(b)
 }
 
-// noWait is a context that is already cancelled. If a token is signed by a key that this node does not know, authentication asks the
-// leader. With noWait it fails at once instead, so that one call cannot hold up its batch.
+// noWait makes authentication fail instead of asking the leader about an unknown signing key, so that one call cannot hold up its
+// batch.
 var noWait = func() context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	return ctx
 }()
 
-// admit authenticates, rate-limits and authorizes each call, and returns the requests. A call that is rejected or must be served on
-// its own is nil in the result.
+// admit returns the calls' requests, with nil for a call that is rejected or must be served on its own.
 func (b *batch) admit(needs access.Right) []*dispatch.Request {
 	admitted := make([]*dispatch.Request, len(b.calls))
 	for i, x := range b.calls {
@@ -66,11 +59,10 @@ func (b *batch) admit(needs access.Right) []*dispatch.Request {
 	return admitted
 }
 
-// admit authenticates, rate-limits and authorizes one call without waiting. It returns api.ErrNotAsync if the call must be served on
-// its own. That includes any failure to authenticate, which may be due only to not waiting.
+// admit returns api.ErrNotAsync for any failure to authenticate, which may be due only to not waiting.
 func (x *exchange) admit(needs access.Right) error {
 	if x.session.Pipeline.StartSpan(&x.Request) {
-		return api.ErrNotAsync // a traced call is served on its own, because a batch records no spans
+		return api.ErrNotAsync // a batch records no spans
 	}
 	caller, _, err := x.session.Callers.OfCall(noWait, x.call.Client, &x.Request)
 	if err != nil {
@@ -80,8 +72,7 @@ func (x *exchange) admit(needs access.Right) error {
 	return x.session.Pipeline.Admit(&x.Request, needs)
 }
 
-// respond sends the response or error for call i. For api.ErrNotAsync it serves the call on its own instead, through the whole
-// pipeline. It is an [api.Respond].
+// respond is an [api.Respond].
 func (b *batch) respond(i int, res dispatch.Response, err error) {
 	if err != api.ErrNotAsync {
 		b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return res, err })
@@ -90,19 +81,16 @@ func (b *batch) respond(i int, res dispatch.Response, err error) {
 	}
 }
 
-// serveAlone takes a call through the whole pipeline, on a goroutine of its own.
 func (b *batch) serveAlone(x *exchange) {
-	// Reset the request, but keep its trace span.
 	span := x.Span
 	x.begin()
 	x.Span = span
-	if x.caller != nil { // admit has found the caller, so the rate limit has already counted the call
+	if x.caller != nil { // admit has already applied the rate limit
 		x.Counted = true
 	}
 	b.start(x.id, x.serve)
 }
 
-// respondWith sends the result of respond as the response to call i, unless that call already has a response.
 func (b *batch) respondWith(i int, respond func(*dispatch.Request) (dispatch.Response, error)) {
 	if x := b.take(i); x != nil {
 		b.Pipeline.Run(&x.Request, respond)
@@ -111,7 +99,7 @@ func (b *batch) respondWith(i int, respond func(*dispatch.Request) (dispatch.Res
 	}
 }
 
-// take returns call i if it has no response yet, and otherwise nil. The caller must then respond to it.
+// take returns call i, to which the caller must then respond, or nil if it already has a response.
 func (b *batch) take(i int) *exchange {
 	if b.done[i].Swap(true) {
 		return nil
@@ -120,7 +108,7 @@ func (b *batch) take(i int) *exchange {
 	return b.calls[i]
 }
 
-// join serves a batch of queue joins, which must all be for the same event.
+// join serves queue joins, which must all be for the same event.
 func (b *batch) join() {
 	eventID := b.calls[0].Path("event_id")
 	b.Batches.JoinAll(b.times, eventID, b.admit(api.QueuePermission), b.respond)
@@ -130,13 +118,11 @@ func (b *batch) readPositions() {
 	b.Batches.ReadPositions(b.times, b.admit(api.QueuePermission), b.respond)
 }
 
-// claim submits a batch of claims, and returns without waiting for their results.
 func (b *batch) claim() {
 	indexes := make([]int, 0, len(b.calls))
 	callers := make([]context.Context, 0, len(b.calls))
 	requests := make([]engine.HoldRequest, 0, len(b.calls))
 
-	// Decode the admitted claims. indexes maps each request back to its call.
 	for i, call := range b.admit(api.ClaimPermission) {
 		if call == nil {
 			continue
@@ -150,8 +136,7 @@ func (b *batch) claim() {
 		}
 	}
 
-	// The engine reports each result by the request's index k. A refusal may suggest other seats, but the search for them takes time,
-	// and so gets a goroutine.
+	// The search for other seats to suggest takes time, and so gets a goroutine.
 	b.Batches.HoldAsync(b.times, callers, requests, func(k int, r *engine.HoldRequest, res engine.HoldResult) {
 		switch i := indexes[k]; {
 		case res.Err == nil:
@@ -164,13 +149,11 @@ func (b *batch) claim() {
 	})
 }
 
-// These constants say whether rejectClaim searches for other seats to suggest.
 const (
 	withSearch    = true
 	withoutSearch = false
 )
 
-// rejectClaim responds to claim i with the engine's refusal.
 func (b *batch) rejectClaim(i int, r engine.HoldRequest, err error, search bool) {
 	b.respondWith(i, func(c *dispatch.Request) (dispatch.Response, error) {
 		return dispatch.Response{}, b.Batches.Refusal(c.Context(), r, err, search)

@@ -18,18 +18,15 @@ import (
 const (
 	// maxRead is the longest response to a read that goes over the link, in bytes. Claims wait behind it.
 	maxRead = 128 << 10
-	// congested is the number of unsent bytes above which the link counts as congested. The limit for the response to a read then drops
-	// from maxRead to limits.SmallFrame. If a response is over the limit, the gateway repeats the read over HTTP.
+	// congested is the number of unsent bytes above which limits.SmallFrame replaces maxRead.
 	congested = 4 << 20
 )
 
-// exchange carries one call, a client's request that a gateway has forwarded over its link, through the node's request pipeline. It
-// implements [dispatch.Conn], the pipeline's view of a connection. The body is already in memory, and Send queues the response on
-// the link.
+// exchange is the [dispatch.Conn] of one call.
 type exchange struct {
 	dispatch.Request
-	session *session // the gateway's link
-	id      uint64   // the ID of the call's record, which the response repeats
+	session *session
+	id      uint64
 	call    link.Call
 	header  request.HeaderList // the memory of call.Header, which is reused
 
@@ -39,7 +36,6 @@ type exchange struct {
 
 var exchanges = sync.Pool{New: func() any { return new(exchange) }}
 
-// newExchange decodes the call in a record, and finds its route.
 func (l *session) newExchange(r link.Record) (x *exchange, err error) {
 	x = exchanges.Get().(*exchange)
 	x.session = l
@@ -55,7 +51,6 @@ func (l *session) newExchange(r link.Record) (x *exchange, err error) {
 	return x, nil
 }
 
-// free lets another call use the exchange.
 func (x *exchange) free() {
 	x.header.Reset()
 	x.Request = dispatch.Request{}
@@ -66,7 +61,7 @@ func (x *exchange) free() {
 	exchanges.Put(x)
 }
 
-// begin prepares the request for a trip through the pipeline. It returns false if the target is malformed.
+// begin returns false if the target is malformed.
 func (x *exchange) begin() bool {
 	c := &x.call
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: c.Header, Text: c.Body, Nested: c.Nested, Counted: c.Counted && c.IsRead()}
@@ -77,7 +72,7 @@ func (x *exchange) begin() bool {
 	return true
 }
 
-// serve takes the call through the whole pipeline. It always returns nil, because the pipeline sends errors as responses.
+// serve always returns nil, because the pipeline sends errors as responses.
 func (x *exchange) serve(ctx context.Context) error {
 	x.ctx = ctx
 	if x.caller != nil {
@@ -95,7 +90,7 @@ func (x *exchange) Authenticate() (context.Context, error) {
 	}
 	caller, expired, err := x.session.Callers.OfCall(x.ctx, x.call.Client, &x.Request)
 	ctx := engine.WithCaller(x.ctx, caller)
-	if expired { // a websocket has outlived its credentials, and its caller goes on as a visitor
+	if expired {
 		return dispatch.Expired(ctx, err), nil
 	}
 	return ctx, err
@@ -108,14 +103,12 @@ func (*exchange) SetReadDeadline(time.Time) {}
 // Breaker has nothing to break, because Send does not wait.
 func (*exchange) Breaker() func() { return func() {} }
 
-// errStream rejects an upload or a download on the link. A gateway normally sends these over HTTP, so a client sees this error only if its
-// gateway does not know that the route streams.
+// errStream reaches a client only if its gateway does not know that the route streams, and so has not used HTTP.
 var errStream = &problem.Problem{Kind: problem.OnlyHTTP, Detail: "an upload or a download does not fit into a gateway's batch"}
 
 func (*exchange) CanStream() error { return errStream }
 
-// Send queues the response. If the response to a read is too long for the link, or is a stream, it tells the gateway to repeat the
-// call over HTTP instead.
+// Send queues the response, or tells the gateway to retry a read over HTTP.
 func (x *exchange) Send() error {
 	res := &x.Response
 	conn := x.session.conn
@@ -131,11 +124,10 @@ func (x *exchange) Send() error {
 	return nil
 }
 
-// needsHTTP reports whether the response is unfit for the link.
 func (x *exchange) needsHTTP() bool {
 	res := &x.Response
 	switch {
-	case res.Stream != nil || x.Failure == errStream: // the link carries no streams
+	case res.Stream != nil || x.Failure == errStream:
 		return true
 	case len(res.Body) > maxRead:
 		return true

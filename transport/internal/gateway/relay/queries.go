@@ -15,13 +15,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file serves queries: the requests that a gateway makes for itself rather than for a client, such as for the seats that it mirrors,
-// or for its policy (which API keys and web origins are valid). A query arrives on the gateway's link as its name, a space, and JSON.
-
-// query serves a [link.Query], from JSON to JSON.
 type query func(context.Context, []byte) ([]byte, error)
 
-// queries returns all that a gateway may ask with its own key, by name.
+// queries returns all that a gateway may ask with its own key.
 func (s *Server) queries(seats mirror.SeatSource, callers Callers) map[string]query {
 	all := map[string]query{}
 	define(all, link.GetPolicy, func(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
@@ -53,8 +49,7 @@ func (s *Server) allowTicket(ctx context.Context, ticket string) error {
 	return s.allowMirror(ctx, api.PositionPath, "ticket", ticket)
 }
 
-// allowMirror asks the interceptor about a read for a gateway's mirror. The caller is a visitor, since the gateway shows the result
-// to anybody who asks for it.
+// allowMirror asks the interceptor as a visitor, since the gateway shows its mirror to anybody.
 func (s *Server) allowMirror(ctx context.Context, pattern, name, id string) error {
 	if s.Pipeline.Intercept == nil {
 		return nil
@@ -63,7 +58,6 @@ func (s *Server) allowMirror(ctx context.Context, pattern, name, id string) erro
 	return s.Pipeline.Intercept.Allow(engine.WithCaller(ctx, engine.BuyerCaller("")), read)
 }
 
-// define adds a query to all. It wraps serve so that the request is decoded from JSON, and the result is encoded.
 func define[Request, Result any](all map[string]query, q link.Query[Request, Result], serve func(context.Context, Request) (Result, error)) {
 	all[string(q)] = func(ctx context.Context, payload []byte) ([]byte, error) {
 		var r Request
@@ -81,7 +75,7 @@ func define[Request, Result any](all map[string]query, q link.Query[Request, Res
 // maxQuery bounds a query's JSON, in bytes.
 const maxQuery = 2 << 20
 
-// answer starts to serve the query in a record, on a goroutine of its own.
+// answer serves a query, whose payload is its name, a space, and JSON.
 func (l *session) answer(r link.Record) {
 	name, payload, _ := bytes.Cut(r.Payload, []byte(" "))
 	serve := l.queries[string(name)]
@@ -99,7 +93,7 @@ func (l *session) answer(r link.Record) {
 	})
 }
 
-// identify starts to authenticate a client who has a websocket to the gateway.
+// identify authenticates a client who has a websocket to the gateway.
 func (l *session) identify(r link.Record) {
 	id := r.ID
 	client := string(r.Payload)

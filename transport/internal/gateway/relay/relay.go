@@ -1,12 +1,6 @@
-// Package relay serves gateways, on a node or on another gateway. A gateway connects by a link, one websocket that carries the API
-// requests (calls) of all its clients. This package feeds those calls into the request pipeline of package dispatch.
-//
-//	relay     accepts links, and ends them
-//	session   one link, and the requests in flight on it
-//	exchange  carries one call through the pipeline
-//	batch     gives the claims, joins and reads of positions of one message to the engine together
-//	queries   what a gateway asks for itself
-//	tunnel    subscriptions that are served here for a gateway's clients
+// Package relay serves gateways, on a node or on another gateway. A gateway connects by a link, one websocket whose messages are
+// batches of records. The link carries calls (its clients' API requests, which go to package dispatch), queries (the gateway's
+// own requests) and tunnels (subscriptions that it cannot serve from memory).
 //
 // A gateway is trusted with its callers' addresses and origins, and with nothing else.
 package relay
@@ -39,15 +33,13 @@ type Callers interface {
 	// OfCall returns the caller of a call. expired says that the error means only that a websocket has outlived its credentials. The call
 	// then continues as if it had none.
 	OfCall(ctx context.Context, client string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error)
-	// OfSocket returns the caller of a websocket.
 	OfSocket(ctx context.Context, client string) (engine.Caller, error)
 	Policy(context.Context, link.PolicyRequest) (link.Policy, error)
 }
 
-// Config is what a Server needs.
 type Config struct {
 	Pipeline *dispatch.Pipeline
-	Live     *live.Server // serves the subscriptions that gateways send through tunnels
+	Live     *live.Server
 	// Batches serves the calls of one message together. If it is nil, each call is served on its own. It is nil on a gateway, with
 	// an interceptor, and if a link's Callers may block even with a cancelled context: no call in a batch may block.
 	Batches *api.API
@@ -61,20 +53,18 @@ type Config struct {
 	Log     *slog.Logger
 }
 
-// Server holds the links of all connected gateways. A link is the websocket over which a gateway sends its requests.
+// Server holds the links of all connected gateways.
 type Server struct {
 	Config
-	// Links is the metric that counts the connected gateways.
 	Links prometheus.Gauge
 
 	mu       sync.Mutex
 	gateways []*serving.Gateway // oldest first
-	stopping context.Context    // ends with Close
+	stopping context.Context
 	stop     context.CancelFunc
 	running  sync.WaitGroup // the links, and the calls of Open
 }
 
-// New returns a Server. It starts no goroutine.
 func New(c Config) *Server {
 	s := &Server{Config: c, Links: prometheus.NewGauge(prometheus.GaugeOpts{Name: "usher_gateway_links", Help: "Gateways that are connected to this process."})}
 	if s.Lines == nil {
@@ -85,8 +75,7 @@ func New(c Config) *Server {
 	return s
 }
 
-// Open upgrades a gateway's request to a link, whose clients callers authenticates. allowed is called for each message, and the link
-// ends when it returns an error.
+// Open upgrades a gateway's request to a link. allowed is called for each message, and an error ends the link.
 func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, allowed func() error) error {
 	if !websocket.IsWebSocketUpgrade(r) || !slices.Contains(websocket.Subprotocols(r), link.Protocol) {
 		w.Header().Set("Upgrade", "websocket")
@@ -98,7 +87,6 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, a
 	}
 	defer s.running.Done()
 
-	// Upgrade the connection. The upgrader's error is returned as a problem, instead of being written by the upgrader.
 	var refused error
 	upgrader := websocket.Upgrader{
 		Subprotocols: []string{link.Protocol}, HandshakeTimeout: link.Silence, ReadBufferSize: link.BufferSize, WriteBufferSize: link.BufferSize,
@@ -111,7 +99,7 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, a
 		return refused
 	}
 
-	// List the gateway, unless it only surveys this node: it then asks which cluster the node is in, and disconnects.
+	// A gateway that only surveys this node disconnects at once, and is not listed.
 	gateway := &serving.Gateway{Address: ws.RemoteAddr().String(), Since: time.Now().UTC().Truncate(time.Second)}
 	if i := engine.CallerFrom(r.Context()).Identity; i != nil {
 		gateway.KeyName = i.Name
@@ -119,7 +107,6 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, a
 	connected := r.Header.Get(link.SurveyHeader) == ""
 	s.list(gateway, connected)
 
-	// Serve the link in the background, until it ends.
 	s.running.Go(func() {
 		const stillConnected = false
 		defer s.list(gateway, stillConnected)
@@ -133,7 +120,6 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, a
 // maxListed bounds the gateways in a node's status, which all other nodes poll.
 const maxListed = 256
 
-// list adds a gateway to the metric and to the cluster's status, or removes it.
 func (s *Server) list(g *serving.Gateway, connected bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,7 +137,6 @@ func (s *Server) list(g *serving.Gateway, connected bool) {
 	}
 }
 
-// enter counts the caller in running, unless the Server has been closed.
 func (s *Server) enter() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -14,9 +14,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file serves one gateway's link, a websocket whose messages are batches of records. A record with a new ID begins a request: a
-// call (a client's API request), a query (the gateway's own request), or a tunnel (a client's subscription that is served here).
-
 // These bound the goroutines and the tunnels of one link. A gateway's own limits are lower.
 const (
 	maxInFlight = 32768
@@ -25,27 +22,24 @@ const (
 
 var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("this gateway already has %d such requests in flight", maxInFlight)}
 
-// session serves the link of one gateway: a websocket that carries its calls, queries and tunnels (subscriptions). The embedded Server
-// supplies the configuration, such as Batches and Drain, and the context stopping.
 type session struct {
 	*Server
 	Callers Callers
 	conn    *link.Conn
-	ctx     context.Context  // ends with the link
-	queries map[string]query // by name
+	ctx     context.Context // ends with the link
+	queries map[string]query
 	working dispatch.Workers // all goroutines of the link
 	leaving atomic.Bool      // the gateway has been told that this server is stopping
-	batched atomic.Int32     // calls in batches that have no response yet
+	batched atomic.Int32
 
 	mu      sync.Mutex
 	cancels map[uint64]context.CancelFunc // by record ID: for the requests that have a goroutine, and for tunnels
 	tunnels map[uint64]*tunnel
 }
 
-// serve serves one link until it ends, and returns why it has ended. allowed is called for each message, and an error ends the link.
 func (s *Server) serve(conn *link.Conn, callers Callers, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
-	seats := mirror.NewSeatSource(s.Backend, s.Tick) // serves the gateway's copy of the seats
+	seats := mirror.NewSeatSource(s.Backend, s.Tick)
 	l := &session{Server: s, Callers: callers, conn: conn, ctx: ctx, queries: s.queries(seats, callers), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
 	defer seats.Close()
 	defer l.working.Wait()
@@ -65,7 +59,6 @@ func (s *Server) serve(conn *link.Conn, callers Callers, allowed func() error) e
 // sends them. Otherwise an idle core would send the responses to one batch a few at a time.
 const manyBatched = 64
 
-// linger returns how long the link waits for more responses before it sends a message.
 func (l *session) linger() time.Duration {
 	if l.batched.Load() < manyBatched {
 		return 0
@@ -89,8 +82,7 @@ func (l *session) drain() {
 	}
 }
 
-// receive dispatches the records of one message, without blocking. Claims, joins and reads of positions are collected into batches,
-// and every other request is served on its own.
+// receive dispatches the records of one message, without blocking.
 func (l *session) receive(records []link.Record) {
 	var claims, positions []*exchange
 	joins := map[string][]*exchange{} // by event, since one may first have to be loaded
@@ -114,7 +106,6 @@ func (l *session) receive(records []link.Record) {
 				l.fail(r.ID, err)
 			case l.Batches == nil || l.batched.Load() >= maxInFlight:
 				l.start(x.id, x.serve)
-			// The IsQuick functions recognize the calls that can be served in a batch.
 			case api.IsQuickClaim(x.Method, x.call.Target, x.Header, x.Text):
 				claims = l.addTo(claims, x)
 			case api.IsQuickJoin(&x.Request):
@@ -140,13 +131,12 @@ func (l *session) receive(records []link.Record) {
 	}
 }
 
-// addTo appends a call to a batch that is being collected, and counts it in l.batched.
 func (l *session) addTo(calls []*exchange, x *exchange) []*exchange {
 	l.batched.Add(1)
 	return append(calls, x)
 }
 
-// start serves a request on a goroutine of its own. serve must either respond or return an error, which is then sent.
+// start serves a request on a goroutine. serve must either respond or return an error.
 func (l *session) start(id uint64, serve func(context.Context) error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -186,7 +176,6 @@ func (l *session) cancel(id uint64) {
 	}
 }
 
-// fail sends an error as the result of a request, and logs it if it is internal.
 func (l *session) fail(id uint64, err error) {
 	if p := problem.Of(err); p.Kind == problem.Internal {
 		l.Log.Error("a gateway's request failed", "error", p.Cause)

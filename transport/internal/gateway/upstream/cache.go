@@ -19,12 +19,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file is a gateway's cache of public API responses, such as events and charts. An entry is revalidated with the upstream, by
-// its ETag, once it is older than freshFor. If the upstream is slow or down, the old response is served and marked stale. The
-// gateway numbers the writes that pass through it, and a caller gets only a response that shows their own last write.
-
 const (
-	// freshFor is how long a response is served before it is revalidated.
 	freshFor = 250 * time.Millisecond
 	// staleWait is how long a revalidation may take before the old response is served, as a node waits for its replica.
 	staleWait    = 500 * time.Millisecond
@@ -33,8 +28,8 @@ const (
 	entryBytes   = 2 << 10 // what an entry takes besides its body, about
 )
 
-// cache holds the responses that a caller without credentials gets from the upstream. However many callers ask for an entry, at most
-// one request for it is in flight. The least recently used entries are evicted.
+// cache is an LRU cache of the responses that a caller without credentials gets, which are revalidated by ETag. At most one
+// request for an entry is in flight.
 type cache struct {
 	upstream *Upstream
 	max      int          // bytes
@@ -50,8 +45,7 @@ func newCache(u *Upstream, max int) *cache {
 	return &cache{upstream: u, max: max, entries: map[cacheKey]*cacheEntry{}}
 }
 
-// get returns a response that is fresh and shows the caller's writes. If the upstream takes too long, get returns the old response
-// instead, marked stale.
+// get returns a response that is fresh and shows the caller's writes, or a stale one if the upstream is slow or down.
 func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 	minWrite := c.upstream.Writes.Of(ctx)
 	for waited := false; ; waited = true {
@@ -60,7 +54,6 @@ func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 			return old, nil
 		}
 
-		// Wait for the fetch. If there is an old response to fall back on, wait only until the fetch is staleWait old.
 		var staleTimeout <-chan time.Time
 		if old.shareable {
 			staleTimeout = time.After(staleWait - time.Since(pending.begun))
@@ -93,10 +86,9 @@ type cacheEntry struct {
 	element *list.Element // nil once it is evicted
 	size    int
 	copy    cached
-	pending *fetch // nil if there is none
+	pending *fetch
 }
 
-// fetch is one request to the upstream for an entry. All callers who need the entry wait for it.
 type fetch struct {
 	begun  time.Time
 	writes uint64 // the number of the gateway's last write when the fetch began
@@ -108,7 +100,7 @@ type fetch struct {
 // cached is a response. Its Status is 0 if there is none yet.
 type cached struct {
 	link.Response
-	shareable bool      // it is a 200 that is not private, so callers without credentials may have it; otherwise it is not kept
+	shareable bool      // a 200 that is not private, which callers without credentials may have
 	public    bool      // all callers may have it
 	writes    uint64    // the number of the last write that it shows
 	validated time.Time // when the upstream last confirmed it
@@ -116,10 +108,9 @@ type cached struct {
 	stale     bool      // the last revalidation has failed
 }
 
-// keyOf returns the cache key of a request. It returns false if the request is too unusual to share a response, for example if it does
-// not accept JSON or has a malformed query.
+// keyOf returns false if the request is too unusual to share a response.
 func keyOf(r *dispatch.Request) (cacheKey, bool) {
-	if _, usual := response.KeyOf("", &r.URL, r.Header); !usual { // for example, the request is too long
+	if _, usual := response.KeyOf("", &r.URL, r.Header); !usual {
 		return cacheKey{}, false
 	}
 	if _, wantsJSON := content.AcceptedType(r.Header.Values("Accept"), response.TypeJSON); !wantsJSON {
@@ -142,17 +133,15 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 	return cacheKey{target: target, coding: coding}, true
 }
 
-// canServe reports whether the entry's response can be served without asking the upstream. minWrite is the number of the caller's last
-// write, which the response must show.
+// canServe reports whether the response is fresh and shows the write numbered minWrite.
 func (e *cacheEntry) canServe(minWrite uint64) bool {
-	if e.key.immutable && e.copy.shareable { // it never changes once it is cached
+	if e.key.immutable && e.copy.shareable {
 		return true
 	}
 	return e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor
 }
 
-// lookUp returns the cached response, and nil if it can be served. Otherwise it also returns a fetch to wait for, which it starts if
-// necessary.
+// lookUp returns the cached response and, unless that can be served, a fetch to wait for.
 func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -173,11 +162,9 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	return entry.copy, entry.pending
 }
 
-// refresh fetches or revalidates an entry, completes f, and evicts entries beyond the cache's size.
 func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	defer close(f.done)
 
-	// Ask the upstream. If that fails, keep the old response and mark it stale.
 	res, err := c.request(e.key, old.Header.Get("ETag"))
 	failed := err != nil || res.Status >= http.StatusInternalServerError
 	switch now := time.Now(); {
@@ -194,7 +181,6 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	}
 	f.copy.writes = f.writes
 
-	// Store the result. Unless the entry has been evicted meanwhile, account for its new size.
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.copy = f.copy
@@ -216,10 +202,8 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	}
 }
 
-// anonymous is the encoded description of a client without credentials.
 var anonymous = new(link.Client).Encode()
 
-// request reads an entry from the upstream as an anonymous client. etag is that of the old response, or "".
 func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
 	defer cancel()
@@ -232,7 +216,6 @@ func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
 	call := &link.Call{Client: anonymous, Method: http.MethodGet, Target: key.target, Header: header, Counted: true}
 	res, err := c.upstream.Call(ctx, Shared, netip.Addr{}, call)
 
-	// The response is too long for the shared websocket, and must be read over HTTP.
 	if err == nil && res.Status == link.UseHTTP {
 		defer c.long.Add(-1)
 		if c.long.Add(1) > maxLong {
@@ -243,8 +226,7 @@ func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
 	return res, err
 }
 
-// newCopy returns what to keep of a response. A 304 keeps the old body with the new headers. The result is empty if the response must
-// not be shared.
+// newCopy returns what to keep of a response, which is nothing if it must not be shared.
 func newCopy(old cached, res link.Response) cached {
 	if res.Status == http.StatusNotModified && old.shareable {
 		header := old.Header.Clone()
@@ -262,7 +244,6 @@ func newCopy(old cached, res link.Response) cached {
 	return cached{Response: res, shareable: true, public: strings.HasPrefix(caching, "public")}
 }
 
-// responseTo returns the cached response for a request, or a 304 if the client already has it.
 func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	res := responseOf(c.Response)
 	if c.stale {
@@ -277,8 +258,7 @@ func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	return res
 }
 
-// staleHeader returns the headers for serving the response while the upstream cannot confirm it. They include a different ETag,
-// because otherwise a cache would keep Usher-Stale with the body after the outage.
+// staleHeader changes the ETag, because otherwise a cache would keep Usher-Stale with the body after the outage.
 func (c *cached) staleHeader() http.Header {
 	h := c.Header.Clone()
 	if h == nil {
@@ -288,7 +268,7 @@ func (c *cached) staleHeader() http.Header {
 		return h
 	}
 
-	// Add the seconds since the last validation to the staleness that the upstream itself has reported.
+	// The upstream may itself have reported staleness.
 	before, _ := strconv.ParseUint(h.Get(response.StaleHeader), 10, 64)
 	h.Set(response.StaleHeader, response.Itoa(before+max(1, response.WholeSeconds(time.Since(c.validated)))))
 	if etag := h.Get("ETag"); etag != "" && before == 0 {

@@ -18,15 +18,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway cannot verify credentials itself, so this file has a node identify callers, and caches what it learns about API keys.
-// That knowledge decides only the gateway's own limits and subscriptions. The policy, which the gateway polls from its upstream,
-// says which keys are no longer valid.
-//
-// On a gateway, the Name of an [engine.Caller] holds the encoded [link.Client]: the credentials and address with which calls are
-// forwarded for that caller. Name is empty for a client's own HTTP request, whose headers hold that information.
-
-// callers remembers what upstreams have said about API keys. Only real keys get entries, so the cluster's limit on the number of API keys
-// bounds the maps.
+// callers caches what upstreams have said about API keys, which a gateway cannot verify itself. The cache decides only the
+// gateway's own limits and subscriptions. Only real keys get entries, so the cluster's limit on keys bounds the maps.
 type callers struct {
 	mu      *sync.RWMutex
 	valid   map[string]error                       // by key id: nil, or why the key is no longer valid
@@ -46,7 +39,7 @@ func newCallers() callers {
 	}
 }
 
-// keysInUse returns the IDs of the keys that are believed to be valid. The gateway asks about them with each poll of the policy.
+// keysInUse returns the IDs of the keys to ask about in each poll of the policy.
 func (c *callers) keysInUse() (ids []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -58,7 +51,7 @@ func (c *callers) keysInUse() (ids []string) {
 	return ids
 }
 
-// invalidate records that keys are no longer valid. reasons maps each key's ID to the reason.
+// invalidate takes the reasons by key ID.
 func (c *callers) invalidate(reasons map[string]string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,14 +66,13 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 		return engine.Caller{Address: client.Address}, fmt.Errorf("%w: the token is too long", access.ErrUnauthenticated)
 	}
 
-	// Take one of the slots for authentications in flight.
 	if err := u.enter(login, client.Address); err != nil {
 		return engine.Caller{Address: client.Address}, err
 	}
 	defer u.leave(login, client.Address)
 	var caller engine.Caller
 	encoded := client.Encode()
-	const repeatable = true // if the link breaks, the next upstream is asked
+	const repeatable = true
 	if err := u.attempt(ctx, repeatable, func(s *session) (err error) {
 		caller, err = s.identify(ctx, []byte(encoded))
 		return err
@@ -98,7 +90,6 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 	return caller, nil
 }
 
-// identify authenticates an encoded client over one link.
 func (s *session) identify(ctx context.Context, client []byte) (engine.Caller, error) {
 	result, err := s.exchange(ctx, link.KindIdentify, client)
 	if err != nil {
@@ -119,8 +110,8 @@ func (u *Upstream) Recognizer(opener engine.Caller) func(context.Context, string
 
 var visitor = &access.Identity{Role: access.Nobody}
 
-// Presume returns the identity by which the gateway rate-limits a bearer token, without asking a node for each call. For the secret
-// of an API key, that is the key's identity. For a trusted caller it is nil, and for anybody else a visitor. token may be "".
+// Presume returns the identity by which a bearer token is rate-limited, without asking a node for each call: an API key's
+// identity, nil for a trusted caller, or else a visitor. token may be "".
 func (u *Upstream) Presume(ctx context.Context, token string, from engine.Locality) *access.Identity {
 	if !u.reached.Load() {
 		_, _ = u.current(ctx) // for the first policy
@@ -128,14 +119,12 @@ func (u *Upstream) Presume(ctx context.Context, token string, from engine.Locali
 	policy := u.Policy()
 	isTrusted := policy.Trusting && (from == engine.LocalCaller || !policy.OnlyLocal)
 	switch {
-	// The cluster trusts this caller without an API key, and the token does not have the form of one of Usher's credentials.
 	case isTrusted && !access.IsOurs(token):
 		return nil
 	case !access.IsSecret(token):
 		return visitor
 	}
 
-	// The token looks like a key's secret. Use the cached identity while the key is valid.
 	c := &u.callers
 	sum := sha256.Sum256([]byte(token))
 	c.mu.RLock()
@@ -145,7 +134,6 @@ func (u *Upstream) Presume(ctx context.Context, token string, from engine.Locali
 		return i
 	}
 
-	// Otherwise ask a node, at a limited rate, and cache the result.
 	if !u.Connected() || !c.lookups.Allow() {
 		return visitor
 	}
@@ -163,7 +151,6 @@ func (u *Upstream) Presume(ctx context.Context, token string, from engine.Locali
 	return i
 }
 
-// StillValid returns an error if the identity has expired, or if the newest policy says that its key is no longer valid.
 func (u *Upstream) StillValid(i *access.Identity) error {
 	u.callers.mu.RLock()
 	err := u.callers.valid[i.KeyID]
@@ -174,25 +161,23 @@ func (u *Upstream) StillValid(i *access.Identity) error {
 	return err
 }
 
-// VenuesOf returns the venues that allow a web origin, and whether any venue allows any origin, as of the newest policy.
+// VenuesOf returns the venues that allow a web origin, and whether any venue allows any origin.
 func (u *Upstream) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 	origins := u.Policy().Origins
 	return origins[origin], len(origins) > 0
 }
 
-// PolicyFor returns the policy for another gateway that uses this gateway as its upstream. From now on, this gateway also asks its
-// own upstream about the other gateway's keys.
+// PolicyFor returns the policy for a gateway behind this one, whose keys are included in this gateway's polls from now on.
 func (u *Upstream) PolicyFor(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
 	policy := *u.Policy()
 	c := &u.callers
 
-	// If the other gateway knows of a restored cluster that replaces ours, tell the upstream, since only a node can verify that. An
-	// error is ignored, because the other gateway reports it again with its next poll.
+	// Only a node can verify that a restored cluster replaces ours. An error is ignored, because the other gateway reports the
+	// restore again with its next poll.
 	if s := u.state.Load().session; s != nil && policy.Lineage != nil && anyReplaces(r.Restored, *policy.Lineage) {
 		_, _ = askOn(ctx, s, link.GetPolicy, link.PolicyRequest{Restored: r.Restored})
 	}
 
-	// Add this gateway to the path by which loops are detected, and answer for the keys that were asked about.
 	policy.Path = append(slices.Clip(policy.Path), u.id)
 	policy.InvalidKeys = map[string]string{}
 	if !u.Connected() {
@@ -204,7 +189,7 @@ func (u *Upstream) PolicyFor(ctx context.Context, r link.PolicyRequest) (link.Po
 		switch err, known := c.valid[id]; {
 		case err != nil:
 			policy.InvalidKeys[id] = problem.Of(err).Detail
-		case known: // the key is valid, and is already asked about
+		case known:
 		case len(c.valid) < link.MaxKeyIDs && len(id) <= request.MaxKey:
 			c.valid[id] = nil // presume that it is valid, and ask about it with the next poll
 		}

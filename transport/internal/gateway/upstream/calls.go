@@ -15,31 +15,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file sends a gateway's calls (its clients' requests) and queries (its own) over the link to the upstream. It bounds how many
-// are in flight, and decides when one may be retried after the link breaks: errNotSent means that it had no effect, and errBroken
-// that its outcome is unknown.
-
 // Class is a kind of call with its own limit, so that a flood of joins or reads keeps no admitted buyer from paying.
 type Class int
 
-// The classes.
 const (
 	Write Class = iota
 	Join
 	Read
-	Shared  // a read whose response is for many callers
-	login   // a websocket's credentials
-	classes // the number of classes
+	Shared // a read whose response is for many callers
+	login  // a websocket's credentials
+	classes
 )
 
 var classNames = [classes]string{"writes", "joins", "reads", "shared reads", "authentications"}
 
 const (
-	// MaxInFlight is how many calls of one class a gateway has in flight. Further ones are rejected.
 	MaxInFlight = 4096
 	// maxBacklog is the number of unsent bytes above which calls are rejected, well before the link would end.
-	maxBacklog = link.MaxBacklog / 4
-	// maxAttempts bounds the upstreams that one call is offered to.
+	maxBacklog  = link.MaxBacklog / 4
 	maxAttempts = 4
 )
 
@@ -50,13 +43,12 @@ var (
 	errBacklog    = &problem.Problem{Kind: problem.Overloaded, Detail: "the gateway's connection to the node is congested"}
 )
 
-// inFlight counts the calls of one class.
 type inFlight struct {
 	all       atomic.Int32
-	byNetwork [1024]atomic.Int32 // by the hash of the client's network: an IPv4 address or an IPv6 prefix
+	byNetwork [1024]atomic.Int32 // by the hash of the client's network
 }
 
-// add changes the counts by n, and returns the calls in flight in all and from the address's network.
+// add returns the new total, and the count of the address's network.
 func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	if network := guest.NetworkOf(from); network.IsValid() {
 		index := maphash.Comparable(seed, network.Addr().As16()) % uint64(len(f.byNetwork))
@@ -65,10 +57,8 @@ func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	return f.all.Add(n), own
 }
 
-// enter takes a slot for a call. Unless it returns an error, the caller must call leave.
-//
-// The clients of one network may together hold at most as many slots as are still free, so one network alone gets half. That way, slow
-// calls from a few addresses cannot lock everybody else out.
+// enter takes a slot, which the caller must return with leave. One network may hold at most as many slots as are still free, so
+// that slow calls from a few addresses cannot lock everybody else out.
 func (u *Upstream) enter(class Class, from netip.Addr) error {
 	if all, own := u.inFlight[class].add(from, 1); all+own > MaxInFlight {
 		u.leave(class, from)
@@ -107,8 +97,7 @@ func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *li
 	return res, err
 }
 
-// attempt calls try with the current link, and again with the next link while that is safe. repeatable says that the request may be
-// sent again even if it may have had an effect.
+// attempt calls try with successive links while that is safe. repeatable allows a retry even if the request may have had an effect.
 func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*session) error) error {
 	for range maxAttempts {
 		s, err := u.current(ctx)
@@ -120,8 +109,8 @@ func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*sessi
 		}
 		err = try(s)
 		switch {
-		case err == errNotSent: // the request has had no effect, so try again
-		case err == errBroken && repeatable: // it may have had an effect, but repeating it does no harm
+		case err == errNotSent:
+		case err == errBroken && repeatable:
 		default:
 			return err
 		}
@@ -132,8 +121,7 @@ func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*sessi
 // wrote records a write that went over s, so that the client's later reads show it. It must be called before the client learns the
 // result.
 func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answered bool) {
-	// If the link is being given up, later reads go to another upstream. That upstream may have caught up with the cluster before
-	// this write was made, so it must catch up again.
+	// Later reads go to the next upstream, which may have caught up before this write was made.
 	if answered && s.usable.Err() != nil && len(u.config.URLs) > 1 {
 		if next, err := u.current(ctx); err == nil {
 			next.catchUp(ctx)
@@ -142,14 +130,14 @@ func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answe
 	u.Writes.note(from)
 }
 
-// Ask makes a query. If the link breaks, Ask returns an error instead of repeating the query on the next link. The mirror that has asked
-// must learn of the break, because the next upstream does not have what the mirror had reported.
+// Ask makes a query. It does not retry after a broken link, because the next upstream lacks what the asking mirror had reported,
+// and the mirror must learn that.
 func Ask[Request, Result any](ctx context.Context, u *Upstream, q link.Query[Request, Result], r Request) (result Result, _ error) {
 	const repeatable = false
 	err := u.attempt(ctx, repeatable, func(s *session) (err error) {
 		result, err = askOn(ctx, s, q, r)
 		if errors.Is(err, engine.ErrClosed) {
-			return errNoUpstream // the code that feeds websockets would take ErrClosed to mean that this process is stopping
+			return errNoUpstream // websocket feeds would take ErrClosed to mean that this process is stopping
 		}
 		return err
 	})

@@ -22,28 +22,21 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file decides where a gateway serves each API request. Seat maps come from its mirror of the seats, and other public reads
-// from its cache. Everything else is forwarded to the upstream: over the link, a websocket that batches many calls, or, if the
-// request or response is long, as an HTTP stream.
-//
-// If a request's caller was authenticated earlier, as on a websocket or by a relaying gateway, Caller.Name holds the encoded
-// link.Client that describes the sender. It is "" for a client's own HTTP request.
-
-// Forwarder serves a gateway's calls. Its methods are safe for concurrent use.
+// Forwarder serves a gateway's calls: seat maps from the mirror, other public reads from the cache, and the rest from the
+// upstream. Its methods are safe for concurrent use.
 type Forwarder struct {
 	Mirrors *Mirrors
-	// Seats is the same route for seat maps that a node has, but it reads from Mirrors instead of an engine.
+	// Seats is a node's route for seat maps, reading from Mirrors.
 	Seats dispatch.Route
 	// Client describes the sender of an HTTP request.
 	Client func(*dispatch.Request) link.Client
 	Budget limits.Budget
 
-	throttle throttle // repeats the nodes' recent rate-limit rejections
+	throttle throttle
 }
 
 type handler = func(*dispatch.Request) (dispatch.Response, error)
 
-// Routes returns the gateway's form of a node's routes.
 func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
 	for _, route := range ofNode {
 		routes = append(routes, route.Relayed(keepingCaller(f.handlerOf(route))))
@@ -51,9 +44,8 @@ func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
 	return routes
 }
 
-// keepingCaller wraps a handler so that a relayed call cannot lose its original caller. Another gateway can relay a call over HTTP, and
-// describes its client in link.ClientHeader. That header is believed only if the other gateway's key is verified. If it could not be, the
-// call is rejected, instead of being forwarded without that client.
+// keepingCaller rejects a call that another gateway has relayed over HTTP if that gateway's key could not be verified. Its
+// link.ClientHeader is then not believed, and the call would be forwarded without its client.
 func keepingCaller(h handler) handler {
 	return func(r *dispatch.Request) (dispatch.Response, error) {
 		if r.Caller.Name == "" && !r.Resource.IsProviderWebhook && r.Header.Values(link.ClientHeader) != nil {
@@ -63,7 +55,6 @@ func keepingCaller(h handler) handler {
 	}
 }
 
-// handlerOf chooses how a gateway serves a node's route.
 func (f *Forwarder) handlerOf(route dispatch.Route) handler {
 	isAboutPolicy := strings.HasPrefix(route.Pattern, "/v1/keys") || strings.HasSuffix(route.Pattern, "/origins") ||
 		route.Pattern == api.GuestRotationPath
@@ -72,7 +63,6 @@ func (f *Forwarder) handlerOf(route dispatch.Route) handler {
 		return f.stream
 	case route.Pattern == api.SeatsPath && route.Method == http.MethodGet:
 		return f.seats
-	// A chunk is a piece of the published result of a waiting room's draw, and never changes.
 	case route.Pattern == api.DrawChunkPath:
 		return f.drawChunk
 	case route.Needs == access.See && route.Method == http.MethodGet:
@@ -97,7 +87,6 @@ func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
 	return f.call(r)
 }
 
-// asksForSpan reports whether a request wants one seat map for a span: consecutive events, such as the nights of a stay.
 func asksForSpan(r *dispatch.Request) bool {
 	q := r.URL.RawQuery
 	if !strings.Contains(q, "through") && !strings.Contains(q, "%") {
@@ -107,19 +96,16 @@ func asksForSpan(r *dispatch.Request) bool {
 	return values.Has("through")
 }
 
-// needsNode reports whether a public read must not be served from memory, because it asks for exact seat versions or for a stronger
-// consistency than "stale".
 func needsNode(r *dispatch.Request) bool {
 	q := r.URL.RawQuery
 	if !strings.Contains(q, "consistency") && !strings.Contains(q, "versions") && !strings.Contains(q, "%") {
-		return false // as for nearly all reads, without parsing
+		return false
 	}
 	values, _ := url.ParseQuery(q)
 	wantsStronger := values.Has("consistency") && values.Get("consistency") != "stale"
 	return wantsStronger || values.Has("versions")
 }
 
-// shared serves a public read from the cache, if the caller would get the same response as everybody.
 func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
 	key, usual := keyOf(r)
 	if !usual || needsNode(r) {
@@ -148,8 +134,7 @@ func (f *Forwarder) maySeeMore(r *dispatch.Request) bool {
 	return policy.OwnAuth || isTrustedAsLocal || !access.SeesOnlyPublic(request.BearerToken(client.Authorization))
 }
 
-// changePolicy forwards a change of keys or origins. It then refreshes the policy, the gateway's knowledge of both, so that the
-// change takes effect here before its caller gets the response.
+// changePolicy forwards a change of keys or origins, which takes effect here before its caller gets the response.
 func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error) {
 	res, err := f.call(r)
 	if err == nil && res.Status < http.StatusMultipleChoices {
@@ -158,7 +143,7 @@ func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error)
 	return res, err
 }
 
-// clientOf returns the client for whom a call is made, and its encoded form. The client of a provider's webhook is empty.
+// clientOf returns an empty client for a provider webhook.
 func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string) {
 	switch {
 	case r.Caller.Name != "":
@@ -174,7 +159,6 @@ func callOf(r *dispatch.Request, client string) *link.Call {
 	return &link.Call{Client: client, Method: r.Method, Target: r.URL.RequestURI(), Header: r.Header, Body: r.Text, Nested: r.Nested, Counted: r.Counted, RequestID: r.RequestID()}
 }
 
-// upstreamWait is a request's wait for the upstream's response.
 type upstreamWait struct {
 	timed timing.Wait
 	span  trace.Span // nil unless the request is sampled
@@ -194,7 +178,6 @@ func (w upstreamWait) end() {
 	}
 }
 
-// call forwards a request over the link, or as an HTTP stream if its body or its response is too long for the link.
 func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	client, encoded := f.clientOf(r)
 	c := callOf(r, encoded)
@@ -206,12 +189,10 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 		class = Join
 	}
 
-	// If a node has just rate-limited this client, repeat that response without asking again.
 	if refusal, ok := f.throttle.find(&client, class); ok {
 		return responseOf(refusal), nil
 	}
 
-	// Read a short body into the call. A long body, or one of unknown length, is streamed.
 	if !c.IsRead() && c.Body == "" {
 		_, length := r.Conn.OpenBody(request.MaxList)
 		if shouldStreamBody(r, length) {
@@ -226,7 +207,7 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 		}
 	}
 
-	// Make the call. The node may ask for a read to be repeated over HTTP, which must not be rate-limited twice.
+	// A read that is retried over HTTP must not be rate-limited twice.
 	wait := awaitUpstream(r, c)
 	res, err := f.Mirrors.Upstream.Call(r.Context(), class, client.Address, c)
 	wait.end()
@@ -239,7 +220,7 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	return responseOf(res), err
 }
 
-// shouldStreamBody reports whether a request's body is forwarded as a stream. length is its declared length, or -1 if it has none.
+// shouldStreamBody takes a length of -1 if none is declared.
 func shouldStreamBody(r *dispatch.Request, length int64) bool {
 	mayBeLong := length < 0 || length > limits.SmallBody
 	awaitsPermission := r.Header.Values("Expect") != nil // the node must decide whether the client sends the body
@@ -249,9 +230,7 @@ func shouldStreamBody(r *dispatch.Request, length int64) bool {
 	return r.Conn.CanStream() == nil
 }
 
-// longRead repeats, over HTTP, a read whose response is too long for the link. The response is streamed if the client's transport allows
-// that. Otherwise, as on a websocket, the response is read into memory, and the read first waits for one of the few turns that costly
-// calls share.
+// longRead retries over HTTP a read whose response is too long for the link.
 func (f *Forwarder) longRead(r *dispatch.Request, from netip.Addr, c *link.Call) (dispatch.Response, error) {
 	if r.Conn.CanStream() == nil {
 		return f.stream(r)

@@ -20,12 +20,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file forwards uploads and downloads from a gateway to its upstream, each as an HTTP request of its own. They are too long for
-// the link, the websocket that carries ordinary calls.
-
 const (
-	// streamCost is what a stream is counted as in its caller's share of memory, in bytes. That bounds the connections to the
-	// upstream: by default, to about 900 for all visitors and buyers.
+	// streamCost is the bytes that a stream is charged to its caller's share of memory. By default that bounds the upstream
+	// connections of all visitors and buyers to about 900.
 	streamCost = 96 << 10
 	streamWait = 5 * time.Second // for that share
 	// writePause is how long a client may take to read one piece of a download.
@@ -39,14 +36,12 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 	party := r.Party()
 	c.Base = r.BasePath()
 	return dispatch.Response{Stream: func(w http.ResponseWriter, in *http.Request) error {
-		// Charge the stream to the caller's share of the gateway's memory.
 		share, err := f.Budget.Requests.Wait(in.Context(), party, streamCost, streamWait)
 		if err != nil {
 			return err
 		}
 		defer share.Release()
 
-		// Forward the request. If that fails because of the client's body, report the body's error.
 		body := &upload{from: in.Body, control: http.NewResponseController(w)}
 		length := in.ContentLength
 		if c.IsRead() {
@@ -69,13 +64,13 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 	}}, nil
 }
 
-// upload reads a client's request body for the upstream. As on a node, the body may not pause for longer than request.BodyTimeout.
+// upload reads a client's request body for the upstream.
 type upload struct {
 	from    io.Reader
 	control *http.ResponseController
-	failed  atomic.Pointer[problem.Problem] // why reading the client's body has failed; nil otherwise
-	// complete says that the body has been read to its end. net/http's client calls Read once more after that. By then the server may have
-	// closed the body, and the resulting error would cut off the response. So Read returns io.EOF without touching the body.
+	failed  atomic.Pointer[problem.Problem]
+	// complete is set at EOF. net/http's client calls Read once more, when the server may have closed the body, and that error
+	// would cut off the response.
 	complete bool
 
 	mu    sync.Mutex
@@ -102,7 +97,6 @@ func (u *upload) Read(to []byte) (int, error) {
 	return n, err
 }
 
-// setDeadline sets the deadline for reading the body. It does nothing and returns false if the handler has returned.
 func (u *upload) setDeadline(t time.Time) (open bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -119,7 +113,7 @@ func (u *upload) end() {
 	u.ended = true
 }
 
-// download sends a response as it arrives. If it is cut off, so is the client's connection, which shows that it is incomplete.
+// download aborts the client's connection if the response is cut off, to show that it is incomplete.
 func download(w http.ResponseWriter, res *http.Response) {
 	for name, values := range res.Header {
 		if name == "Vary" {
@@ -135,23 +129,22 @@ func download(w http.ResponseWriter, res *http.Response) {
 		if n > 0 {
 			_ = control.SetWriteDeadline(time.Now().Add(writePause))
 			if _, err := w.Write(piece[:n]); err != nil {
-				return // the client has gone
+				return
 			}
 		}
 		if err == io.EOF {
 			return
 		}
 		_ = control.Flush()
-		if err != nil { // reading from the upstream has failed
+		if err != nil {
 			panic(http.ErrAbortHandler)
 		}
 	}
 }
 
-// errDownload means that a response is a list of any length. The response then has only its Type.
+// errDownload means that a response is a download of any length, and so has only its Type.
 var errDownload = errors.New("forward: the response is a stream")
 
-// readWhole makes a read over HTTP, and returns its whole response in memory. It returns errDownload for a file download.
 func readWhole(ctx context.Context, u *Upstream, from netip.Addr, c *link.Call) (link.Response, error) {
 	res, err := u.RoundTrip(ctx, from, c, nil, 0)
 	if err != nil {

@@ -16,23 +16,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// throttle stops a flood of calls at the gateway. It caches a node's 429 response, and replays it until the caller may retry.
-//
-// The gateway can enforce only the limit on calls per address by itself. The limits per holder (a buyer with a token) and on joining a
-// queue depend on whether a token is valid, which only a node knows. The throttle is for these limits.
+// throttle stops floods at the gateway by replaying a node's 429 until the caller may retry. It covers the limits per holder and
+// on joins, which depend on whether a token is valid, and only a node knows that.
 type throttle struct {
 	mu       sync.RWMutex
 	refusals map[throttleKey]refusal
 }
 
-// throttleKey identifies a rate-limited caller by either its credentials or its network (an IPv4 address or an IPv6 prefix).
+// throttleKey has either credentials or a network.
 type throttleKey struct {
-	class         Class // the kind of call: writes, joins of a queue, or reads
+	class         Class
 	authorization string
 	network       netip.Prefix
 }
 
-// refusal is a cached 429 response.
 type refusal struct {
 	link.Response
 	retry time.Time // when Retry-After ends
@@ -41,11 +38,10 @@ type refusal struct {
 
 const (
 	maxRefusals = 4096
-	// minRefusal is the least time for which a response is cached. It is the interval between a holder's calls at the default limit.
+	// minRefusal, the shortest time in the cache, is the interval between a holder's calls at the default limit.
 	minRefusal = 50 * time.Millisecond
 )
 
-// find returns the cached 429 response for a client's calls of this class, if one is still in force.
 func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -53,7 +49,7 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 		return link.Response{}, false
 	}
 
-	// Look for a refusal of these credentials, and then for a refusal of the client's network. API keys have no limit by address.
+	// API keys have no limit by address.
 	r := t.refusals[throttleKey{class: class, authorization: c.Authorization}]
 	now := time.Now()
 	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) {
@@ -62,12 +58,11 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	if !now.Before(r.until) {
 		return link.Response{}, false
 	}
-	secondsLeft := int((r.retry.Sub(now) + time.Second - 1) / time.Second) // rounded up
+	secondsLeft := int((r.retry.Sub(now) + time.Second - 1) / time.Second)
 	r.Header = http.Header{"Retry-After": {strconv.Itoa(secondsLeft)}}
 	return r.Response, true
 }
 
-// note caches a node's response if it is a 429 for a limit that the gateway cannot apply itself.
 func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if res.Status != http.StatusTooManyRequests {
 		return
@@ -96,9 +91,8 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	t.refusals[who] = refusal{Response: res, retry: now.Add(wait), until: now.Add(max(wait-time.Second, minRefusal))}
 }
 
-// limitedCaller returns the key under which a 429 with this body is cached. It returns false if the response must not be cached.
 func limitedCaller(c *link.Client, class Class, body []byte) (throttleKey, bool) {
-	// The detail in the body begins with the name of the limit, which tells whether it counts by holder or by network.
+	// The detail begins with the name of the limit.
 	var doc struct{ Detail string }
 	_ = json.Unmarshal(body, &doc)
 	limit, _, _ := strings.Cut(doc.Detail, ":")
@@ -106,8 +100,8 @@ func limitedCaller(c *link.Client, class Class, body []byte) (throttleKey, bool)
 	case limit == limits.HolderCalls.String():
 		return throttleKey{class: class, authorization: strings.Clone(c.Authorization)}, true
 	case class != Join:
-		// The remaining limits are on joins. Joining a waiting list counts for them too, but is in the class of writes. Caching its
-		// refusal would block all other writes.
+		// Joining a waiting list counts for the limits on joins too, but is in the class of writes. Caching its refusal would
+		// block all other writes.
 		return throttleKey{}, false
 	case limit == limits.HolderJoins.String():
 		return throttleKey{class: class, authorization: strings.Clone(c.Authorization)}, true

@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// A gateway sends most calls to its upstream over the link, one shared websocket. This file sends the calls that are too long for it
-// as ordinary HTTP requests, to the same upstream. Headers carry the gateway's key and the description of the original client.
-
 func newTransport(c *Config) *http.Transport {
 	secure := c.TLS.Clone()
 	if secure != nil {
@@ -34,8 +31,8 @@ func newTransport(c *Config) *http.Transport {
 	}
 }
 
-// RoundTrip makes a call over HTTP, for the client at an address. body replaces c.Body, and its length is -1 if unknown. The
-// response has only the headers that are meant for the client, and its body must be closed.
+// RoundTrip makes a call that is too long for the link over HTTP. body replaces c.Body, and length is -1 if unknown. The caller
+// must close the response's body.
 func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call, body io.Reader, length int64) (res *http.Response, err error) {
 	err = u.attempt(ctx, c.IsRead(), func(s *session) (err error) {
 		res, err = s.roundTrip(ctx, c, body, length)
@@ -48,10 +45,7 @@ func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call,
 	return res, err
 }
 
-// roundTrip makes one attempt, to the upstream of the link s. It returns errNotSent if no connection was made, and errBroken if the
-// request may have had an effect.
 func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, length int64) (*http.Response, error) {
-	// Note whether a connection is made, since until then the request cannot have had an effect.
 	var connected atomic.Bool
 	hooks := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
 	ctx, cancel := context.WithCancel(httptrace.WithClientTrace(ctx, hooks))
@@ -60,7 +54,6 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 	stop := context.AfterFunc(s.working, cancel)
 	end := func() { stop(); cancel() }
 
-	// Build and send the request.
 	r, err := http.NewRequestWithContext(ctx, c.Method, s.base+c.Target, nil)
 	if err != nil {
 		end()
@@ -85,7 +78,6 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 	return res, nil
 }
 
-// headerOf returns a call's HTTP headers: the client's own, and those with which the gateway describes the client and itself.
 func (u *Upstream) headerOf(c *link.Call) http.Header {
 	h := http.Header{link.ClientHeader: {base64.StdEncoding.EncodeToString([]byte(c.Client))}, link.KeyHeader: {u.config.Key}}
 	for name, value := range c.Lines() {
@@ -112,7 +104,6 @@ func dropOwnHeaders(h http.Header) {
 	}
 }
 
-// endingBody is a response body that releases the request's context when it is closed.
 type endingBody struct {
 	io.ReadCloser
 	end func()

@@ -10,14 +10,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// metrics holds the counters of a gateway's connection to its upstream, a node or another gateway. A link is one websocket to the
-// upstream, and a call is a client's request that is forwarded.
 type metrics struct {
 	connects, batches           prometheus.Counter
 	answered, rejected, unknown prometheus.Counter
 }
 
-// register creates the metrics, and registers them with r unless r is nil.
 func (u *Upstream) register(r prometheus.Registerer) error {
 	calls := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "usher_gateway_calls_total", Help: "Calls for the upstream, by result: answered by it, rejected by the gateway, or writes whose outcome is unknown.",
@@ -45,7 +42,6 @@ func (u *Upstream) register(r prometheus.Registerer) error {
 	return cmp.Or(r.Register(calls), r.Register(u.metrics.connects), r.Register(u.metrics.batches), r.Register(connected), r.Register(inFlight))
 }
 
-// count counts a call that has ended with err.
 func (m *metrics) count(c *link.Call, err error) {
 	switch {
 	case err == nil:

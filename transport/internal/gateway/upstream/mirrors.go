@@ -14,27 +14,21 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 )
 
-// This file assembles a gateway's in-memory copies of its upstream, a node or another gateway: the mirror of seats, the mirror of
-// waiting rooms, and a cache of public responses. Backend presents them in the place of an engine, so that the same server code runs
-// on nodes and gateways.
-
 // Mirrors is everything that a gateway keeps of its upstream.
 type Mirrors struct {
 	Upstream *Upstream
-	Lines    *mirror.Rooms // the waiting rooms
+	Lines    *mirror.Rooms
 
 	seats   *mirror.Seats
 	cache   *cache
 	closing sync.Once
 }
 
-// NewMirrors returns empty mirrors, which fill as they are read.
 func NewMirrors(u *Upstream, cacheBytes int, log *slog.Logger) *Mirrors {
 	c := newCache(u, cacheBytes)
 	return &Mirrors{Upstream: u, Lines: mirror.NewRooms(drawSource{mirrorSource{u}, c}, log), seats: mirror.NewSeats(mirrorSource{u}, &u.Writes, log), cache: c}
 }
 
-// Close closes the mirrors and their upstream. It does nothing if m is nil.
 func (m *Mirrors) Close() {
 	if m != nil {
 		m.closing.Do(func() {
@@ -45,8 +39,7 @@ func (m *Mirrors) Close() {
 	}
 }
 
-// Backend returns the mirrors as a read-only substitute for an engine. It serves the websockets, the route for seat maps, the buyers'
-// page and the health probes.
+// Backend presents the mirrors as a read-only engine, so that the same server code runs on nodes and gateways.
 func (m *Mirrors) Backend() *backend.Backend {
 	return &backend.Backend{
 		Reader:   &mirrored{m.seats, m},
@@ -88,7 +81,7 @@ func (e *mirrored) Events(ctx context.Context, f engine.EventFilter) (page engin
 	return page, err
 }
 
-// read decodes the JSON of a public GET request, through the cache. Any response that cannot be cached counts as an unknown event.
+// read treats any response that cannot be cached as an unknown event.
 func (e *mirrored) read(ctx context.Context, target string, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*staleWait) // the buyers' page can be served without this data
 	defer cancel()
@@ -102,7 +95,6 @@ func (e *mirrored) read(ctx context.Context, target string, into any) error {
 	}
 }
 
-// mirrorSource is the upstream, as the mirrors use it.
 type mirrorSource struct{ u *Upstream }
 
 func (s mirrorSource) Seats(ctx context.Context, r mirror.SeatsRequest) (mirror.SeatsResponse, error) {

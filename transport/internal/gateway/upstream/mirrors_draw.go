@@ -8,20 +8,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 )
 
-// The result of a waiting room's draw is published in chunks, which never change. This file serves them from a gateway's cache, both
-// to clients and to the gateway's own mirror of waiting rooms.
-
 // maxChunkPath, in bytes, is more than the path of any chunk has.
 const maxChunkPath = 512
 
-// drawChunk serves a chunk from the cache, as long as its event is public. That way the gateway revalidates one event with the
-// upstream, and not thousands of chunks.
+// drawChunk serves an immutable chunk of a draw from the cache while its event is public. That way the gateway revalidates one
+// event, and not thousands of chunks.
 func (f *Forwarder) drawChunk(r *dispatch.Request) (dispatch.Response, error) {
 	if r.URL.RawQuery != "" || len(r.URL.Path) > maxChunkPath {
 		return f.call(r)
 	}
 
-	// The cache shares only public responses, so a shareable event is a public event. Only then read the chunk.
 	event := "/v1/events/" + url.PathEscape(r.Path("event_id"))
 	entry, err := f.Mirrors.cache.get(r.Context(), cacheKey{target: event})
 	if err != nil {

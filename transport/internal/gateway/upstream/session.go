@@ -18,30 +18,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// This file runs one link: the websocket from a gateway to its upstream, a node or another gateway. Many exchanges share it. Each
-// begins with a record that has a new ID, and ends with the upstream's record of that ID. A link is retired when it takes no new
-// requests but still completes those in flight.
-//
-// A call is a client's request, and a query is the gateway's own. The policy is what the gateway must know to treat callers as a node
-// would. Calls that are too long for the link go to the same upstream by HTTP.
-
-// session is one link (a websocket to an upstream) with the requests in flight on it.
+// session is one link. Each exchange on it begins with a record that has a new ID, and ends with the upstream's record of that
+// ID. A retired link takes no new requests, but completes those in flight.
 type session struct {
 	u           *Upstream
 	base        string // the upstream's URL
 	conn        *link.Conn
-	firstPolicy link.Policy // as fetched when the link was opened
+	firstPolicy link.Policy
 
-	usable       context.Context         // ends when the link takes no more requests
-	markUnusable context.CancelCauseFunc // ends usable, with the reason
-	working      context.Context         // ends when calls by HTTP are to be given up
-	waiters      sync.Pool               // of *waiter
+	usable       context.Context // ends when the link takes no more requests
+	markUnusable context.CancelCauseFunc
+	working      context.Context // ends when calls by HTTP are to be given up
+	waiters      sync.Pool
 
 	mu      sync.Mutex
 	lastID  uint64
-	pending map[uint64]func(link.Record) // by ID, the function that gets an exchange's records; it must not block, and gets the zero Record if the link breaks
+	pending map[uint64]func(link.Record) // by exchange ID; must not block, and gets the zero Record if the link breaks
 	calls   int                          // the clients' calls in flight, weighted by Class.weight
-	load    load                         // the recent peak of calls, which decides how long a batch gathers them
+	load    load
 }
 
 var (
@@ -54,7 +48,6 @@ var (
 // httpGrace is how long calls by HTTP may outlast a link that was retired. A node that stops waits less for them.
 const httpGrace = 30 * time.Second
 
-// dial opens a link that is ready for use.
 func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
 	ctx, cancel := context.WithTimeout(ctx, link.Silence+catchUpWait)
 	defer cancel()
@@ -73,7 +66,6 @@ func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
 	return s, nil
 }
 
-// open connects to an upstream, and starts the link.
 func (u *Upstream) open(ctx context.Context, base string, header http.Header) (*session, error) {
 	ws, err := u.handshake(ctx, base, header)
 	if err != nil {
@@ -84,10 +76,8 @@ func (u *Upstream) open(ctx context.Context, base string, header http.Header) (*
 	return s, nil
 }
 
-// handshake opens the websocket. If the upstream refuses it, the error includes the upstream's explanation.
 func (u *Upstream) handshake(ctx context.Context, base string, header http.Header) (*websocket.Conn, error) {
-	// The dialer heeds a context's deadline, but not its cancellation. So close the connection if ctx ends during the handshake. The
-	// dial function sets stop, which ends that watch.
+	// The dialer heeds a context's deadline, but not its cancellation.
 	stop := func() bool { return false }
 	defer func() { stop() }()
 	dialer := websocket.Dialer{
@@ -104,7 +94,7 @@ func (u *Upstream) handshake(ctx context.Context, base string, header http.Heade
 	if u.config.Key != "" {
 		header.Set("Authorization", "Bearer "+u.config.Key)
 	}
-	address := "ws" + base[len("http"):] + link.Path // http becomes ws, and https becomes wss
+	address := "ws" + base[len("http"):] + link.Path
 	ws, res, err := dialer.DialContext(ctx, address, header)
 	if err == nil || res == nil {
 		return ws, err
@@ -117,20 +107,16 @@ func (u *Upstream) handshake(ctx context.Context, base string, header http.Heade
 	return nil, errors.New(strings.TrimSuffix(res.Status+": "+doc.Detail, ": "))
 }
 
-// start runs the link in the background. When the link ends, every pending exchange gets the zero Record, and then the calls over
-// HTTP are given up.
 func (s *session) start() {
 	working, broken := context.WithCancel(context.Background())
 	s.working = working
 	s.usable, s.markUnusable = context.WithCancelCause(s.u.ctx)
 	s.u.running.Go(func() {
-		// Run the link until it breaks or the gateway stops.
 		stopWatching := context.AfterFunc(s.u.ctx, s.conn.Close)
 		defer stopWatching()
 		why := s.conn.Run(s.receive, s.linger)
 		s.markUnusable(why)
 
-		// Fail the exchanges that are still pending.
 		s.mu.Lock()
 		pending := s.pending
 		s.pending = nil
@@ -150,7 +136,6 @@ func (s *session) start() {
 	})
 }
 
-// linger is called before each batch is sent, and returns how long to wait for more calls.
 func (s *session) linger() time.Duration {
 	s.u.metrics.batches.Inc()
 	s.mu.Lock()
@@ -158,7 +143,7 @@ func (s *session) linger() time.Duration {
 	return s.load.linger(time.Now(), s.calls)
 }
 
-// receive delivers the records of one message. Every record ends its exchange, except a frame of a client's subscription.
+// receive ends an exchange at any record but a subscription's frame.
 func (s *session) receive(records []link.Record) {
 	for _, r := range records {
 		switch r.Kind {
@@ -178,20 +163,17 @@ func (s *session) receive(records []link.Record) {
 	}
 }
 
-// retire closes the link once the clients' calls on it have their responses.
 func (s *session) retire() {
 	s.markUnusable(errRetired)
 	s.countCalls(0) // closes the link now if no call is in flight
 }
 
-// drop closes the link at once, and returns why.
 func (s *session) drop(why error) error {
 	s.markUnusable(why)
 	s.conn.Close()
 	return why
 }
 
-// countCalls changes the count of calls in flight. It closes a retired link when the count reaches zero.
 func (s *session) countCalls(change int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -218,7 +200,6 @@ func (s *session) begin(kind link.Kind, payload []byte, deliver func(link.Record
 	return s.lastID, nil
 }
 
-// abandon ends an exchange early.
 func (s *session) abandon(id uint64) {
 	s.mu.Lock()
 	delete(s.pending, id)
@@ -226,7 +207,6 @@ func (s *session) abandon(id uint64) {
 	s.conn.Send(link.KindCancel, id, nil)
 }
 
-// waiter gets the record that ends an exchange.
 type waiter struct {
 	ended   chan link.Record
 	deliver func(link.Record)
@@ -262,7 +242,6 @@ func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) 
 	}
 }
 
-// errorOf returns the error of a record that ends an exchange.
 func errorOf(r link.Record) error {
 	switch r.Kind {
 	case link.KindResult, link.KindCaller:
@@ -275,7 +254,6 @@ func errorOf(r link.Record) error {
 	return errBroken
 }
 
-// askOn makes a query on one link, and decodes its result.
 func askOn[Request, Result any](ctx context.Context, s *session, q link.Query[Request, Result], r Request) (result Result, _ error) {
 	payload, err := json.Marshal(r)
 	if err == nil {
@@ -287,8 +265,6 @@ func askOn[Request, Result any](ctx context.Context, s *session, q link.Query[Re
 	return result, err
 }
 
-// policy fetches the upstream's policy. It drops the link if that leads back to this gateway, or to a cluster that has been
-// replaced.
 func (s *session) policy(ctx context.Context) (link.Policy, error) {
 	p, err := askOn(ctx, s, link.GetPolicy, link.PolicyRequest{KeyIDs: s.u.callers.keysInUse(), Restored: s.u.restored()})
 	if slices.Contains(p.Path, s.u.id) {

@@ -14,19 +14,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// After a restore from a backup, the old cluster may still be running, and a gateway's link to it looks healthy. So a gateway
-// regularly surveys all its upstreams, asking each for its lineage, which identifies its cluster and the clusters that it replaces.
-// Upstreams in a replaced cluster are not used.
-//
-// An upstream reports its lineage in its policy, the response to a gateway's regular poll. A link is a websocket to one upstream.
+// After a restore, the old cluster may still be running, and a link to it looks healthy. So a gateway regularly asks all its
+// upstreams for their lineage, which identifies a cluster and those that it replaces. Upstreams in a replaced cluster are not
+// used.
 
-// surveyEvery is the interval between two surveys of an upstream.
 const surveyEvery = 5 * time.Second
 
 var errReplaced = errors.New("its cluster was replaced by one that was restored from a backup")
 
-// startSurveys starts to survey all upstreams in the background. It returns when each has responded or failed once, or after the
-// short time headStart.
+// startSurveys returns when each upstream has responded or failed once, or after headStart.
 func (u *Upstream) startSurveys() {
 	var first sync.WaitGroup
 	first.Add(len(u.config.URLs))
@@ -41,8 +37,7 @@ func (u *Upstream) startSurveys() {
 	<-wait.Done()
 }
 
-// keepSurveying surveys one upstream until the gateway stops, and calls asked after each survey. The upstream in use is surveyed
-// too, because its URL may lead to other machines by now.
+// keepSurveying also covers the upstream in use, because its URL may lead to other machines by now.
 func (u *Upstream) keepSurveying(base string, asked func()) {
 	for logged := false; ; {
 		if u.survey(base) == errReplaced && !logged {
@@ -58,8 +53,7 @@ func (u *Upstream) keepSurveying(base string, asked func()) {
 	}
 }
 
-// survey asks one upstream for its lineage, and tells it of the restored clusters that the gateway knows. It returns errReplaced if
-// the upstream's cluster has been replaced.
+// survey asks one upstream for its lineage, and tells it of the known restored clusters.
 func (u *Upstream) survey(base string) error {
 	ctx, cancel := context.WithTimeout(u.ctx, link.Silence)
 	defer cancel()
@@ -75,10 +69,9 @@ func (u *Upstream) survey(base string) error {
 	return err
 }
 
-// clusters is what a gateway knows of the clusters behind its upstreams.
 type clusters struct {
 	mu       sync.Mutex
-	restored []serving.Lineage          // the known restored clusters; the slice is replaced, never changed
+	restored []serving.Lineage          // replaced, never changed
 	at       map[string]serving.Lineage // by URL, from its last policy
 }
 
@@ -104,8 +97,7 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	if p.Replaced || anyReplaces(c.restored, lineage) {
 		return false
 	}
-	// lineage.At is nonzero only for a restored cluster, and identifies the restore. Remember a newly seen restored cluster, and forget
-	// the clusters that it replaces.
+	// lineage.At identifies a restore, and is 0 if the cluster was not restored.
 	isKnown := slices.ContainsFunc(c.restored, func(known serving.Lineage) bool { return known.At == lineage.At })
 	if lineage.At != 0 && !isKnown {
 		all := append(slices.DeleteFunc(slices.Clone(c.restored), lineage.Replaces), lineage)
@@ -113,7 +105,6 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 		u.log.Info("an upstream is in a restored cluster: the clusters that it replaces are not used any more", "upstream", base)
 	}
 
-	// When an upstream's cluster is new or has changed, warn if it and another upstream's cluster are copies of each other.
 	if previous, known := c.at[base]; !known || previous.Differs(lineage) {
 		u.warnOfCopy(base, lineage)
 	}
@@ -121,7 +112,7 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	return true
 }
 
-// warnOfCopy logs an error if the cluster at base is a copy of another upstream's cluster, or the reverse. The caller holds clusters.mu.
+// warnOfCopy requires clusters.mu.
 func (u *Upstream) warnOfCopy(base string, lineage serving.Lineage) {
 	at := u.clusters.at
 	for _, other := range slices.Sorted(maps.Keys(at)) {
@@ -135,8 +126,8 @@ func (u *Upstream) warnOfCopy(base string, lineage serving.Lineage) {
 	}
 }
 
-// isOtherCluster reports whether the link s leads to a different cluster than the last link did, and not to a cluster that replaces
-// it. For the first link, it reports whether s leads to a copy of another upstream's cluster.
+// isOtherCluster reports whether s leads neither to the last link's cluster nor to its replacement. For the first link, it
+// reports whether s leads to a copy of another upstream's cluster.
 func (u *Upstream) isOtherCluster(s *session) bool {
 	previous := u.Policy().Lineage
 	lineage := s.firstPolicy.Lineage

@@ -13,13 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway cannot serve some of its clients' subscriptions from memory, such as those to holds and waiting lists. It opens a tunnel
-// for each: an exchange on the link to its upstream, through which the client's frames travel in both directions.
-
 const (
-	// maxTunnels bounds a gateway's tunnels. It applies twice: to the subscriptions to a holder (a buyer's own holds), and to all other
-	// subscriptions. Every page subscribes to its holder, so under a single limit these would crowd out the rest. One caller may use half
-	// of what the other callers leave free.
+	// maxTunnels applies separately to subscriptions to a holder and to all others. Every page subscribes to its holder, which
+	// would otherwise crowd out the rest.
 	maxTunnels = 30_000
 	// maxBuyerTunnels bounds the tunnels of one buyer: two websockets with the default number of subscriptions.
 	maxBuyerTunnels = 128
@@ -29,7 +25,6 @@ const (
 
 var errTunnels = &problem.Problem{Kind: problem.Overloaded, Detail: "this gateway already follows too many holds, waiting lists or holders for this caller"}
 
-// tunnelCounts enforces the limits on tunnels.
 type tunnelCounts struct {
 	mu       sync.Mutex
 	all      int
@@ -38,8 +33,7 @@ type tunnelCounts struct {
 	manyKeyless bool // callers without an identity are taken to be many, so only the total limits them
 }
 
-// take counts a tunnel until release is called. i is nil for a trusted caller, who needs no API key. Identities with the same API key
-// count as separate callers if they are different buyers, whom Identity.Scope tells apart.
+// take counts a tunnel until release is called. i is nil for a trusted caller. Buyers with the same API key count separately.
 func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
 	who := ""
 	if i != nil {
@@ -69,16 +63,14 @@ func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
 	}, nil
 }
 
-// tunnel is a [live.Tunnel].
+// tunnel is a [live.Tunnel]: an exchange that carries a subscription's frames in both directions.
 type tunnel struct {
 	session *session
 	id      uint64
 	release func()
 }
 
-// OpenTunnel opens a tunnel with the client's first frame, for the caller in ctx. receive gets the upstream's frames, and ended the
-// reason when the upstream or the link ends the tunnel. It implements [live.Tunnels]. binary says that the client's websocket uses
-// binary frames, and toHolder that the subscription is to a holder.
+// OpenTunnel implements [live.Tunnels].
 func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
 	if len(frame) > maxRequest {
 		return nil, request.TooLarge(maxRequest)
@@ -93,13 +85,11 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 	}
 	t := tunnel{release: release}
 
-	// On a gateway, a caller's Name holds its encoded credentials, with which the upstream authenticates the client.
 	first := link.TunnelRequest{Client: []byte(cmp.Or(engine.CallerFrom(ctx).Name, anonymous)), Frame: frame, Binary: binary}
 	const repeatable = false
 	err = u.attempt(ctx, repeatable, func(s *session) (err error) {
 		t.session = s
 		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first), func(r link.Record) {
-			// Anything but a valid frame ends the tunnel. If the link breaks, this function gets an empty record.
 			switch f := (link.TunnelFrame{}); {
 			case r.Kind == link.KindFrame && link.DecodeTunnel(r.Payload, &f) == nil:
 				receive(live.TunnelFrame(f))
@@ -128,7 +118,6 @@ func (t tunnel) Send(frame []byte) error {
 	return nil
 }
 
-// Become replaces the tunnel's caller, when the client has presented new credentials.
 func (t tunnel) Become(c engine.Caller) { t.send(link.TunnelRequest{Client: []byte(c.Name)}) }
 
 func (t tunnel) Close() {

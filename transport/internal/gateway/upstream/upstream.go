@@ -1,27 +1,14 @@
 // Package upstream is a gateway's end of its link to the cluster. Package relay is the other end.
 //
-// A [Forwarder] has the gateway's routes. They have a node's paths, and respond from memory or pass the call upstream:
-//
-//	forward           decides where each call is served; start here
-//	forward_stream    uploads and downloads
-//	forward_throttle  repeats the nodes' rate-limit rejections, so that floods end here
-//	mirrors           connects the mirrors to the upstream
-//	mirrors_draw      the chunks of published draws
-//	cache             public responses that all callers share
-//
-// An [Upstream] is the connection:
-//
-//	upstream  keeps a link to one healthy upstream, and fails over
-//	session   one link, and the requests in flight on it
-//	survey    which cluster each upstream is in, after a restore
-//	calls     clients' calls and the gateway's queries: limits, retries and outcomes
-//	http      calls that are too long for the link
-//	tunnel    subscriptions that the upstream serves
-//	callers   what is known of credentials
-//	writes    which writes a caller's reads must show
+// A [Forwarder] serves a node's routes from memory, or passes the call on. Start reading there. An [Upstream] keeps a link (a
+// websocket) to one healthy node or gateway, and fails over. A call is a client's request, and a query is the gateway's own. The
+// policy, which is polled, is what the gateway must know to treat callers as a node would.
 //
 // Everything goes to one upstream at a time. A node's reads show the writes that it has acknowledged, so callers read their own
 // writes without a version in each call. A new upstream first catches up.
+//
+// On a gateway, the Name of an [engine.Caller] holds the encoded [link.Client] with which its calls are forwarded. Name is empty
+// for a client's own HTTP request, whose headers describe the client.
 package upstream
 
 import (
@@ -57,7 +44,6 @@ type Config struct {
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 }
 
-// Validate returns an error that names an invalid field of gateway.Config.
 func (c *Config) Validate() error {
 	if len(c.URLs) == 0 {
 		return errors.New("gateway: Config.Upstreams is empty: list the URLs of nodes or gateways")
@@ -73,7 +59,6 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-// isBaseURL reports whether text is an HTTP or HTTPS URL with a host, and without credentials, a query or a fragment.
 func isBaseURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil {
@@ -98,11 +83,9 @@ const (
 	minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 )
 
-// Upstream is a gateway's connection to the cluster. It keeps a link, a websocket, to one of the configured nodes or gateways, and
-// polls that upstream's policy: what the gateway must know to treat callers as a node would. Its methods are safe for concurrent
-// use.
+// Upstream is a gateway's connection to the cluster. Its methods are safe for concurrent use.
 type Upstream struct {
-	Writes Writes // numbers the writes, so that callers can read their own
+	Writes Writes
 
 	config  Config
 	id      string // random; a policy that lists it has passed through this gateway, which reveals a loop
@@ -113,24 +96,23 @@ type Upstream struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
-	state    atomic.Pointer[state]       // the current link
-	policy   atomic.Pointer[link.Policy] // the newest policy
-	clusters clusters                    // which cluster each upstream is in
-	polling  chan struct{}               // a lock, so that an older policy never replaces a newer one
-	reached  atomic.Bool                 // there has been a link at some time
+	state    atomic.Pointer[state]
+	policy   atomic.Pointer[link.Policy]
+	clusters clusters
+	polling  chan struct{} // a lock, so that an older policy never replaces a newer one
+	reached  atomic.Bool   // there has been a link at some time
 
-	// These fields limit the calls in flight, and the subscriptions that the upstream serves.
 	inFlight      [classes]inFlight
 	tunnels       tunnelCounts
-	holderTunnels tunnelCounts // subscriptions to a holder, which are counted apart from the others
-	callers       callers      // what is known of API keys
+	holderTunnels tunnelCounts
+	callers       callers
 }
 
 // state is replaced as a whole, and only by run.
 type state struct {
-	session  *session      // nil without a link
-	lost     time.Time     // when the link was lost
-	why      error         // why there is no link
+	session  *session // nil without a link
+	lost     time.Time
+	why      error
 	replaced chan struct{} // closed when a newer state is stored
 }
 
@@ -151,7 +133,6 @@ func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error)
 	return u, u.register(r)
 }
 
-// Start connects in the background, until Close.
 func (u *Upstream) Start() { u.running.Go(u.run) }
 
 // Close ends all requests, and returns when all goroutines have ended.
@@ -169,7 +150,6 @@ func (u *Upstream) Ready() error {
 	return nil
 }
 
-// Connected reports whether there is a link.
 func (u *Upstream) Connected() bool { return u.state.Load().session != nil }
 
 // Policy returns the newest policy, which must not be changed.
@@ -180,20 +160,17 @@ func (u *Upstream) setState(st state) {
 	close(u.state.Swap(&st).replaced)
 }
 
-// run is the goroutine that keeps a link: it connects, uses the link until that ends, and connects again, with backoff after
-// failures. It logs a repeated error only once.
 func (u *Upstream) run() {
 	u.startSurveys()
 	var s *session // the link to use next; nil if one has to be opened
 	backoff := minBackoff
-	logged := "" // the last error that was logged
+	logged := ""
 	for u.ctx.Err() == nil {
-		// Connect, unless the previous link has left a successor.
 		var err error
 		if s == nil {
 			s, err = u.connect(nil)
 		}
-		// Use the link until it ends. If it has a successor or has lasted a while, go on without a backoff.
+		// Skip the backoff if the link has a successor or has lasted a while.
 		if err == nil {
 			began := time.Now()
 			s = u.use(s)
@@ -209,7 +186,6 @@ func (u *Upstream) run() {
 				u.log.Error("no upstream can be reached; retrying", "error", err)
 			}
 		}
-		// Wait for a random time between half the backoff and all of it.
 		select {
 		case <-u.ctx.Done():
 		case <-time.After(backoff/2 + mathrand.N(backoff/2)):
@@ -218,8 +194,7 @@ func (u *Upstream) run() {
 	}
 }
 
-// use makes s the current link, and watches its health. It returns nil when the link ends, or a better link if the upstream has been
-// unready for too long.
+// use makes s the current link. It returns nil when the link ends, or a better link if the upstream has been unready for too long.
 func (u *Upstream) use(s *session) (next *session) {
 	u.log.Info("connected to an upstream", "upstream", s.base)
 	if u.isOtherCluster(s) {
@@ -231,7 +206,6 @@ func (u *Upstream) use(s *session) (next *session) {
 	u.setState(state{session: s})
 	defer s.retire()
 
-	// Poll the policy, which also says whether the upstream is ready.
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 	for healthy := time.Now(); ; {
@@ -246,7 +220,6 @@ func (u *Upstream) use(s *session) (next *session) {
 		case <-poll.C:
 		}
 
-		// If the upstream has been unready for too long, look for another. If there is none, stay, and try again after maxUnready.
 		if err := u.RefreshPolicy(s.usable); err == nil && u.Policy().NotReady == "" {
 			healthy = time.Now()
 		} else if time.Since(healthy) > maxUnready && s.usable.Err() == nil {
@@ -262,7 +235,6 @@ func (u *Upstream) use(s *session) (next *session) {
 	}
 }
 
-// RefreshPolicy asks the upstream for its policy now.
 func (u *Upstream) RefreshPolicy(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, link.Silence)
 	defer cancel()
@@ -283,14 +255,13 @@ func (u *Upstream) RefreshPolicy(ctx context.Context) error {
 	return err
 }
 
-// connect returns a link to the first upstream that responds. The upstreams are tried in random order, which spreads gateways over
-// the nodes. An upstream in a different cluster than before is the last resort. If replacing is not nil, it is a link that still
-// works, and only another upstream that is ready and in the same cluster can replace it.
+// connect returns a link to the first upstream that responds, or as a last resort to one in another cluster. The random order
+// spreads gateways over the nodes. replacing, if not nil, is a working link, which only a ready upstream of the same cluster can
+// replace.
 func (u *Upstream) connect(replacing *session) (*session, error) {
 	ctx, cancel := context.WithCancel(u.ctx)
 	defer cancel()
 
-	// Dial the upstreams one after another, each with a head start. The first suitable link wins, and later links are retired.
 	var found candidates
 	var dialling sync.WaitGroup
 	errs := make([]error, len(u.config.URLs))
@@ -325,8 +296,6 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 	return nil, errors.Join(append(errs, ctx.Err())...)
 }
 
-// consider offers a newly opened link to found, and reports whether it has won. If replacing is not nil, a link that cannot replace it is
-// retired instead.
 func (u *Upstream) consider(s, replacing *session, found *candidates) (won bool) {
 	inOtherCluster := u.isOtherCluster(s)
 	canReplace := s.firstPolicy.NotReady == "" && !inOtherCluster
@@ -343,7 +312,6 @@ type candidates struct {
 	lastResort atomic.Pointer[session] // the first link to another cluster
 }
 
-// offer keeps s if it is the first link of its kind, and otherwise retires it. It reports whether s has become the winner.
 func (c *candidates) offer(s *session, inOtherCluster bool) (won bool) {
 	slot := &c.winner
 	if inOtherCluster {
@@ -356,7 +324,7 @@ func (c *candidates) offer(s *session, inOtherCluster bool) (won bool) {
 	return !inOtherCluster
 }
 
-// best returns the winner, or else the last resort, or else nil. It is called once, after all offers.
+// best is called once, after all offers.
 func (c *candidates) best() *session {
 	winner := c.winner.Load()
 	lastResort := c.lastResort.Load()
@@ -377,7 +345,7 @@ func (u *Upstream) current(ctx context.Context) (*session, error) {
 			return st.session, nil
 		}
 
-		// Wait for the next state, until failoverWait after the loss of the link. A link that is still in the state has only just ended.
+		// A link that is still in the state has only just ended.
 		wait := failoverWait
 		if st.session == nil {
 			wait -= time.Since(st.lost)
