@@ -16,9 +16,8 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file speaks SMTP over one connection: it connects, starts TLS, logs in, and sends messages. A function that fails returns the
-// step at which it did, so that the error can be explained. It uses go-mail's protocol client and not its mail.Client, which ignores
-// the context after dialing, and leaves the connection open when STARTTLS fails.
+// A connection uses go-mail's protocol client and not its mail.Client, which ignores the context after dialing, and leaves the
+// connection open when STARTTLS fails.
 
 const (
 	connectTimeout = 15 * time.Second // up to and including the login
@@ -26,11 +25,10 @@ const (
 	quitTimeout    = time.Second
 )
 
-// server is a mail server, and the account there.
 type server struct {
 	host, port  string
-	implicitTLS bool // TLS begins with the connection (smtps://), and not with STARTTLS
-	loopback    bool // host is localhost or a loopback address
+	implicitTLS bool
+	loopback    bool
 	roots       *x509.CertPool
 	user        string
 	password    func() string
@@ -44,7 +42,6 @@ type connection struct {
 	secrets []string // the password, in each form in which it was sent
 }
 
-// connect opens a connection and logs in. The end of ctx closes the socket, which interrupts the command in flight.
 func (s *server) connect(ctx context.Context) (*connection, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -61,7 +58,6 @@ func (s *server) connect(ctx context.Context) (*connection, error) {
 	return c, nil
 }
 
-// open secures the connection, greets the server and logs in.
 func (c *connection) open(s *server) (_ step, err error) {
 	conn := c.tcp
 	config := &tls.Config{ServerName: s.host, RootCAs: s.roots}
@@ -89,7 +85,6 @@ func (c *connection) open(s *server) (_ step, err error) {
 	return stepLogin, c.login(s)
 }
 
-// startTLS upgrades the connection to TLS. Only a local server, which is on this machine, may do without.
 func (c *connection) startTLS(config *tls.Config, local bool) error {
 	switch offered, _ := c.client.Extension("STARTTLS"); {
 	case offered:
@@ -139,7 +134,6 @@ func (c *connection) send(ctx context.Context, from, to string, message []byte) 
 		return at, nil
 	}
 
-	// After a rejection, the connection stays usable if the server accepts a reset.
 	err = c.explain(ctx, at, err, to)
 	if !isRejection(err) || c.client.Reset() != nil {
 		c.abort()
@@ -147,8 +141,7 @@ func (c *connection) send(ctx context.Context, from, to string, message []byte) 
 	return at, err
 }
 
-// transact sends the SMTP commands for one message. Its last step is reading the server's reply to the data. Nothing follows, so a
-// message that the server has accepted is never reported as failed.
+// transact ends with the server's reply to the data, so that an accepted message is never reported as failed.
 func (c *connection) transact(from, to string, message []byte) (step, error) {
 	c.client.SkipSMTPUTF8(isASCII(to)) // or a relay may bounce the message when the next server lacks the extension
 	if err := c.client.Mail("<" + from + ">"); err != nil {
@@ -177,7 +170,7 @@ func (c *connection) checkSender(ctx context.Context, from string) error {
 	return nil
 }
 
-// abort closes the connection. Any goroutine may call it, to interrupt a command.
+// abort may be called by any goroutine, to interrupt a command.
 func (c *connection) abort() { _ = c.tcp.Close() }
 
 func (c *connection) quit() {

@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// This file decides whether the e-mail address that an identity provider reports can be trusted to give a person a role. Claims,
-// here, are the fields that the provider states about the person.
-
 const googleIssuer = "https://accounts.google.com"
 
 var errUnverified = errors.New("has an e-mail address that the identity provider does not mark as verified")
@@ -17,13 +14,11 @@ var errUnverified = errors.New("has an e-mail address that the identity provider
 // emailMarks are the claims that say whether the address is verified. Microsoft Entra sends only xms_edov, and only on request.
 var emailMarks = []string{"email_verified", "xms_edov"}
 
-// saysVerified reports whether some claim marks the address as verified.
 func (c claims) saysVerified() bool { return c.hasEmailMark(true) }
 
-// saysUnverified reports whether some claim marks the address as unverified. A provider may also say nothing, or say both.
+// saysUnverified is not the opposite of saysVerified: a provider may say neither, or both.
 func (c claims) saysUnverified() bool { return c.hasEmailMark(false) }
 
-// hasEmailMark reports whether one of the emailMarks has a value, either as a boolean or as text.
 func (c claims) hasEmailMark(value bool) bool {
 	return slices.ContainsFunc(emailMarks, func(name string) bool { return c[name] == value || c[name] == strconv.FormatBool(value) })
 }
@@ -34,7 +29,6 @@ func (c claims) dropEmailMarks() {
 	}
 }
 
-// checkEmail returns an error unless the person's address may give them a role.
 func (p *Provider) checkEmail(c claims) error {
 	if !c.saysVerified() || c.saysUnverified() {
 		return errUnverified

@@ -14,15 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file turns what an OpenID Connect provider says about a person, its claims, into their name and role in the console. The
-// operator maps the provider's groups to roles.
-//
-// The subject is the provider's permanent id for a person.
-//
-// A provider may mark an e-mail address as verified, as unverified, or not at all.
-
-// personOf returns the person whom the claims describe. A person in several groups gets the strongest of their roles. That role applies
-// to the venues of all groups that give it.
 func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
 	person := access.Person{Name: p.nameOf(subject, c), Subject: subject}
 	own, err := p.groupsOf(c)
@@ -31,7 +22,7 @@ func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
 		return person, fmt.Errorf("%w: %s %w", access.ErrForbidden, person.Name, err)
 	}
 
-	// Take the strongest role, and unite the venues of the groups that give it. No venues mean all venues.
+	// Unite the venues of the groups with the strongest role. No venues mean all venues.
 	person.Role = slices.MaxFunc(own, func(a, b Group) int { return slices.Index(roles, a.Role) - slices.Index(roles, b.Role) }).Role
 	for _, g := range own {
 		if g.Role != person.Role {
@@ -90,8 +81,7 @@ func (g Group) validate() error {
 // claims are what the provider says about a person.
 type claims map[string]any
 
-// at returns the claim with a name, or nil. Dots in the name lead into nested objects. The whole name is tried first, because some
-// providers use URLs, which contain dots, as names.
+// at tries the whole name before it follows dots into nested objects, because some providers use URLs as names.
 func (c claims) at(name string) any {
 	if value, ok := c[name]; ok {
 		return value
@@ -108,13 +98,12 @@ func (c claims) text(name string) string {
 	return strings.TrimSpace(text)
 }
 
-// has reports whether a claim is this text, or a list with it.
 func (c claims) has(name, text string) bool {
 	list, _ := c.at(name).([]any)
 	return c.at(name) == any(text) || slices.Contains(list, any(text))
 }
 
-// complete asks the provider's UserInfo endpoint about the person, and adds the claims that c, from the ID token, lacks.
+// complete adds the claims from the UserInfo endpoint that the ID token lacks.
 func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens *oauth2.Token, subject string) error {
 	var more claims
 	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
@@ -128,13 +117,12 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 		return fmt.Errorf("%w: the identity provider has described another user", access.ErrUnauthenticated)
 	}
 
-	// The ID token and the endpoint may each give an address, and a mark that says whether it is verified. After the merge, a mark from
-	// one source must not vouch for a different address from the other, so such marks are dropped first.
+	// After the merge, one source's mark of verification must not vouch for a different address from the other.
 	tokenHasStrayMark := c["email"] == nil && !c.saysUnverified() // a mark that says unverified is kept, to be safe
 	if tokenHasStrayMark {
 		c.dropEmailMarks()
 	} else if !sameAddress(c.text("email"), more.text("email")) {
-		more.dropEmailMarks() // the endpoint's marks are about another address
+		more.dropEmailMarks()
 	}
 	for name, value := range more {
 		if c[name] == nil {
@@ -144,7 +132,6 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 	return nil
 }
 
-// lacksClaims reports whether the groups, the name, or a needed verification of the address is missing from the claims.
 func (p *Provider) lacksClaims(c claims) bool {
 	name, _ := p.nameIn(c)
 	lacksGroups := c.at(p.cfg.GroupsClaim) == nil
@@ -152,8 +139,7 @@ func (p *Provider) lacksClaims(c claims) bool {
 	return lacksGroups || name == "" || lacksVerification
 }
 
-// nameIn returns the person's name in the claims, and whether it can be trusted to identify them. It prefers the e-mail address to
-// the username, which is neither unique nor verified.
+// nameIn prefers the e-mail address to the username, which is neither unique nor verified.
 func (p *Provider) nameIn(c claims) (name string, trusted bool) {
 	if p.cfg.NameClaim != "" {
 		return c.text(p.cfg.NameClaim), true
@@ -169,8 +155,7 @@ const (
 	subjectEnd = 8  // characters of the subject that follow a username. Subjects often begin alike
 )
 
-// nameOf returns the name for the audit log. Two people can have the same username, so the last characters of the subject are appended to
-// it, as in "ada (3f9c21b7)".
+// nameOf returns the name for the audit log. A username is not unique, so it gets the end of the subject, as in "ada (3f9c21b7)".
 func (p *Provider) nameOf(subject string, c claims) string {
 	text, trusted := p.nameIn(c)
 	var suffix []rune
@@ -180,7 +165,6 @@ func (p *Provider) nameOf(subject string, c claims) string {
 		suffix = []rune(" (" + string(end) + ")")
 	}
 
-	// Shorten the name until it fits with the suffix, both in characters and in bytes.
 	name := []rune(cmp.Or(text, subject))
 	name = name[:min(len(name), maxName-len(suffix))]
 	for len(string(name)+string(suffix)) > 2*maxName {
@@ -189,8 +173,8 @@ func (p *Provider) nameOf(subject string, c claims) string {
 	return string(name) + string(suffix)
 }
 
-// groupsOf returns the configured groups that the person is in. If there are none, it returns an error, whose text continues a
-// sentence that begins with the person's name. The name is left out so that the error can be logged.
+// groupsOf fails if the person is in no configured group. The error's text continues a sentence that begins with the person's
+// name, which is left out so that the error can be logged.
 func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 	claim := p.cfg.GroupsClaim
 	if c.at(claim) == nil {
@@ -200,7 +184,7 @@ func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 		return nil, fmt.Errorf("has no claim %q from the identity provider: ask an admin to give you a group or role there, or to check which claim has them", claim)
 	}
 
-	// If the groups claim is "email", the name of a group is one person's address, which the provider must have verified.
+	// With the claim "email", a group's name is one person's address.
 	if claim == "email" {
 		if err := p.checkEmail(c); err != nil {
 			return nil, err

@@ -79,7 +79,6 @@ func New(c Config) (*Provider, error) {
 	return &Provider{cfg: c}, nil
 }
 
-// isSecure reports whether a URL uses HTTPS, or HTTP on loopback.
 func isSecure(u *url.URL) bool {
 	if u.Scheme == "http" {
 		return isLoopback(u.Hostname())
@@ -119,7 +118,6 @@ func (p *Provider) Identify(ctx context.Context, a access.SignInAttempt, code st
 		return access.Person{}, exchangeError(err)
 	}
 
-	// Verify the ID token, and that it belongs to this attempt and this client.
 	raw, _ := tokens.Extra("id_token").(string)
 	token, err := provider.Verifier(&gooidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
 	var said claims
@@ -142,7 +140,7 @@ func (p *Provider) Identify(ctx context.Context, a access.SignInAttempt, code st
 	return p.personOf(token.Subject, said)
 }
 
-// discover returns the provider's configuration, which it fetches on first use, and the OAuth client for an attempt.
+// discover fetches the provider's configuration on first use.
 func (p *Provider) discover(ctx context.Context, a access.SignInAttempt) (*gooidc.Provider, *oauth2.Config, error) {
 	provider := p.discovered.Load()
 	if provider == nil {
@@ -165,8 +163,7 @@ func (p *Provider) discover(ctx context.Context, a access.SignInAttempt) (*gooid
 	return provider, client, nil
 }
 
-// exchangeError explains why a code could not be redeemed. It leaves out the body of the provider's response, because anybody can
-// attempt a sign-in and read the error.
+// exchangeError leaves out the body of the provider's response, because anybody can attempt a sign-in and read the error.
 func exchangeError(err error) error {
 	var rejected *oauth2.RetrieveError
 	switch {

@@ -45,7 +45,7 @@ func Calendar(m *mail.Message, site Site, organizer string, now time.Time) strin
 	return calendar.Serialize(ics.WithNewLineWindows)
 }
 
-// calendarEntry is one event, or consecutive events (nights) of a span, such as a hotel stay.
+// calendarEntry is one event, or consecutive nights of a span.
 type calendarEntry struct {
 	// id is unique within the order. Calendars replace an entry that has the same one.
 	id        string
@@ -80,8 +80,7 @@ func entriesOf(o *mail.Order) (all []calendarEntry) {
 	return all
 }
 
-// setDates makes an entry last from its first night through its last. length is how long a night with a show time lasts, or 0 if that
-// is unknown. The end is exclusive (RFC 5545, section 3.6.1).
+// setDates takes a length of 0 if a night's duration is unknown. The end is exclusive (RFC 5545, section 3.6.1).
 func setDates(entry *ics.VEvent, nights []mail.Event, length time.Duration) {
 	first := &nights[0]
 	last := &nights[len(nights)-1]
@@ -97,8 +96,7 @@ func setDates(entry *ics.VEvent, nights []mail.Event, length time.Duration) {
 	}
 }
 
-// nightLength estimates how long one event of a span lasts: as long as the shortest time between two of them, and a day at most. It
-// returns 0 for any other order, and for a span of one event.
+// nightLength estimates how long one event of a span lasts. It returns 0 if there is no estimate.
 func nightLength(o *mail.Order) (length time.Duration) {
 	if !o.IsSpan || len(o.Events) < 2 {
 		return 0

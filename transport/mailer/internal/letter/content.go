@@ -12,31 +12,24 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file chooses what a message to a buyer or to staff says. A writer fills in a content, which the text and HTML templates then
-// lay out. w.texts holds the sentences in the reader's language, and w.msg the message's facts. Line cleans text that somebody else has
-// entered. Messages about an order are written in order.go.
-
 // content is what the templates lay out, in this order. Each text is one line.
 type content struct {
-	// These fields apply to the whole message.
-	Language        string // the language's code, such as "en"
-	Dir             string // the direction of writing: "ltr" or "rtl"
-	Align, AlignEnd string // the sides at which a line of text begins and ends: "left" or "right"
+	Language        string
+	Dir             string
+	Align, AlignEnd string // the sides at which a line begins and ends
 	Subject         string
 
-	// These fields are the body.
 	Logo    *Image
 	Sender  string // the venue's name, or the console's address in a message to staff
 	Title   string
-	Intro   []string // the greeting and the first paragraphs
-	Code    string   // a confirmation code for the reader to enter
-	Notices []string // what the reader must not miss
+	Intro   []string
+	Code    string
+	Notices []string
 	Button  *link
 	Events  []eventCard
-	Summary []summaryRow // the receipt, or the totals of held tickets
-	Notes   []string     // closing remarks
+	Summary []summaryRow
+	Notes   []string
 
-	// These fields are the footer, which is about the venue.
 	Address []string
 	Contact *link
 	Legal   []link
@@ -44,21 +37,18 @@ type content struct {
 
 type link struct{ Label, URL string }
 
-// fact is a value with its label.
 type fact struct{ Label, Value string }
 
-// summaryRow is one row of the table of totals.
 type summaryRow struct {
 	Label, Value string
 	Breakdown    []fact // amounts that add up to Value
-	BeginsList   bool   // it is set apart from the rows above
-	IsSum        bool   // it is the sum of the rows since the one that begins its list
+	BeginsList   bool
+	IsSum        bool // the sum of the rows since BeginsList
 }
 
-// eventCard is the box that shows one event, with the tickets for it.
 type eventCard struct {
 	Name, When, Where string
-	Status            string   // why the reader has no tickets for the event any more, or empty
+	Status            string   // why the reader no longer has tickets, or empty
 	GivenBack         []string // what has become of each place that was listed for resale
 	Note              string
 	Link              *link
@@ -66,9 +56,6 @@ type eventCard struct {
 	Held              []string // places without a QR code of their own
 }
 
-// writer fills in the content of one message. The embedded content has the fields that the methods set, such as w.Notices. The embedded
-// locale has w.texts, and the methods that format values, such as w.fill, which puts values into a sentence, and w.isolate, which protects
-// a value in right-to-left text.
 type writer struct {
 	content
 	locale
@@ -76,15 +63,14 @@ type writer struct {
 	site Site
 	now  time.Time
 
-	isSpan      bool // the order is for consecutive events that were sold together, such as a hotel stay
-	showsPrices bool // each ticket has its price
+	isSpan      bool
+	showsPrices bool
 
-	ticketsLeft  int      // how many more QR codes the message has room for
-	ticketsShown int      // how many QR codes it has so far
-	images       []*Image // the inline images to attach
+	ticketsLeft  int // how many more QR codes the message has room for
+	ticketsShown int
+	images       []*Image
 }
 
-// write fills in the content for the message's kind.
 func (w *writer) write() error {
 	w.Language = w.texts.Tag
 	w.Dir = "ltr"
@@ -120,12 +106,10 @@ func (w *writer) write() error {
 	return nil
 }
 
-// hasOrders reports whether a message has at least one order, and each of its orders has an event.
 func hasOrders(m *mail.Message) bool {
 	return len(m.Orders) > 0 && !slices.ContainsFunc(m.Orders, func(o mail.Order) bool { return len(o.Events) == 0 })
 }
 
-// venue adds the venue's logo, address and legal links.
 func (w *writer) venue() {
 	v := &w.msg.Venue
 	w.Logo = w.logo()
@@ -145,7 +129,6 @@ func (w *writer) venue() {
 	}
 }
 
-// begin sets the title, the subject and the first paragraphs. topic may be empty.
 func (w *writer) begin(title, topic, intro string) {
 	w.Title = title
 	w.Subject = title
@@ -158,14 +141,12 @@ func (w *writer) begin(title, topic, intro string) {
 	w.Intro = append(w.Intro, intro)
 }
 
-// offer writes the message that a waiting list has seats held for the reader.
 func (w *writer) offer() {
 	w.begin(w.texts.Offer, eventName(w.msg.Event), w.texts.OfferIntro)
 	w.held(w.texts.OfferEnds, w.texts.TypesDropped)
 	w.leadBack(w.texts.BookNow, w.texts.OfferInShop)
 }
 
-// turn writes the message that the reader has been admitted from a waiting room, with or without held seats.
 func (w *writer) turn() {
 	m := w.msg
 	if m.Quantity > 0 {
@@ -175,7 +156,6 @@ func (w *writer) turn() {
 		return
 	}
 
-	// Nothing is held, so the reader must choose. If they had asked for seats, the message first says why they got none.
 	why := map[string]string{
 		"no_seats":      w.texts.NoSeats,
 		"too_expensive": w.texts.TooExpensive,
@@ -192,7 +172,6 @@ func (w *writer) turn() {
 	w.leadBack(w.texts.Choose, w.texts.TurnInShop)
 }
 
-// renewal writes the offer to a subscriber to keep their seats for the next season.
 func (w *writer) renewal() {
 	m := w.msg
 	w.begin(w.texts.Renew, Line(m.Package.DisplayName), w.texts.RenewIntro)
@@ -201,7 +180,7 @@ func (w *writer) renewal() {
 		w.Notices = append(w.Notices, w.texts.RenewMissed)
 	}
 
-	// The card that held has added is for the season's first event. Make it stand for the whole season.
+	// Make the first event's card stand for the whole season.
 	w.Events[0].Name = Line(m.Package.DisplayName)
 	w.Events[0].When = w.fill(w.texts.FirstDate, w.when(m.Event))
 	address := w.site.eventURL(m.Event.EventID, "", "") + "&package=" + url.QueryEscape(m.Package.Name) + "#offer=" + url.QueryEscape(m.Link)
@@ -209,8 +188,7 @@ func (w *writer) renewal() {
 	w.Notes = []string{w.texts.KeepPrivate}
 }
 
-// held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets. ends is the sentence
-// that takes the deadline, and typesDropped is the notice to add if a ticket type was not available.
+// held lists the held places plainly, so that nobody takes them for tickets.
 func (w *writer) held(ends, typesDropped string) {
 	card := w.event(w.msg.Event)
 	m := w.msg
@@ -228,7 +206,6 @@ func (w *writer) held(ends, typesDropped string) {
 	}
 }
 
-// leadBack adds the button that leads to an offer or an admission. If the message has no link, it adds the sentence inShop instead.
 func (w *writer) leadBack(label, inShop string) {
 	if w.msg.Link == "" { // only their shop can sign this buyer in
 		w.Intro = append(w.Intro, inShop)
@@ -238,7 +215,6 @@ func (w *writer) leadBack(label, inShop string) {
 	w.Notes = []string{w.texts.KeepPrivate, w.texts.NotAsked}
 }
 
-// orderLinks writes the message with a link to each of the reader's orders.
 func (w *writer) orderLinks() {
 	w.begin(w.texts.Links, w.Sender, w.texts.LinksIntro)
 	for i := range w.msg.Orders {
@@ -252,14 +228,12 @@ func (w *writer) orderLinks() {
 	w.Notes = []string{w.texts.KeepPrivate, w.texts.NotAsked}
 }
 
-// code writes the message with a guest's confirmation code.
 func (w *writer) code() {
 	w.Code = Line(w.msg.Code)
 	w.begin(w.texts.Code, w.Code, w.fill(w.texts.CodeIntro, eventName(w.msg.Event)))
 	w.Notes = []string{w.validity() + " " + w.texts.CodePrivate, w.texts.NotAsked}
 }
 
-// signIn writes the message with a sign-in link for staff.
 func (w *writer) signIn() {
 	_, w.Sender, _ = strings.Cut(w.site.Console, "://")
 	w.begin(w.texts.SignIn, w.Sender, w.texts.SignInIntro)
@@ -267,7 +241,7 @@ func (w *writer) signIn() {
 	w.Notes = []string{w.validity() + " " + w.texts.SignInPrivate, w.texts.NotAsked}
 }
 
-// validity says how long a code or link is valid. It gives a short time in minutes, because the reader's time zone is unknown.
+// validity gives a short time in minutes, because the reader's time zone is unknown.
 func (w *writer) validity() string {
 	if minutes := int(w.msg.ExpiresAt.Sub(w.now).Round(time.Minute).Minutes()); minutes >= 2 && minutes <= 120 {
 		return w.fill(w.texts.ValidFor, strconv.Itoa(minutes))
@@ -275,7 +249,6 @@ func (w *writer) validity() string {
 	return w.fill(w.texts.ValidUntil, w.deadline())
 }
 
-// deadline returns ExpiresAt in the event's time zone, or else in UTC.
 func (w *writer) deadline() string {
 	at := w.msg.ExpiresAt.UTC()
 	if w.msg.Event != nil {
@@ -288,7 +261,6 @@ func (w *writer) deadline() string {
 	return w.dateAndTime(at) + " (" + w.isolate(zone) + ")"
 }
 
-// event returns the card of an event, without tickets.
 func (w *writer) event(ev *mail.Event) eventCard {
 	return eventCard{Name: eventName(ev), When: w.when(ev), Where: where(ev)}
 }
@@ -304,7 +276,6 @@ func eventName(ev *mail.Event) string {
 	return Line(cmp.Or(ev.Name, ev.Venue.Name, ev.Venue.VenueID, ev.EventID))
 }
 
-// where returns the name and address of an event's venue as one line.
 func where(ev *mail.Event) string {
 	return Line(strings.Join(lines(ev.Venue.Name+"\n"+ev.Venue.Address), ", "))
 }

@@ -38,7 +38,6 @@ func (s Site) eventURL(eventID, key, token string) string {
 	return address
 }
 
-// Letter is a written message.
 type Letter struct {
 	Language            string
 	Subject, Text, HTML string
@@ -55,8 +54,7 @@ var (
 	textLayout = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(textSource)) })
 )
 
-// Write writes a message in its reader's language. If the HTML is too long, it writes the message again with half as many tickets.
-// It fails if the kind is unknown, or the message lacks what its kind needs.
+// Write writes a message in its reader's language. It fails if the kind is unknown, or the message lacks what its kind needs.
 func Write(m *mail.Message, site Site, now time.Time) (*Letter, error) {
 	for tickets := maxTickets; ; tickets /= 2 {
 		w := &writer{locale: localeOf(m), msg: m, site: site, now: now, ticketsLeft: tickets}
@@ -73,7 +71,6 @@ func Write(m *mail.Message, site Site, now time.Time) (*Letter, error) {
 	}
 }
 
-// encodedSize returns the size of a text as quoted-printable, without the line breaks that this adds.
 func encodedSize(text string) int {
 	size := len(text)
 	for _, b := range []byte(text) {
@@ -84,7 +81,6 @@ func encodedSize(text string) int {
 	return size
 }
 
-// StandaloneHTML returns the HTML with its images as data: URLs.
 func (l *Letter) StandaloneHTML() string {
 	var pairs []string
 	for _, image := range l.Images {

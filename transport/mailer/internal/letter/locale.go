@@ -17,16 +17,11 @@ import (
 	"golang.org/x/text/number"
 )
 
-// This file chooses the language of a message, and formats values in that language. The translated sentences themselves are in a texts
-// value, one for each language.
-
-// locale formats texts, dates and money for a reader.
 type locale struct {
 	texts *texts
 	tag   language.Tag // the language of texts, with the reader's region if that is known
 }
 
-// localeOf returns the reader's language if it has texts, or else the venue's, or else English.
 func localeOf(m *mail.Message) locale {
 	for _, given := range []string{m.Language, m.Venue.Language} {
 		base, _, region := language.Make(given).Raw()
@@ -44,8 +39,8 @@ func (l locale) rightToLeft() bool { return l.texts == &arabic }
 
 func (l locale) american() bool { return l.tag.String() == "en-US" }
 
-// isolate keeps a value in another script from being mixed up with the words around it. In right-to-left text, it wraps the value in
-// Unicode's FIRST STRONG ISOLATE and POP DIRECTIONAL ISOLATE.
+// isolate wraps a value in right-to-left text in FIRST STRONG ISOLATE and POP DIRECTIONAL ISOLATE, so that another script is not
+// mixed up with the words around it.
 func (l locale) isolate(value string) string {
 	if l.rightToLeft() {
 		return "\u2068" + value + "\u2069"
@@ -53,7 +48,6 @@ func (l locale) isolate(value string) string {
 	return value
 }
 
-// fill replaces each %s in a text with the next value.
 func (l locale) fill(text string, values ...string) string {
 	isolated := make([]any, len(values))
 	for i, v := range values {
@@ -62,7 +56,6 @@ func (l locale) fill(text string, values ...string) string {
 	return fmt.Sprintf(text, isolated...)
 }
 
-// facts joins the values that are not empty.
 func (l locale) facts(values ...string) string {
 	values = nonEmpty(values...)
 	for i, v := range values {
@@ -89,8 +82,7 @@ func (l locale) time(at time.Time) string {
 	return at.Format("15:04")
 }
 
-// money formats an amount with its currency symbol, and returns "" for nil. Package currency knows the symbols, but not where a
-// language puts them.
+// money returns "" for nil. Package currency knows the symbols, but not where a language puts them.
 func (l locale) money(m *payment.Money) string {
 	if m == nil {
 		return ""
@@ -105,7 +97,6 @@ func (l locale) money(m *payment.Money) string {
 	}
 	value := l.numbers().Sprint(number.Decimal(float64(m.Amount)/math.Pow10(digits), number.Scale(digits)))
 
-	// English puts the symbol first, with a no-break space after letters such as "CHF". The other languages put it last.
 	switch last, _ := utf8.DecodeLastRuneInString(symbol); {
 	case l.texts != &english:
 		return value + "\u00a0" + symbol
@@ -119,7 +110,6 @@ func (l locale) percent(p tax.Percent) string {
 	return l.numbers().Sprint(number.Percent(float64(p)/tax.MaxPercent, number.MaxFractionDigits(4)))
 }
 
-// numbers returns the printer that writes numbers with the reader's separators.
 func (l locale) numbers() *message.Printer {
 	if l.texts == &arabic {
 		return message.NewPrinter(language.English) // the same digits as in dates, seats and codes

@@ -11,19 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file writes the messages about an order: its tickets, and later its changes and cancellations. An order may cover several
-// events, its nights. A pass is one QR code for the same seat on several nights, and a span is consecutive nights, such as a hotel
-// stay. A message shows a card, which is a box with an event and its tickets, for each night that it has news about.
-//
-// w.texts holds the sentences in the recipient's language, and w.fill puts values into such a sentence. Line cleans text that
-// somebody else has entered. w.ticketsLeft is the number of further QR codes that the message has room for.
-
-// ticketCard is one ticket or pass as the message shows it.
 type ticketCard struct {
-	Position string // such as "Ticket 1 of 3"
-	Place    string // the seat or the standing area
-	Details  string // the category, the ticket type and the price
-	Name, ID string // the name on the ticket, and the ticket's id
+	Position string
+	Place    string
+	Details  string
+	Name, ID string
 	QRCode   *Image // nil if the ticket has no code
 	QRLabel  string
 }
@@ -32,22 +24,20 @@ var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelle
 
 func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.Kind) && hasOrders(m) }
 
-// order fills in a message about an order. whole is the order with all its nights.
 func (w *writer) order(whole *mail.Order) error {
-	// Limit the message to the nights that have changed. A span is always shown as a whole.
+	// Show only the nights that have changed, except in a span.
 	o := newsOf(whole)
 	if whole.IsSpan {
 		o = whole
 		w.isSpan = true
 	}
 
-	// Count the tickets that the buyer owns. A ticket that is offered for resale is not valid, but is still the buyer's.
+	// A ticket that is offered for resale is not valid, but is still the buyer's.
 	valid, codes := countTickets(o)
 	validInWhole, _ := countTickets(whole)
 	owned := valid + o.ForResale
 	ownedInWhole := validInWhole + whole.ForResale
 
-	// Write the introduction, the money, and the notices.
 	hasOtherTickets := ownedInWhole > owned
 	onlySomeNights := len(o.Events) < len(whole.Events)
 	w.introduce(o, valid, hasOtherTickets)
@@ -65,9 +55,8 @@ func (w *writer) order(whole *mail.Order) error {
 		w.Notes = append(w.Notes, w.texts.KeepPrivate)
 	}
 
-	// Add the cards: first the passes, and then each night.
 	if o.IsSpan {
-		return w.stay(o, codes) // a span has its own layout, with one card for all its nights
+		return w.stay(o, codes)
 	}
 	if len(o.Passes) > 0 {
 		card := eventCard{Name: Line(o.Package.DisplayName), When: w.texts.Pass, Where: where(mainEvent(o))}
@@ -84,7 +73,7 @@ func (w *writer) order(whole *mail.Order) error {
 	return nil
 }
 
-// refundChanged fills in a message about an order whose money has moved, and whose tickets are as the last message had them.
+// refundChanged is for an order whose money has moved, but whose tickets have not changed.
 func (w *writer) refundChanged(o *mail.Order) {
 	main := mainEvent(o)
 	card := eventCard{Name: topicOf(o), When: w.when(main)}
@@ -128,7 +117,7 @@ func newsOf(whole *mail.Order) *mail.Order {
 	return &o
 }
 
-// countTickets counts an order's valid tickets, and the QR codes that admit with them.
+// countTickets counts valid tickets and their QR codes.
 func countTickets(o *mail.Order) (valid, codes int) {
 	for i := range o.Events {
 		for _, t := range o.Events[i].Tickets {
@@ -141,14 +130,12 @@ func countTickets(o *mail.Order) (valid, codes int) {
 	return valid, codes + len(o.Passes)
 }
 
-// night returns the card of one of an order's events, without QR codes.
 func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	card := w.event(ev)
 	if len(o.Passes) > 0 && card.Where == where(mainEvent(o)) {
 		card.Where = ""
 	}
 
-	// If the order has no tickets for the night any more, say why.
 	switch {
 	case ev.Exchanged && len(ev.Tickets) == 0:
 		card.Status = w.texts.Exchanged
@@ -164,7 +151,6 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 		card.Status = w.texts.TicketsAreVoid
 	}
 
-	// List the places that were given back for resale.
 	for _, place := range w.places(ev.ResoldPlaces, withOwnCode) {
 		card.GivenBack = append(card.GivenBack, w.texts.Resold+w.texts.Colon+place)
 	}
@@ -172,7 +158,6 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 		card.GivenBack = append(card.GivenBack, w.texts.ForResale+w.texts.Colon+place)
 	}
 
-	// List the night's places that a pass admits to, if they differ from the passes' own places.
 	if places := w.places(ev.Tickets, coveredByPass); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, withOwnCode)) {
 		card.Held = places
 		if !o.IsSpan { // the note's text says "season pass", which would be wrong for a stay
@@ -182,14 +167,11 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	return card
 }
 
-// The values of the parameter onPass of places.
 const (
-	coveredByPass = true  // the tickets for which a pass is shown at the door
-	withOwnCode   = false // all other tickets, and the passes themselves
+	coveredByPass = true
+	withOwnCode   = false
 )
 
-// places returns the sorted descriptions of the tickets' places: of the tickets that are on a pass if onPass is true, and otherwise
-// of the rest.
 func (w *writer) places(tickets []mail.Ticket, onPass bool) (all []string) {
 	for _, t := range tickets {
 		if t.OnPass == onPass {
@@ -200,7 +182,7 @@ func (w *writer) places(tickets []mail.Ticket, onPass bool) (all []string) {
 	return all
 }
 
-// addCard adds a card with as many of the tickets' QR codes as the message has room for. total counts the QR codes of all cards.
+// addCard adds as many QR codes as the message has room for. total counts those of all cards.
 func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error {
 	for i := range tickets {
 		if tickets[i].OnPass || w.ticketsLeft == 0 {
@@ -218,13 +200,12 @@ func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error
 	return nil
 }
 
-// topicOf returns what a subject calls an order: the name of its package, such as a season, or else that of its main event.
 func topicOf(o *mail.Order) string {
 	return cmp.Or(Line(o.Package.DisplayName), eventName(mainEvent(o))+others(len(currentEvents(o))))
 }
 
-// introduce sets the title and the first paragraph of a message about some nights of an order. tickets counts the valid tickets for
-// those nights, and hasOthers says whether the order has tickets for other nights too.
+// introduce begins a message about the nights in o. tickets counts their valid tickets, and hasOthers says whether other nights
+// have some too.
 func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 	topic := topicOf(o)
 	changed := w.texts.ChangedIntro
@@ -236,7 +217,6 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 		changed = w.texts.NightsIntro
 	}
 
-	// Two cases have an introduction of their own: a corrected time zone, and an order whose tickets are all offered for resale.
 	if w.msg.ZoneCorrected {
 		w.begin(w.texts.Zone, topic, w.texts.ZoneIntro)
 		return
@@ -281,7 +261,6 @@ func (w *writer) forResale(o *mail.Order) string {
 	return w.fill(w.texts.ForResaleNote, strconv.Itoa(o.ForResale))
 }
 
-// ticket returns the card of a ticket, with its QR code. number counts from 1 to total.
 func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err error) {
 	price := ""
 	if w.showsPrices {
@@ -303,8 +282,6 @@ var hasWord = regexp.MustCompile(`\pL{4}`)
 // saysItsKind matches the name of a table or a box that needs no label, such as "Box A".
 var saysItsKind = regexp.MustCompile(`\pL{3}`)
 
-// place describes a ticket's seat or area, such as "Stalls · Row 5 · Seat 12". w.facts joins values with that dot, and w.isolate keeps a
-// value from disturbing right-to-left text around it.
 func (w *writer) place(t *mail.Ticket) string {
 	if t.Area != "" && w.isSpan { // the area is a type of room, or a class
 		return w.facts(Line(t.Area))
@@ -330,11 +307,9 @@ func (w *writer) orderLink(o *mail.Order) *link {
 	return &link{w.texts.ShowTickets, w.site.eventURL(mainEvent(o).EventID, "order", o.Link)}
 }
 
-// reference returns the code by which the buyer and the box office refer to an order.
 func reference(o *mail.Order) string { return Line(cmp.Or(o.Code, o.BookingID)) }
 
-// currentEvents returns the events that an order is named after: the events for which it has tickets, valid or for resale. If there
-// are none, it returns the events that were not exchanged, and failing that all events.
+// currentEvents returns the events that an order is named after.
 func currentEvents(o *mail.Order) []mail.Event {
 	if current := eventsWhere(o, func(ev mail.Event) bool { return len(ev.Tickets) > 0 || ev.ForResale > 0 }); len(current) > 0 {
 		return current
@@ -345,13 +320,11 @@ func currentEvents(o *mail.Order) []mail.Event {
 	return o.Events
 }
 
-// mainEvent returns the first event for which an order has valid tickets. If there is none, it returns the first of currentEvents.
 func mainEvent(o *mail.Order) *mail.Event {
 	current := currentEvents(o)
 	return &current[max(0, slices.IndexFunc(current, func(ev mail.Event) bool { return len(ev.Tickets) > 0 }))]
 }
 
-// cancelledEvents returns an order's cancelled events, except the nights that the buyer has exchanged for others.
 func cancelledEvents(o *mail.Order) []mail.Event {
 	return eventsWhere(o, func(ev mail.Event) bool { return ev.Cancelled && !ev.Exchanged })
 }
@@ -360,7 +333,6 @@ func eventsWhere(o *mail.Order, wanted func(mail.Event) bool) []mail.Event {
 	return slices.DeleteFunc(slices.Clone(o.Events), func(ev mail.Event) bool { return !wanted(ev) })
 }
 
-// others returns the suffix, such as " (+2)", for naming only the first of several events.
 func others(events int) string {
 	if events < 2 {
 		return ""

@@ -6,13 +6,11 @@ import (
 	"unicode"
 )
 
-// This file cleans text that other people have entered, such as names and addresses, before it goes into an e-mail's headers or body.
-
 // maxLine is in characters. It keeps a header without spaces within the 998 bytes of RFC 5322.
 const maxLine = 300
 
-// Line returns a text as one line of at most maxLine characters. The result has no control characters, and no characters that change
-// the direction of the text around them.
+// Line makes text that somebody else has entered safe for a header or body: one line of at most maxLine characters, without
+// control characters or marks of direction.
 func Line(text string) string {
 	line := unlimitedLine(text)
 	if runes := []rune(line); len(runes) > maxLine {
@@ -21,7 +19,6 @@ func Line(text string) string {
 	return line
 }
 
-// unlimitedLine replaces control characters with spaces, drops the marks of direction, and collapses white space.
 func unlimitedLine(text string) string {
 	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		switch {
@@ -34,7 +31,6 @@ func unlimitedLine(text string) string {
 	}, text)), " ")
 }
 
-// lines returns the lines of a text that are not empty.
 func lines(text string) (all []string) {
 	for line := range strings.Lines(text) {
 		all = append(all, Line(line))

@@ -8,11 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file presents the money of an order in a message to its buyer: a summary of the amounts, and notices about refunds. The
-// engine has computed every amount, and an amount is nil if it does not apply. w.texts holds the sentences in the reader's language. An
-// order may cover several events, its nights. w.fill puts values into a sentence, and w.isolate protects one in right-to-left text.
-
-// receipt lists what the order's total is for, and what was paid and comes back. Each of the two lists adds up to that total.
+// receipt lists what the total is for, and what was paid and comes back. Each list adds up to the total.
 func (w *writer) receipt(o *mail.Order) {
 	w.Summary = []summaryRow{{Label: w.texts.Booking, Value: reference(o)}}
 	paid := w.row(w.texts.Paid, o.Amount, o.Tax, plus)
@@ -35,7 +31,7 @@ func (w *writer) receipt(o *mail.Order) {
 	}
 }
 
-// items returns the rows that say what an order's total is for, or none if all of it is for its tickets.
+// items returns no rows if the whole total is for tickets.
 func (w *writer) items(o *mail.Order) []summaryRow {
 	b := &o.Balance
 	other := w.texts.Other
@@ -54,7 +50,6 @@ func (w *writer) items(o *mail.Order) []summaryRow {
 	return slices.Concat(w.row(w.texts.ForTickets, b.Tickets, nil, plus), besidesTickets)
 }
 
-// addList adds rows and their sum to the summary. Both may be empty.
 func (w *writer) addList(rows, sum []summaryRow) {
 	list := slices.Concat(rows, sum)
 	if len(list) == 0 {
@@ -65,14 +60,13 @@ func (w *writer) addList(rows, sum []summaryRow) {
 	w.Summary = append(w.Summary, list...)
 }
 
-// The signs with which a row enters its list.
 const (
 	plus  = 1
 	minus = -1
 )
 
-// row returns the row of an amount, or none for nil. b splits it into net and taxes, and may be nil. Every price in a message already
-// contains all taxes. So a tax that was included in the listed price is shown in the same way as a tax that was added on top.
+// row returns no row for a nil total, which means that the amount does not apply. b may be nil. Every price in a message contains
+// all taxes, so included and added taxes are shown alike.
 func (w *writer) row(label string, total *payment.Money, b *tax.Breakdown, sign int64) []summaryRow {
 	if total == nil {
 		return nil
@@ -93,8 +87,8 @@ func (w *writer) row(label string, total *payment.Money, b *tax.Breakdown, sign 
 	return []summaryRow{row}
 }
 
-// showsAllPrices reports whether the prices on a message's tickets would add up to what its receipt has for them. They do not if it is
-// about only some nights, or has more tickets than room for their codes.
+// showsAllPrices reports whether the prices on the tickets shown would add up to the receipt. They do not if some nights or
+// tickets are left out.
 func showsAllPrices(o *mail.Order, room int) bool {
 	if o.Balance == (mail.Balance{}) { // the tickets are free, or an application built the message
 		return true
@@ -119,8 +113,7 @@ func showsAllPrices(o *mail.Order, room int) bool {
 	return missing == 0
 }
 
-// refunds adds notices that say how far each refund has come. someNights is true if o is not the whole order, but only the nights that
-// the message is about.
+// refunds adds a notice on each refund. someNights says that o has only the nights that the message is about.
 func (w *writer) refunds(o *mail.Order, someNights bool) {
 	note := func(text string, amount *payment.Money) {
 		if amount != nil {
@@ -163,9 +156,8 @@ func (w *writer) refundsOfNights(o *mail.Order) {
 	}
 }
 
-// refundOutlook returns the notice that tells the buyer what to expect after a cancellation, if their money has not been refunded so
-// far. It returns "" if there is nothing to say. The message that an event is cancelled may be sent before the refunds are recorded,
-// and the event need not refund automatically at all (Event.Refunds).
+// refundOutlook says what to expect of money that is not refunded after a cancellation, or returns "". An event's cancellation
+// may be mailed before its refunds are recorded, and the event need not refund automatically.
 func (w *writer) refundOutlook(o *mail.Order) string {
 	wasPaid := o.Amount != nil
 	nothingComesBack := o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil
@@ -173,7 +165,7 @@ func (w *writer) refundOutlook(o *mail.Order) string {
 		return w.texts.AskForRefund
 	}
 
-	// For a cancelled event, Refundable says that the buyer still has money to get back, and Refunds that it is returned automatically.
+	// Refundable says that money is still due, and Refunds that it is returned automatically.
 	unrefunded := slices.DeleteFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refundable })
 	isAboutRefunds := w.msg.Kind == mail.EventCancelled || w.msg.Kind == mail.RefundChanged
 	if !isAboutRefunds || len(unrefunded) == 0 {

@@ -7,15 +7,8 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file presents an order for a span in a message. A span is consecutive events (nights) that were sold together, such as a
-// hotel stay or a journey. It is shown as one card with its first and last date, and with its passes: a pass is one QR code for the
-// same place on all nights. A run is a sequence of consecutive nights.
-//
-// A card is a box in the message that shows a name, dates and tickets. A night is given back if the buyer has offered its places for
-// resale. w.texts holds the sentences in the reader's language.
-
-// stay adds the cards of a span. The first card shows the passes or, if none is left, the cancelled nights. A further card follows for
-// each night that the first does not describe fully. whole is the order with all its nights, and codes counts its QR codes.
+// stay adds one card for a span's passes or, if none is left, its cancelled nights, and one for each night that this card does
+// not describe fully.
 func (w *writer) stay(whole *mail.Order, codes int) error {
 	if len(whole.Passes) > 0 {
 		if err := w.addCard(w.passCard(whole), whole.Passes, codes); err != nil {
@@ -37,12 +30,11 @@ func (w *writer) stay(whole *mail.Order, codes int) error {
 	return nil
 }
 
-// passCard returns the card of a span's passes, without QR codes. It lists the places by date if they are not the same throughout.
+// passCard lists the places by date unless they are the same throughout.
 func (w *writer) passCard(o *mail.Order) eventCard {
 	runs := runsOf(o, isOnPass)
 	card := eventCard{Name: stayName(slices.Concat(runs...)), When: w.whenOfAll(runs), Where: where(mainEvent(o))}
 
-	// Usually every night has the places that the passes name, and the card needs no list.
 	placesOf := func(ev *mail.Event) string { return strings.Join(w.places(ev.Tickets, coveredByPass), "; ") }
 	ofPasses := strings.Join(w.places(o.Passes, withOwnCode), "; ")
 	hasOtherPlaces := func(ev mail.Event) bool { return isOnPass(&ev) && placesOf(&ev) != ofPasses }
@@ -50,14 +42,12 @@ func (w *writer) passCard(o *mail.Order) eventCard {
 		return card
 	}
 
-	// Otherwise, list each stretch of nights that have the same places.
 	for _, same := range stretchesOf(o, placesOf) {
 		card.Held = append(card.Held, w.whenOf(same)+w.texts.Colon+placesOf(&same[0]))
 	}
 	return card
 }
 
-// needsOwnCard reports whether a night has tickets with their own codes, or news that the card of the passes does not tell.
 func (w *writer) needsOwnCard(ev *mail.Event) bool {
 	if hasOwnCodes(ev) {
 		return true
@@ -69,18 +59,16 @@ func (w *writer) needsOwnCard(ev *mail.Event) bool {
 	return isMoved || ev.Cancelled || isGivenBack(ev)
 }
 
-// voidNights returns the runs of nights whose tickets a message reports as cancelled.
+// voidNights returns the runs of consecutive nights whose tickets the message reports as cancelled.
 func voidNights(whole *mail.Order) [][]mail.Event {
-	news := newsOf(whole) // the order with only the nights that the message is about
+	news := newsOf(whole)
 	return runsOf(whole, func(ev *mail.Event) bool {
 		isNews := slices.ContainsFunc(news.Events, func(other mail.Event) bool { return other.EventID == ev.EventID })
-		hasOtherReason := ev.Exchanged || ev.Cancelled || isGivenBack(ev) // why the night has no tickets
+		hasOtherReason := ev.Exchanged || ev.Cancelled || isGivenBack(ev)
 		return isNews && len(ev.Tickets) == 0 && !hasOtherReason
 	})
 }
 
-// stayTopic returns the name of a span and its dates. The dates are those of the nights that its passes admit to, or else its tickets.
-// If neither is left, they are those of the nights that the message reports as cancelled.
 func (w *writer) stayTopic(whole *mail.Order) (name, when string) {
 	runs := runsOf(whole, isOnPass)
 	if len(runs) == 0 {
@@ -95,7 +83,6 @@ func (w *writer) stayTopic(whole *mail.Order) (name, when string) {
 	return stayName(slices.Concat(runs...)), w.whenOfAll(runs)
 }
 
-// isOnPass reports whether a pass admits to a night.
 func isOnPass(ev *mail.Event) bool {
 	return slices.ContainsFunc(ev.Tickets, func(t mail.Ticket) bool { return t.OnPass })
 }
@@ -108,13 +95,13 @@ func isGivenBack(ev *mail.Event) bool {
 	return ev.ForResale > 0 || ev.Resold || len(ev.ListedPlaces)+len(ev.ResoldPlaces) > 0
 }
 
-// stretchesOf groups the consecutive nights of an order that have the same key. It leaves out the nights whose key is empty.
+// stretchesOf groups consecutive nights with the same key, and skips those whose key is empty.
 func stretchesOf(o *mail.Order, keyOf func(*mail.Event) string) (all [][]mail.Event) {
 	previous := ""
 	for _, ev := range o.ByDate() {
 		key := keyOf(&ev)
 		switch {
-		case key == "": // the night is left out
+		case key == "":
 		case key == previous && !ev.AfterGap:
 			all[len(all)-1] = append(all[len(all)-1], ev)
 		default:
@@ -125,7 +112,6 @@ func stretchesOf(o *mail.Order, keyOf func(*mail.Event) string) (all [][]mail.Ev
 	return all
 }
 
-// runsOf groups the consecutive nights of an order that are wanted.
 func runsOf(o *mail.Order, wanted func(*mail.Event) bool) [][]mail.Event {
 	return stretchesOf(o, func(ev *mail.Event) string {
 		if wanted(ev) {
@@ -135,7 +121,7 @@ func runsOf(o *mail.Order, wanted func(*mail.Event) bool) [][]mail.Event {
 	})
 }
 
-// stayName returns the name that some nights share. The legs of a journey are named after the first and the last.
+// stayName names the legs of a journey after the first and the last.
 func stayName(nights []mail.Event) string {
 	first := eventName(&nights[0])
 	last := eventName(&nights[len(nights)-1])
@@ -145,7 +131,6 @@ func stayName(nights []mail.Event) string {
 	return first + " … " + last
 }
 
-// whenOfAll returns the dates of several runs as one text.
 func (w *writer) whenOfAll(runs [][]mail.Event) string {
 	var texts []string
 	for _, run := range runs {
@@ -154,8 +139,8 @@ func (w *writer) whenOfAll(runs [][]mail.Event) string {
 	return w.facts(texts...)
 }
 
-// whenOf returns the first and the last date of consecutive nights. If both nights begin at the same time of day, it leaves the time out.
-// In a hotel that is the check-in time, and beside the last date it would look like the time of departure.
+// whenOf leaves out a time of day that the first and last night share. In a hotel that is the check-in time, which beside the
+// last date would look like the time of departure.
 func (w *writer) whenOf(run []mail.Event) string {
 	first := &run[0]
 	last := &run[len(run)-1]

@@ -1,7 +1,6 @@
 package letter
 
-// arabic holds the sentences of all messages in Arabic. A language model translated these texts, and no native speaker has read
-// them.
+// A language model translated these texts, and no native speaker has read them.
 var arabic = texts{
 	Tag:         "ar",
 	Weekdays:    "الأحد الاثنين الثلاثاء الأربعاء الخميس الجمعة السبت",

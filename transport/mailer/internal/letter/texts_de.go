@@ -1,7 +1,6 @@
 package letter
 
-// german holds the sentences of all messages in German. A language model translated these texts, and no native speaker has read
-// them.
+// A language model translated these texts, and no native speaker has read them.
 var german = texts{
 	Tag:         "de",
 	Weekdays:    "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",

@@ -1,7 +1,5 @@
 package letter
 
-// english holds the sentences of all messages in English, which is also the language of readers who have no other. Each %s is
-// replaced with a value, such as a name, a date or an amount.
 var english = texts{
 	Tag:         "en",
 	Weekdays:    "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",

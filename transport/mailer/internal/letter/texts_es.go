@@ -1,7 +1,6 @@
 package letter
 
-// spanish holds the sentences of all messages in Spanish. A language model translated these texts, and no native speaker has read
-// them.
+// A language model translated these texts, and no native speaker has read them.
 var spanish = texts{
 	Tag:         "es",
 	Weekdays:    "domingo lunes martes miércoles jueves viernes sábado",

@@ -1,7 +1,6 @@
 package letter
 
-// french holds the sentences of all messages in French. A language model translated these texts, and no native speaker has read
-// them.
+// A language model translated these texts, and no native speaker has read them.
 var french = texts{
 	Tag:         "fr",
 	Weekdays:    "dimanche lundi mardi mercredi jeudi vendredi samedi",
