@@ -25,7 +25,7 @@ var (
 	ErrRevoked = fmt.Errorf("%w: the key is revoked", ErrUnauthenticated)
 )
 
-// ID stands for a key in the log. 0 means that a command has no caller with a key.
+// ID stands for a key in the log, or is 0 for a command without one.
 type ID uint64
 
 // Of returns the ID of the key with this key_id, or 0 for "". Key IDs are random, so nobody can choose two keys with the same ID.
@@ -50,7 +50,7 @@ func (c *Revoke) Fields(f *fields.Fields) {
 	f.Require(c.Key != 0, "the revoked key is 0")
 }
 
-// Expiring is a credential that ends by itself, as a session does. A group may forget its revocation at Until, in unix ms.
+// Expiring is a credential that expires, such as a session. A group may forget its revocation at Until, in unix ms.
 type Expiring struct {
 	Key   ID
 	Until int64

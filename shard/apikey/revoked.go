@@ -10,9 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Revoked is a set of revoked API keys and sessions. The zero value is empty. A copy is not affected by later changes, so it serves
-// as a frozen state for snapshots. Only admins revoke keys, and each takes 8 bytes, so no key is ever forgotten. A session is
-// forgotten once it has expired.
+// Revoked is a set of revoked API keys and sessions. The zero value is empty, and a copy is not affected by later changes.
+// Sessions are forgotten once they expire, but keys never: only admins revoke them, and each takes 8 bytes.
 type Revoked struct {
 	ids   []ID         // ascending; replaced, never changed
 	until map[ID]int64 // the expiry of each session in ids, unix ms; replaced, never changed

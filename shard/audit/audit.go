@@ -1,7 +1,7 @@
-// Package audit lets a command carry the entry of its request in the audit log, so that the change and the entry are atomic.
+// Package audit lets a command carry its request's entry in the audit log, so that the change and the entry are atomic.
 //
-// The audit log is in the directory. A group only keeps a copy of each entry in its [Outbox] until the directory has the entry, in
-// case the node that serves the request stops before it has filed it. Package internal/auditlog describes the protocol.
+// The audit log is in the directory. A group keeps each entry in its [Outbox] until the directory has it, in case the serving
+// node stops before filing it. Package internal/auditlog describes the protocol.
 package audit
 
 import (
@@ -18,7 +18,7 @@ const MaxAction = 2 << 10
 // ID is the same in all copies of an entry.
 type ID struct {
 	Origin   uint64 // random, and new for each start of a node; never 0
-	Sequence uint64 // counts the origin's entries
+	Sequence uint64
 }
 
 // Fields implements [fields.Value].
@@ -46,7 +46,6 @@ func (e *Entry) Fields(f *fields.Fields) {
 	f.Require(e.ID.Origin != 0 && e.Action != "" && len(e.Action) <= MaxAction, "an audit entry has no origin, or its action is empty or too long")
 }
 
-// entryOverhead is an entry's memory besides its action, in bytes.
 const entryOverhead = 64
 
 // Size returns the entry's memory in bytes, which is more than its encoding takes.

@@ -9,10 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Outbox holds the entries that a group's commands have carried, until they are trimmed. It has an entry once for each command that
-// carried it. The zero value is unused. A copy is not affected by later changes, so it serves as a frozen state.
+// Outbox holds an entry for each command that has carried one, until it is trimmed. The zero value is unused, and a copy is not
+// affected by later changes.
 type Outbox struct {
-	trimmed uint64   // how many entries were removed
+	trimmed uint64
 	entries []*Entry // in the order of the log; only appended to, or replaced
 	bytes   int
 }
@@ -33,11 +33,11 @@ func (o *Outbox) Trim(c *Trim) {
 	for _, e := range o.entries[:count] {
 		o.bytes -= e.Size()
 	}
-	o.entries = append([]*Entry(nil), o.entries[count:]...) // releases the memory
+	o.entries = append([]*Entry(nil), o.entries[count:]...)
 	o.trimmed = end
 }
 
-// Entries returns the entries, the oldest first. The slice must not be written to.
+// Entries returns the entries, oldest first. Callers must not change the slice.
 func (o *Outbox) Entries() []*Entry { return slices.Clip(o.entries) }
 
 // End returns how many entries were ever added.

@@ -13,25 +13,25 @@ import (
 // StockVersion is the cluster version with stocks and Adjust.
 const StockVersion = 19
 
-// MaxAdjustLines is how many lines the nights of one Adjust may have together, so that it fits in a command.
+// MaxAdjustLines limits the lines of all nights of an Adjust, so that it fits in a command.
 const MaxAdjustLines = 4096
 
 // ErrCountChanged means that an area has another number of places on hand than a stocktake expects.
 var ErrCountChanged = errors.New("usher: the count has changed since it was read")
 
-// Adjust changes the capacities of areas, in one event or in several of a series: all of them or none.
+// Adjust changes the capacities of areas in one or more events of a series, all or none.
 type Adjust struct {
 	Nights   []AdjustNight // each for a different event. The first remembers the key
 	Reason   string        // ≤ inventory.MaxReasonLen
 	By       string        // the caller's name, ≤ shard.MaxByLen
-	Override bool          // take places even if a waiting room has promised them to admitted buyers
+	Override bool          // take places even if a waiting room has promised them
 	Key      inventory.Key
 }
 
 // AdjustNight is what an Adjust does to one event.
 type AdjustNight struct {
 	Event     uint32
-	IfVersion uint32       // the version that the event's settings must have, or 0 for any
+	IfVersion uint32       // the settings' required version, or 0 for any
 	Lines     []AdjustLine // strictly ascending by area
 }
 
@@ -195,7 +195,6 @@ func (c *Adjust) repeatsEvent(index int) bool {
 	return false
 }
 
-// resize applies a night that Refuse has allowed.
 func (c *Adjust) resize(o *Office, now int64, night *AdjustNight) {
 	record := Adjustment{Reason: c.Reason, By: c.By, Key: c.Key, Deltas: make([]AreaDelta, len(night.Lines))}
 	for i, line := range night.Lines {
@@ -204,7 +203,6 @@ func (c *Adjust) resize(o *Office, now int64, night *AdjustNight) {
 	o.adjust(now, night.Event, record)
 }
 
-// adjust applies the record's deltas, which the caller has checked.
 func (o *Office) adjust(now int64, event uint32, record Adjustment) {
 	e := o.seats.Own(event)
 	for _, d := range record.Deltas {

@@ -33,7 +33,7 @@ type Adjustment struct {
 	Deltas []AreaDelta // ascending by area; empty once the record has dropped out of the history
 	Reason string
 	By     string
-	Key    inventory.Key // may be zero
+	Key    inventory.Key
 }
 
 // Fields implements [fields.Value].
@@ -55,7 +55,7 @@ func (r *Adjustment) keptUntil() int64 {
 	return never
 }
 
-// adjustments is an event's history of adjustments. The records from oldest on are not dropped. All fields but the ledger are derived.
+// adjustments derives all its fields from the ledger. The records from oldest on are not dropped.
 type adjustments struct {
 	ledger[Adjustment]
 	oldest uint32 // 0 while there is no record
@@ -67,7 +67,7 @@ func (h *adjustments) init() {
 	h.ledger = newLedger(frameAdjustments, h.index, nil)
 }
 
-// index counts a record. Records arrive in order, and are stored again only to drop them.
+// index relies on records arriving in order, and being stored again only to drop them.
 func (h *adjustments) index(n uint32, r *Adjustment) {
 	if r.isDropped() {
 		return
@@ -82,7 +82,6 @@ func (h *adjustments) index(n uint32, r *Adjustment) {
 	}
 }
 
-// append adds a record, and drops the oldest ones if the history has grown too large.
 func (h *adjustments) append(gen uint64, r Adjustment) {
 	h.add(gen, r)
 	for ; h.weight > maxHistoryWeight; h.oldest++ {
@@ -95,7 +94,6 @@ func (h *adjustments) append(gen uint64, r Adjustment) {
 	}
 }
 
-// withKey returns the record of the adjustment that had this key's hash, or nil.
 func (h *adjustments) withKey(key *inventory.Key) *Adjustment { return h.get(h.byKey[key.Hash]) }
 
 func (h *adjustments) check(e *inventory.Event) error {

@@ -20,27 +20,26 @@ import (
 // archivedFile is what stays in memory of an archived file. It never changes.
 type archivedFile struct {
 	fileSummary
-	stored frame.Stored // the whole file
-	header frame.Stored // a second copy of the header, for cheap reads; nil if the event has no past settings and is not cancelled
-	words  frame.Stored // a frame.Index of the searchable words of its orders; nil if there are none
+	stored frame.Stored
+	header frame.Stored // a copy of the header, for cheap reads; nil without past settings or a cancellation
+	words  frame.Stored // a frame.Index of its orders' words; nil if there are none
 }
 
 // fileSummary holds enough of a file to answer the queries that visit all events.
 type fileSummary struct {
-	digest       uint64
-	version      uint32 // of the settings
-	vouchers     uint32
-	cancelled    bool
-	hasExtras    bool // some booking records only hold a payment for changing another booking
-	hasParties   bool
-	linked       bool // the event has bundles, which a cache must load together; not stored in snapshots
-	*rareSummary      // noRareSummary for most files
+	digest     uint64
+	version    uint32 // of the settings
+	vouchers   uint32
+	cancelled  bool
+	hasExtras  bool // the event has extra payments
+	hasParties bool
+	linked     bool // the event has bundles, which a cache must load together; not stored in snapshots
+	*rareSummary
 }
 
-// rareSummary holds the fields of a fileSummary that are empty for most files.
 type rareSummary struct {
-	pastCharts shard.Sums    // charts that only earlier settings of the event use
-	issued     []uint32      // the number of tickets of each capped type
+	pastCharts shard.Sums // charts that only earlier settings of the event use
+	issued     []uint32
 	inSeries   *archivedUses // nil if no voucher that counts over a series was used
 }
 
@@ -127,7 +126,7 @@ func (o *Office) evictable(f *file) bool {
 		return false
 	}
 
-	// The file stays in memory while another group has yet to cancel one of the event's bookings.
+	// Another group may have yet to cancel one of the event's bookings.
 	return !slices.ContainsFunc(f.header.cancellation.Elsewhere, func(n uint32) bool {
 		return o.seats.Event(f.event).Booking(n).State == inventory.BookingBooked
 	})
@@ -138,7 +137,7 @@ func (f *file) isBusy() bool { return f.due() != never || len(f.resale.awaiting)
 // Eviction is a file that may be archived, as it was when EvictableFiles returned it.
 type Eviction struct {
 	was   *frozenFile
-	into  archivedFile // set by Store
+	into  archivedFile
 	event frame.Loader // set if Evict will read the file's event
 }
 
@@ -178,7 +177,7 @@ func (l *Eviction) Store(to frame.Archive) error {
 	l.into.words = words
 	l.into.stored = stored
 
-	// Load the event into the archive's cache now, so that Evict does not have to read the disk.
+	// Cache the event now, so that Evict need not read the disk.
 	if l.event != nil {
 		release := l.event()
 		release()
@@ -186,8 +185,8 @@ func (l *Eviction) Store(to frame.Archive) error {
 	return nil
 }
 
-// Evict removes stored files from memory, and returns how many it removed. It skips a file that Store has failed to write, that
-// has changed since EvictableFiles, or whose event is back in memory.
+// Evict removes stored files from memory, and returns how many. It skips a file that Store has failed to write, that has changed
+// since, or whose event is back in memory.
 func (o *Office) Evict(list []Eviction) (done int) {
 	for _, eviction := range list {
 		f := o.slot(eviction.was.event).file

@@ -12,7 +12,6 @@ import (
 // The old bookings of an event whose sale has no end are evicted by the page. A page of a ledger follows once the bookings of all its
 // records are evicted.
 
-// aging is implemented by the records of the ledgers that grow with an event's bookings.
 type aging interface {
 	isOld(e *inventory.Event) bool
 }
@@ -59,7 +58,7 @@ func (o *Office) oldPages(yield func(frame.PageEviction) bool) {
 	}
 }
 
-// withEvictedPages returns nil unless the event is in memory and pages of its bookings were evicted.
+// withEvictedPages returns nil unless the event is in memory and has evicted pages.
 func (o *Office) withEvictedPages(event uint32) *inventory.Event {
 	if int(event) >= o.seats.Events() || o.seats.Archived(event) || o.seats.Event(event).EvictedUpTo() == 0 {
 		return nil
@@ -77,7 +76,7 @@ func (l *pagedLedger[R, P]) oldPages(e *inventory.Event) iter.Seq[frame.PageEvic
 	}
 }
 
-// evictRead evicts a page that has just been read from a snapshot, if it is old. e may be nil.
+// evictRead evicts an old page that was just read from a snapshot. e may be nil.
 func (l *pagedLedger[R, P]) evictRead(f *frame.Reader, e *inventory.Event, pageNo uint32) {
 	if cells := table.EvictableAt(&l.table, pageNo); e != nil && cells != nil && l.isOld(e, pageNo, cells) {
 		f.EvictNow(l.eviction(pageNo, cells))
@@ -110,7 +109,7 @@ func (l *pagedLedger[R, P]) eviction(pageNo uint32, cells []cell[R, P]) frame.Pa
 	return eviction
 }
 
-// decodeCell reads a record of an evicted page. This process has encoded it, so its bytes are those that its hash was made of.
+// decodeCell can hash the stored bytes as they are, because this process has encoded them.
 func decodeCell[R any, P record[R]](f *frame.Reader, n uint32, c *cell[R, P]) {
 	data := f.Str(maxRecord)
 	c.sum = recordSum(n, data)

@@ -16,7 +16,6 @@ import (
 // whole file, a copy of its header, and an index of the words in its orders. So writing and restoring only copy bytes.
 // Office.Check verifies the blocks' contents.
 
-// freezeFile returns the function that writes an event's file, which must exist, as it is now.
 func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	s := o.slots[event]
 	id := o.seats.Facts(event).ID
@@ -41,8 +40,8 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	}
 }
 
-// isHistory reports whether a file in memory is old enough to be written to the snapshot as blocks. It returns false if the event
-// itself is archived, because computing the summary might load the event from disk.
+// isHistory reports whether a file in memory is written as blocks. One whose event is archived is not, because its summary might
+// load the event from disk.
 func (o *Office) isHistory(f *file) bool {
 	if o.seats.Archived(f.event) || !o.seats.IsHistory(f.event) {
 		return false
@@ -51,7 +50,6 @@ func (o *Office) isHistory(f *file) bool {
 	return !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
 }
 
-// writeBlocks writes the summary's frame and the three blocks. id names the event in errors.
 func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 	w.Begin(frameEvicted)
 	w.U32(event)
@@ -63,7 +61,6 @@ func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 	w.Block(a.words, id)
 }
 
-// readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
 func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	a := &archivedFile{rareSummary: new(rareSummary)}
 	event := r.U32()
@@ -80,7 +77,7 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 		return 0
 	}
 
-	// The blocks go to the archive only if the summary and the index of words can be used as they are. Otherwise the file is parsed.
+	// The blocks go to the archive only if the summary and the index of words are current.
 	archive := o.seats.ArchiveTo()
 	staysArchived := o.seats.Archived(event) && indexVersion == wordsVersion && !o.hasStaleUses(event, a)
 	if !staysArchived {
@@ -131,12 +128,12 @@ func (a *fileSummary) Fields(f *fields.Fields) {
 	stored := a.inSeries.stored()
 	f.U64(&stored.digest)
 	fields.List(f, &stored.vouchers, maxRecord, listStoredUses)
-	if a.inSeries == nil && len(stored.vouchers) > 0 { // true only when decoding
+	if a.inSeries == nil && len(stored.vouchers) > 0 {
 		a.inSeries = stored.archived()
 	}
 }
 
-// storedUses is the snapshot form of an archivedUses. It has sorted lists in place of maps, so that equal states give equal bytes.
+// storedUses is an archivedUses with sorted lists in place of maps, so that equal states give equal bytes.
 type storedUses struct {
 	digest   uint64
 	vouchers []storedVoucher
@@ -183,7 +180,6 @@ func (s *storedUses) archived() *archivedUses {
 	return a
 }
 
-// checkArchived compares a parsed file with what is stored beside it.
 func (o *Office) checkArchived(f *file, a *archivedFile) error {
 	id := o.seats.Facts(f.event).ID
 	want := o.summarize(f)

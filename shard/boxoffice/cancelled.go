@@ -33,9 +33,8 @@ func (bookingCancelled) Unwrap() error        { return ErrBookingChanged }
 func (bookingCancelled) Is(target error) bool { return target == inventory.ErrNotOfBooking }
 
 const (
-	// MaxReason is the maximum size in bytes of the reason for which an event was cancelled.
-	MaxReason = 500
-	// cancelledAtOnce is how many holds and bookings one command ends.
+	// MaxReason limits CancelEvent.Reason, in bytes.
+	MaxReason       = 500
 	cancelledAtOnce = 512
 	maxElsewhere    = 1 << 20
 	// MaxSeries is the maximum length of CancelEvent.Series, which fits a command.
@@ -46,8 +45,8 @@ const (
 type CancelEvent struct {
 	Event  uint32
 	Reason string
-	// Refund cancels all bookings and refunds their money. Without it they stay as they are, until they are cancelled one
-	// by one or the command is sent again with Refund.
+	// Refund cancels and refunds all bookings. Without it they stay, until they are cancelled singly or the command is sent again
+	// with Refund.
 	Refund bool
 
 	// Series lists the events of the event's series, ascending. A booking whose events are all in this list loses only this night.
@@ -126,8 +125,8 @@ func (r *cancellation) open() bool {
 	return r.DoneHold < r.LastHold || r.DoneBooking < r.LastBooking
 }
 
-// KeepsOtherNights reports whether a bundle loses only one night to a CancelEvent with this Series. That is so if the bundle is
-// already split into nights that change independently, or if this group has all its events and they all belong to the series.
+// KeepsOtherNights reports whether a bundle loses only one night to a CancelEvent with this Series: it is split, or all its
+// events are in this group and in the series.
 func KeepsOtherNights(series []uint32, b *shard.BundleInfo) bool {
 	if b.IsSplit() {
 		return true
@@ -169,8 +168,8 @@ func (o *Office) IsCancelled(event uint32) bool {
 	return o.read(event).cancelled()
 }
 
-// cancelToo schedules the cancellation of a booking that was made after its event was cancelled. That happens if its hold was not
-// released yet, or if another group had already booked its bundle.
+// cancelToo schedules the cancellation of a booking made after its event's, because its hold was not released yet, or another
+// group had already booked its bundle.
 func (f *file) cancelToo(booking uint32) {
 	if r := f.header.cancellation; r.Refund && booking > r.LastBooking {
 		r.LastBooking = booking
@@ -178,9 +177,8 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
-// callOffSales calls off the cancelled night of sales that were completed after their event had been cancelled, such as a renewal
-// that was paid later. It does so even if the event was cancelled without Refund. The caller must first have recorded all nights
-// of these sales.
+// callOffSales calls off the night of sales that were completed after their event's cancellation, even one without Refund. All
+// nights of these sales must have been recorded.
 func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	for _, s := range sales {
 		if KeepsOtherNights(o.read(s.Event).header.cancellation.Series, new(o.seats.BundleOf(s.Event, s.Booking))) {
@@ -189,7 +187,6 @@ func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	}
 }
 
-// endCancelled ends up to limit holds and bookings, and returns how many it scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	progress := f.header.cancellation
 
@@ -241,8 +238,8 @@ func (o *Office) Cancellation(event uint32) Cancellation {
 	return Cancellation{At: r.At, Reason: r.Reason, Refund: r.Refund, Done: !r.open()}
 }
 
-// CancelElsewhere returns the bookings of cancelled events, by event, that another group must cancel because it decides
-// about their bundles. Some may be cancelled already. Read-only.
+// CancelElsewhere yields the events and bookings that the home groups of their bundles must cancel. Some may be cancelled
+// already. Read-only.
 func (o *Office) CancelElsewhere() iter.Seq2[uint32, uint32] {
 	return func(yield func(uint32, uint32) bool) {
 		for f := range o.inMemory() { // a file is archived only when all of them are cancelled

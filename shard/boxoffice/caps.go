@@ -25,8 +25,7 @@ const (
 	ignoreDates = false
 )
 
-// refuseTypes returns why the owned tickets cannot be replaced by the wanted ones, or nil. Only the tickets gained are checked.
-// Read-only.
+// refuseTypes checks the tickets that wanted has beyond owned against their types' limits. Read-only.
 func (o *Office) refuseTypes(now int64, event uint32, wanted, owned []TicketType, dated bool, out *inventory.Outcome) error {
 	if len(wanted) == 0 {
 		return nil
@@ -101,16 +100,15 @@ func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
 	}
 }
 
-// issued counts the tickets of an event's limited types.
 type issued struct {
 	office    *Office
 	file      *file
-	limits    inventory.TypeLimits    // only the names are kept current; the caps and dates may be outdated
-	total     []uint32                // by index in limits
-	byBooking map[uint32][]TicketType // what each booking has added to total
+	limits    inventory.TypeLimits // only the names are kept current; the caps and dates may be outdated
+	total     []uint32             // by index in limits
+	byBooking map[uint32][]TicketType
 }
 
-// countIssued counts from scratch. It returns nil if no type is limited. Read-only.
+// countIssued returns nil if no type is limited. Read-only.
 func (o *Office) countIssued(f *file) *issued {
 	e := o.seats.Event(f.event)
 	limits := e.TypeLimits()
@@ -168,7 +166,7 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	case !isStored && b.Bundle != 0 && len(e.BookingSeats(booking)) == 0:
 		return nil // a bundle has lost all its seats in this event
 	case !isStored && !paid.Listed: // with Listed, the older paid.Places is in use
-		return c.file.terms.typesOf(b.Hold) // the booking is unchanged
+		return c.file.terms.typesOf(b.Hold)
 	}
 
 	// While an exchange waits for its payment, each type counts with the larger of its numbers before and after.
@@ -203,8 +201,7 @@ func (c *issued) check() error {
 	return nil
 }
 
-// addTerms stores the terms of a new hold. The new hold of a late payment is booked at once, so its tickets are counted with the
-// booking.
+// addTerms counts only a hold that is still held. A late payment's hold is booked at once, and counted with the booking.
 func (o *Office) addTerms(f *file, r termsRecord) {
 	f.terms.add(o.gen, r)
 	if f.issued != nil && len(r.Types) > 0 {
@@ -214,8 +211,7 @@ func (o *Office) addTerms(f *file, r termsRecord) {
 	}
 }
 
-// HoldEnded is called when a hold is booked, released or has expired. It takes the hold out of the counts of ticket types and
-// vouchers. It implements shard.Office.
+// HoldEnded takes a booked, released or expired hold out of the counts of ticket types and vouchers. It implements shard.Office.
 func (o *Office) HoldEnded(event, hold uint32) {
 	if f := o.counting(event); f != nil {
 		f.issued.add(f.terms.typesOf(hold), -1)
@@ -224,15 +220,15 @@ func (o *Office) HoldEnded(event, hold uint32) {
 	o.noteEndedRenewal(event, hold)
 }
 
-// BookingChanged is called when a booking is made or cancelled, and recounts the booking's tickets. It implements shard.Office.
+// BookingChanged recounts the tickets of a booking that was made or cancelled. It implements shard.Office.
 func (o *Office) BookingChanged(event, booking uint32) {
 	if f := o.counting(event); f != nil {
 		f.recount(booking)
 	}
 }
 
-// counting returns the event's file if the caller must update its ticket counts after a change, or nil. It reloads an archived
-// file, which counts all tickets anew and so includes the change.
+// counting returns the file whose ticket counts the caller must update after a change, or nil. It reloads an archived file
+// instead, which counts anew.
 func (o *Office) counting(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.issued != nil:
@@ -260,7 +256,6 @@ func (l TicketList) types() (types []TicketType) {
 	return types
 }
 
-// withTickets adds n tickets to a list that has each type once.
 func withTickets(types []TicketType, name string, n uint32) []TicketType {
 	if i := slices.IndexFunc(types, func(t TicketType) bool { return t.Name == name }); i >= 0 {
 		types[i].Count += n

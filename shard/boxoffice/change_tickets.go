@@ -13,11 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
+// ErrBookingChanged means that a booking has changed since the command was planned.
 var ErrBookingChanged = errors.New("usher: the booking has changed")
 
-// Action is what ChangeTickets does. A ticket that is given back for resale gets a "listing", a numbered record that stays open
-// until the ticket is sold again or withdrawn.
+// Action is what ChangeTickets does.
 type Action uint8
 
 // The actions. The numbers are in the log and never change.
@@ -25,8 +24,8 @@ const (
 	ActionCancel   Action = 1 // ends tickets, and refunds them. The booking is cancelled with the last one
 	ActionExchange Action = 2 // gives tickets other places or types, and charges or refunds the difference
 	ActionGiveBack Action = 3 // ends tickets and lists them for resale
-	ActionTakeBack Action = 4 // withdraws tickets from resale
-	ActionReissue  Action = 5 // gives tickets new codes
+	ActionTakeBack Action = 4
+	ActionReissue  Action = 5
 )
 
 // ChangeTickets changes some tickets of a booking, all or none. The engine picks and prices them, and checks the event's rules.
@@ -34,7 +33,7 @@ const (
 type ChangeTickets struct {
 	Event, Booking uint32
 	Action         Action
-	Settings       uint32 // the version of the event's settings that the change was worked out with
+	Settings       uint32 // the version that the change was planned with
 	Hold           uint32 // the hold that the booking had then
 	// From holds the revision of the booking's tickets that the engine has read. At revision 0 it holds the tickets too: the
 	// office has not stored any yet, and cannot compute their prices.
@@ -48,12 +47,11 @@ type ChangeTickets struct {
 	// command because the state machine makes these checks, not the engine.
 	Override bool
 	Key      inventory.Key
-	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of the new places the
-	// engine has priced as that channel's.
+	// Channel names a channel whose places an exchange may take. FromChannel is how many the engine has priced as that channel's.
 	Channel     string
 	FromChannel uint32
-	// Tax describes how the change alters the booking's tax. It is empty if the tax stays the same or the booking ends. The state
-	// machine does not interpret it, and puts it into the journal when the money moves.
+	// Tax describes how the change alters the booking's tax, and is empty if the tax stays the same or the booking ends. It goes
+	// into the journal, uninterpreted, when the money moves.
 	Tax string
 }
 
@@ -84,11 +82,10 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.Text(&c.Tax, maxTaxNote)
 }
 
-// apply sets out.Number to the booking, and out.Count to the number of the move if there is something to pay. The errors are
-// those of RefuseChange, and ErrOffering.
+// apply sets out.Number to the booking, and out.Count to the move, if any. The errors are those of RefuseChange, and ErrOffering.
 func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
-		// An exchange or a withdrawal from resale takes seats, like a claim, so the waiting list comes first.
+		// These actions take seats, like a claim, so the waiting list comes first.
 		if c.Action == ActionExchange || c.Action == ActionTakeBack {
 			o.seats.EndExpired(now, c.Event)
 			if out.Err = o.BeforeClaim(now, c.Event); out.Err != nil {
@@ -132,7 +129,6 @@ func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketLis
 	return before.End(c.Changes)
 }
 
-// carryOut makes a change that RefuseChange has accepted, and that needs no payment.
 func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	after := c.After(o, now, before.List)
 	freed, gained := TicketDifference(before.List, after)
@@ -165,7 +161,6 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	}
 }
 
-// take gives the booking the places of its new tickets. The argument take lists those that it did not have before.
 func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint32) {
 	o.reseat(now, c.Event, c.Booking, after)
 	e := o.seats.Own(c.Event)
@@ -173,7 +168,7 @@ func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint
 	o.noteResold(now, o.write(c.Event), c.Booking, take)
 }
 
-// reseat gives a booking the places of its exchanged tickets, which must be its own or available.
+// reseat expects places that are the booking's own or available.
 func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 	kind := inventory.ChangeDetails
 	if seats := tickets.Seats(); !slices.Equal(seats, o.seats.Event(event).BookingSeats(booking)) {
@@ -221,7 +216,6 @@ func (o *Office) refuseToBegin(now int64, event, booking uint32, changes []place
 	return o.refuseByRooms(now, o.seats.Event(event).BookingHolder(booking), changes, mustPay, out)
 }
 
-// refuseTickets expects a booking that refuseBooking has accepted.
 func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
 	before := c.before(o).List
@@ -251,7 +245,7 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 		return inventory.ErrTooManyHolds
 	case after.Check() != nil:
 		return inventory.ErrBadRequest
-	// The limit does not apply to an imported booking, whose money another system has taken.
+	// Another system has taken an imported booking's money.
 	case c.Refund > o.seats.RefundableFor(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
 	// A channel can have its own prices, so as many new places must come from it as the engine has priced.
@@ -277,7 +271,7 @@ func (c *ChangeTickets) refuseTakeBack(o *Office, e *inventory.Event, take []uin
 	return o.seats.RefuseMore(c.Event, e.BookingHolder(c.Booking), inventory.People(take), &out.Outcome)
 }
 
-// refuseBooking returns why the booking or its event allows no such action. paying says whether another change is being paid.
+// refuseBooking checks the booking and its event. paying means that another change is being paid.
 func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
 	e := o.seats.Event(c.Event)
 	issuesCodes := c.Action == ActionExchange || c.Action == ActionReissue
@@ -321,7 +315,6 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before Tic
 	return nil
 }
 
-// refuseMalformed rejects a command that the engine does not make.
 func (c *ChangeTickets) refuseMalformed(before TicketList) error {
 	if c.Action == 0 || !before.Accepts(c.Changes) {
 		return inventory.ErrBadRequest

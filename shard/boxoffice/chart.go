@@ -18,13 +18,13 @@ var ErrChartChanged = errors.New("usher: the event's chart was changed concurren
 // plan must continue the seat numbers of the old one, so that holds and bookings stay valid.
 type ChangeChart struct {
 	Event     uint32
-	IfVersion uint32   // the version that the event's settings must have, or 0 for any
+	IfVersion uint32   // the settings' required version, or 0 for any
 	From      [32]byte // hash of the plan that the new one continues; zero if the event has no plan
-	Chart     [32]byte // hash of the new chart
-	Plan      [32]byte // hash of the new plan
-	Epoch     [16]byte // the event's new epoch
-	Meta      []byte   // the event's new settings
-	Priced    bool     // prices differ, so the present settings must be kept for existing holds
+	Chart     [32]byte
+	Plan      [32]byte
+	Epoch     [16]byte
+	Meta      []byte
+	Priced    bool // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
 	// Renamed lists the codes of the seats and areas that get other IDs, labels or categories, ascending. A seat's code is its
 	// number, and an area's is its inventory.AreaCode with the quantity 1. RenamedMany means that there are more than MaxRenamed.
@@ -36,12 +36,11 @@ type ChangeChart struct {
 	// all of them count as renamed if one is.
 	RenamedBits  []byte
 	RenamedShift uint8
-	// Merged lists the renamed categories that could not keep their numbers. The parties on the event's waiting list follow their
-	// category to its new number.
+	// Merged lists the renamed categories that could not keep their numbers. Waiting parties follow their category.
 	Merged []MergedCategory
 	// Offers replaces the event's rules for the holds that a waiting room makes.
 	Offers *inventory.OfferRules
-	// Override lets the change remove places that a waiting room has promised to buyers.
+	// Override lets the change remove places that a waiting room has promised.
 	Override bool
 	// Products replaces the limits of the event's products, whose areas may be others now.
 	Products *inventory.ProductLimits
@@ -53,7 +52,7 @@ type MergedCategory struct{ From, Into uint32 }
 // MaxMerged is the maximum length of ChangeChart.Merged, which fits in MaxCommand beside the longest of the other fields.
 const MaxMerged = 256
 
-// MaxRenamed is the maximum length of ChangeChart.Renamed.
+// MaxRenamed limits ChangeChart.Renamed.
 const MaxRenamed = 4096
 
 // maxRenamedBits is in bytes, and fits in MaxCommand beside the longest settings and all areas. With up to 163,840 seats, each
@@ -70,7 +69,6 @@ func (c *ChangeChart) SetRenamed(codes []uint32) {
 		return
 	}
 
-	// The seats sort before the areas, and go into a bitmap that is just coarse enough to fit.
 	seatCount, _ := slices.BinarySearch(codes, inventory.AreaCode(0, 1)) // not 0, since a plan has fewer areas than MaxRenamed
 	highestSeat := codes[seatCount-1]
 	for highestSeat>>c.RenamedShift/8 >= maxRenamedBits {
@@ -161,7 +159,6 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		c.noteRenamed(o, now, e)
 		o.dropRemovedUnits(now, e)
 
-		// The former names of categories carry over, so that a waiting buyer's request stays valid.
 		limits := e.HoldLimits()
 		into := c.mergedInto(e.Plan())
 		limits.Offers = c.Offers.After(limits.Offers, into)
@@ -184,14 +181,14 @@ func (c *ChangeChart) refusesUnits(o *Office, now int64, out *shard.Result) bool
 func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 	hasRenamed := len(c.Renamed) > 0 || c.RenamedMany || len(c.RenamedBits) > 0 || c.RenamedShift > 0
 	if !hasRenamed {
-		return // spares the scan of all bookings
+		return
 	}
 	for booking := uint32(1); booking <= e.Bookings(); booking++ {
 		if !slices.ContainsFunc(e.BookingSeats(booking), c.renames) {
 			continue
 		}
 
-		// The feed shows a bundle as its first record. Home is 0 if this group decides the bundle.
+		// The feed shows a bundle as its first record.
 		event := c.Event
 		shown := booking
 		if bundle, ok := o.seats.Bundle(e.Booking(booking).Bundle); ok && bundle.Home == 0 {
@@ -221,7 +218,7 @@ func planHasCategory(plan *seating.Plan, category uint32) bool {
 	return oneSeat.best().Fits(plan)
 }
 
-// RefuseChart returns why the state of an event's sale keeps it from moving to a plan now, and sets out.Conflicts. Read-only.
+// RefuseChart returns why an event cannot move to a plan now, and sets out.Conflicts. Read-only.
 func (o *Office) RefuseChart(now int64, event uint32, plan *seating.Plan, out *shard.Result) error {
 	if o.IsCancelled(event) {
 		return ErrEventCancelled
@@ -232,7 +229,7 @@ func (o *Office) RefuseChart(now int64, event uint32, plan *seating.Plan, out *s
 	return o.seats.RefuseChart(event, plan, o.ForResale(event), out)
 }
 
-// ForResale returns the seats and places of an event that are listed for resale and not yet sold, ascending. Read-only.
+// ForResale returns an event's unsold places that are listed for resale, ascending. Read-only.
 func (o *Office) ForResale(event uint32) []uint32 {
 	return o.read(event).resale.unsold(o.seats.Event(event))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// MaxDoor is the maximum size in bytes of a door's name.
+// MaxDoor limits a door's name, in bytes.
 const MaxDoor = 256
 
 // Errors of check-ins.
@@ -21,17 +21,16 @@ var (
 	// ErrAlreadyCheckedIn means that the ticket has been used. Outcome.Number is that check-in.
 	ErrAlreadyCheckedIn = errors.New("usher: the ticket is already checked in")
 	// ErrTicketEnded means that the ticket has ended, or that another code has replaced this one.
-	ErrTicketEnded = errors.New("usher: the ticket is no longer valid: it was cancelled, changed, reissued or returned for resale")
-	// ErrUnknownCheckin means that there is no such check-in.
+	ErrTicketEnded    = errors.New("usher: the ticket is no longer valid: it was cancelled, changed, reissued or returned for resale")
 	ErrUnknownCheckin = errors.New("usher: unknown check-in")
 )
 
-// CheckIn records that a ticket is used to enter. Each ticket is checked in once, and once more after each exit. A door that was
-// offline may have admitted a code that has been replaced. Somebody is inside then, so such a scan counts for the ticket.
+// CheckIn records that a ticket is used to enter: once, and once more after each exit. An offline door's scan of a replaced code
+// counts for the ticket, because somebody is inside.
 type CheckIn struct {
 	Ticket TicketRef
 	Door   string
-	At     int64    // when the ticket was scanned, if that was before the command, unix ms; 0 for now
+	At     int64    // when an earlier scan was made, unix ms; 0 for now
 	Once   [16]byte // idempotency key
 }
 
@@ -47,9 +46,8 @@ func (c *CheckIn) Fields(f *fields.Fields) {
 	f.Raw(c.Once[:])
 }
 
-// apply sets out.Number to the check-in's number. An entry conflicts with another entry of its ticket if no exit lies between
-// them. An offline door has already let the person in, so its conflicting scan is stored as a "duplicate", which does not count
-// as an entry. out.Count is then the number of the other entry.
+// apply sets out.Number to the check-in. An offline door has already let the person in, so its conflicting scan is stored as a
+// ScanDuplicate, and out.Count is the other entry.
 func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	scan, refusal, ok := c.resolve(o, now, ScanEntry, out)
 	if !ok {
@@ -90,7 +88,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	case refusal.err != nil:
 		out.Err = refusal.err
 		return
-	case storedAs != 0: // the other entry was undone
+	case storedAs != 0:
 		o.write(scan.Ticket.Event).checkins.admit(o.gen, storedAs)
 	default:
 		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
@@ -98,22 +96,20 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn)
 }
 
-// refusal says why a code does not admit, regardless of the ticket's scans.
 type refusal struct {
 	err      error
 	replaced bool
 }
 
-// resolve returns the record for a scan, and any reason why its code does not admit. That reason does not yet fail the command,
-// because a retry or an exit may ignore it. ok is false if the command has failed.
+// resolve returns the record for a scan, and any reason why its code does not admit, which a retry or an exit may ignore. ok is
+// false if the command has failed.
 func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (scan Checkin, why refusal, ok bool) {
 	if o.find(c.Ticket.Event, out) == nil {
 		return scan, why, false
 	}
 	out.Event = c.Ticket.Event
 
-	// A door that was offline may have accepted a replaced code. That counts as a scan of the current code, unless a reissue had
-	// revoked the code before the scan.
+	// An offline scan of a replaced code counts for the current one, unless a reissue had revoked it before the scan.
 	found, _ := o.findTicket(c.Ticket)
 	scan = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
 	scanned := c.Ticket
@@ -161,7 +157,7 @@ func (o *Office) RefuseTicket(t TicketRef) error {
 	return nil
 }
 
-// findTicket returns the ticket that has or had a code. It counts as ended if its booking is cancelled.
+// findTicket returns the ticket that has or had a code, as ended if its booking is cancelled.
 func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 	e := o.seats.Event(t.Event)
 	found = SoldTicket(t.Code)
@@ -185,10 +181,10 @@ func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 // Checkin records a scan under its ticket's permanent Ticket.Key, since the code is replaced when the ticket is changed or reissued.
 type Checkin struct {
 	Ticket TicketRef
-	At     int64 // when the ticket was scanned, unix ms
+	At     int64 // unix ms
 	Door   string
-	Undone int64    // when the check-in was undone, unix ms; 0 while it counts
-	Once   [16]byte // idempotency key of the request that made it
+	Undone int64    // unix ms; 0 while the check-in counts
+	Once   [16]byte // idempotency key
 	Kind   ScanKind
 }
 
@@ -214,7 +210,7 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins stores an event's scans. Its maps are nil until the first scan, to keep small events small.
+// checkins has nil maps until the first scan, to keep small events small.
 type checkins struct {
 	ledger[Checkin]
 	byOnce map[[16]byte]uint32
@@ -269,14 +265,14 @@ func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTime
 	}
 }
 
-// take returns a copy of a scan that is not undone, and takes it out of the indexes until it is put again.
+// take removes a scan that is not undone from the indexes until it is put again.
 func (c *checkins) take(n uint32) Checkin {
 	r := *c.get(n)
 	c.reindex(r.Ticket, ScanTimeline.Without, r.Scan(n))
 	return r
 }
 
-// record stores a new scan, and returns its number. An exit can turn a later duplicate into a valid re-entry.
+// record stores a new scan. An exit can turn a later duplicate into a re-entry.
 func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
 	n := c.add(gen, r)
 	if r.Kind == ScanExit {
@@ -335,7 +331,7 @@ func (c *CheckOut) apply(o *Office, now int64, out *shard.Result) {
 type UndoCheckIn struct {
 	Event   uint32
 	Checkin uint32
-	Booking uint32 // of its ticket
+	Booking uint32
 }
 
 var opUndoCheckIn = opcode.Define[UndoCheckIn](opcode.Op{Number: 46, Since: 8, Office: true})
@@ -365,7 +361,6 @@ func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
 // UndoScansVersion is the cluster version with ChangeEvent.UndoScansBefore.
 const UndoScansVersion = 19
 
-// undoScansBefore undoes an event's scans from before a time, in unix ms.
 func (o *Office) undoScansBefore(now int64, event uint32, before int64) {
 	if before == 0 {
 		return
@@ -383,7 +378,7 @@ func (o *Office) undoScansBefore(now int64, event uint32, before int64) {
 	}
 }
 
-// Checkin returns one of an event's check-ins; ok is false if there is none. Read-only.
+// Checkin returns check-in n of an event, if any. Read-only.
 func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 	if r := o.read(event).checkins.get(n); r != nil {
 		return *r, true
@@ -391,7 +386,7 @@ func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 	return Checkin{}, false
 }
 
-// CheckinOf returns a ticket's first entry; ok is false if the ticket is unused. Read-only.
+// CheckinOf returns a ticket's first entry, if any. Read-only.
 func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
 	return o.Checkin(t.Event, o.read(t.Event).checkins.byTicket[t])
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// MaxCommand is the maximum size in bytes of the fields of a command. Longer lists are sent in several commands.
+// MaxCommand limits a command's fields, in bytes. Longer lists are sent in several commands.
 const MaxCommand = 96 << 10
 
 // Command is a command of the box office. Package opcode says how to write one; its Op has Office set.
@@ -17,7 +17,7 @@ type Command interface {
 	apply(o *Office, now int64, out *shard.Result)
 }
 
-// Apply applies a command at the time now, and writes the result to out.
+// Apply applies a command, and writes the result to out.
 func (o *Office) Apply(now int64, c Command, out *shard.Result) {
 	out.Reset(now)
 	c.apply(o, now, out)

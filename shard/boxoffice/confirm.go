@@ -79,7 +79,6 @@ func (c *Confirm) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// refuse returns the reasons against a confirmation that the seats do not know.
 func (c *Confirm) refuse(o *Office, now int64, out *shard.Result) error {
 	out.Number = o.BookingOfHold(c.Event, c.Hold)
 	if out.Number != 0 {
@@ -111,8 +110,8 @@ func (o *Office) channelName(event, hold uint32) string {
 	return o.PriceTerms(event, hold).Channel.Name
 }
 
-// BookingOfHold returns the booking that a hold has become, also if that took a new hold because it had expired. It returns 0 if there is
-// none, or if the hold was forgotten: see FindSale. Read-only.
+// BookingOfHold returns the booking that a hold has become, even after its expiry. It returns 0 if there is none, or the hold was
+// forgotten: see FindSale. Read-only.
 func (o *Office) BookingOfHold(event, hold uint32) uint32 {
 	if h, known := o.seats.Event(event).Hold(hold); known && h.State() == inventory.HoldBooked {
 		return h.Booking()
@@ -137,11 +136,11 @@ func (o *Office) FindSale(event, hold uint32, budget int) (booking uint32, done 
 // passingRefusals are the errors of Confirm whose causes may go away. Their indexes are in snapshots, and never change.
 var passingRefusals = [...]error{inventory.ErrHoldExpired, shard.ErrPaymentOpen, inventory.ErrNotAccepted, inventory.ErrRemembered}
 
-// confirmRecord is an outcome of Confirm that the hold itself does not show. A hold has at most one, and most have none.
+// confirmRecord is an outcome of Confirm that the hold does not show. A hold has at most one.
 type confirmRecord struct {
 	Hold    uint32
-	Booking uint32 // what the hold has become although it had expired; 0 if it was refused
-	Refusal uint8  // an index in passingRefusals
+	Booking uint32 // what the expired hold has become; 0 if it was refused
+	Refusal uint8
 }
 
 func (r *confirmRecord) Fields(f *fields.Fields) {

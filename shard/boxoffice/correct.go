@@ -7,9 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// CorrectLedger corrects the record of a booking's money, by entries in the event's journal: it changes a payment's tender (cash
-// or card), or refunds money that the organizer kept at a cancellation. The booking may be cancelled. It makes all of the
-// corrections or none.
+// CorrectLedger changes a payment's tender (cash or card), or refunds money that the organizer kept at a cancellation. It makes
+// all of the corrections or none. The booking may be cancelled.
 type CorrectLedger struct {
 	Event, Booking uint32
 	// Entries lists the corrections, ascending by payment; their At is ignored. Each is either a shard.JournalTender, or a refund

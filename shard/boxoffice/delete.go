@@ -98,7 +98,7 @@ func (c *DropCharts) apply(o *Office, _ int64, _ *shard.Result) {
 	o.seats.DropCharts(o.unused(slices.Clone(c.Sums))...)
 }
 
-// UnusedCharts returns the hashes of the group's charts and plans that no event uses now. Read-only.
+// UnusedCharts returns the group's charts and plans that no event uses. Read-only.
 func (o *Office) UnusedCharts() shard.Sums { return o.unused(o.seats.Charts.Sums()) }
 
 // unused returns the sums that no event needs, in the memory of sums.

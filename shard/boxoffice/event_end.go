@@ -33,7 +33,7 @@ func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// publishEnded also removes the event's offers and admissions from the feed: they are obsolete, and would stay in memory.
+// publishEnded removes the event's offers and admissions from the feed, where they would be obsolete and stay in memory.
 func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind) {
 	o.seats.Notify(now, event, kind, 0)
 	if len(o.read(event).waitlist.byHold) > 0 || o.seats.HasAdmissionNews(event) {
@@ -41,8 +41,7 @@ func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind
 	}
 }
 
-// NeedsEndedNotification reports whether an event's sale is over, and the feed does not say yet that the event has
-// ended or was cancelled. Read-only.
+// NeedsEndedNotification reports whether an event's sale is over, and the feed lacks its end or cancellation. Read-only.
 func (o *Office) NeedsEndedNotification(now int64, event uint32) bool {
 	if o.IsCancelled(event) || o.seats.Deleted(event) || o.seats.NewestNews(event).Kind == inventory.NewsEventEnded {
 		return false // checked first, because the event may have to be read from disk

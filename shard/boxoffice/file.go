@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// file holds all that the office stores about one event, in memory.
 type file struct {
 	event     uint32
 	header    header // changed only by setHeader
@@ -22,9 +21,9 @@ type file struct {
 	resale      resale
 	checkins    checkins
 	vouchers    vouchers
-	journal     entries  // what became of payments after the sale
-	sellers     sellers  // through whom bookings were sold
-	mail        mailLogs // what buyers were told by mail
+	journal     entries
+	sellers     sellers
+	mail        mailLogs
 	confirms    confirms
 	adjustments adjustments
 	assignments assignments
@@ -37,7 +36,7 @@ type file struct {
 	linked bool           // the event has bundles; set only when the file is read from the archive
 }
 
-// header's slices are replaced, never changed in place, because snapshots share them.
+// header has slices that are replaced, never changed in place, because snapshots share them.
 type header struct {
 	settings     settings
 	cancellation cancellation
@@ -91,7 +90,7 @@ func (f *file) due() int64 {
 
 func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers) }
 
-// freeze returns the file as it is now. The office must then begin a new generation, so that later changes copy the shared pages.
+// freeze must be followed by a new generation, so that later changes copy the shared pages.
 func (f *file) freeze() *frozenFile {
 	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers)}
 }
@@ -113,8 +112,8 @@ func (z *frozenFile) write(w *frame.Writer) {
 	}
 }
 
-// readFile reads a file whose first frame has already been read, and returns it with the kind of the next frame. If withEvictedPages
-// returns the file's event, the old pages of the ledgers are evicted as they are read.
+// readFile continues after the file's first frame. If withEvictedPages returns the file's event, old pages are evicted as they
+// are read.
 func readFile(r *frame.Reader, gen uint64, withEvictedPages func(event uint32) *inventory.Event) (*file, frame.Kind) {
 	f := newFile(r.U32())
 	var head header

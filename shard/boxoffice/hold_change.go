@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// ErrNotChangeable means that a hold is of a kind that does not allow the change. The errors that wrap it say why.
+// ErrNotChangeable means that a kind of hold does not allow the change. The errors that wrap it say why.
 var ErrNotChangeable = errors.New("usher: the hold cannot be changed in this way")
 
 // The reasons for ErrNotChangeable.
@@ -31,23 +31,23 @@ var (
 // still names the old hold, such as a payment in flight, is rejected.
 type ChangeHold struct {
 	Hold    uint32
-	Token   uint64   // the hold's fencing token; 0 skips the check, unless the hold is a lease, which requires it
+	Token   uint64   // the fencing token; 0 skips the check, except for a lease
 	Seats   []uint32 // all seats and area codes of the new hold, ascending
-	Channel [16]byte // hash of a channel's key; only seats that are added need it
+	Channel [16]byte // hash of a channel's key, needed only for added seats
 	Terms   EventTerms
 	Buyer   bool // the caller is a buyer, who may hold only a limited number of seats
 	Long    bool // the caller may hold seats for longer than inventory.MaxTTL
-	// Admitted means that the holder has an admission from the waiting room, which is needed only if seats are added. Room and
-	// Ticket identify the admission's queue ticket, if the event's own waiting room has given it.
+	// Admitted means that the holder has an admission, which only added seats need. Room and Ticket identify its queue ticket, if
+	// it is from the event's own waiting room.
 	Admitted     bool
 	Room, Ticket uint32
 	Key          inventory.Key
-	// Shrink means that the change only gives seats and places back. The remaining places keep their prices and their voucher, so
-	// only the fields Event, Settings and Types of Terms are used.
+	// Shrink means that the change only gives places back. The rest keep their prices and voucher, so only Event, Settings and
+	// Types of Terms are used.
 	Shrink       bool
 	AllowOrphans bool // with Shrink
-	ByLine       bool // the buyer was admitted from a channel's own queue in the waiting room
-	Override     bool // staff may take places that a waiting room has promised to others
+	ByLine       bool // the buyer was admitted from a channel's line
+	Override     bool // take places even if a waiting room has promised them
 }
 
 var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard.CheckoutVersion, Office: true})
@@ -110,7 +110,6 @@ func (c *ChangeHold) newTerms() *EventTerms {
 func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
 	event := c.Terms.Event
 
-	// If the old hold is an offer of the waiting list, its party's record must follow it.
 	party := o.read(event).waitlist.byHold[c.Hold]
 	o.seats.Own(event).ReplaceIn(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
 
@@ -145,7 +144,7 @@ func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
 	kept.Types = c.Terms.Types
 	kept.RecheckAt = now + recheckDelay
 	details := kept.change()
-	details.Instead = cmp.Or(details.Instead, c.Hold) // the hold whose prices apply
+	details.Instead = cmp.Or(details.Instead, c.Hold)
 	details.Tickets = min(details.Tickets, inventory.People(c.Seats))
 	details.Channel.Seats = slices.DeleteFunc(slices.Clone(details.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
 	return kept
@@ -162,14 +161,13 @@ func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 	}
 }
 
-// refuse expects a hold that RefuseHoldChangeAs has accepted.
 func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error) {
 	newTerms := c.newTerms()
 	if err := o.seats.Event(newTerms.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
 
-	// An offer can change only its terms. Before any seats are added, the waiting list chooses among the free seats.
+	// The waiting list chooses among the free seats before any are added.
 	old, _ := o.seats.Event(newTerms.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(old.Seats, c.Seats)
 	isOffer := o.read(newTerms.Event).waitlist.byHold[c.Hold] != 0
@@ -223,7 +221,7 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	return nil
 }
 
-// noteReplacement stores which hold has replaced the hold old, for as long as old can be read.
+// noteReplacement links old to its replacement for as long as old can be read.
 func (o *Office) noteReplacement(now int64, event, old, by uint32) {
 	r, _ := o.termsOf(event, old)
 	r.Hold = old
@@ -232,7 +230,7 @@ func (o *Office) noteReplacement(now int64, event, old, by uint32) {
 	o.write(event).terms.storeUpdated(o.gen, r)
 }
 
-// ReplacedBy returns the hold that a ChangeHold has put in place of this hold, or 0. Read-only.
+// ReplacedBy returns the hold that has replaced this one, or 0. Read-only.
 func (o *Office) ReplacedBy(event, hold uint32) uint32 {
 	if r := o.read(event).terms.of(hold); r != nil {
 		return r.more().ReplacedBy

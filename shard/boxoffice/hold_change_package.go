@@ -11,7 +11,7 @@ import (
 
 // ChangePackageHold replaces all parts of a package's hold at once. A rejected change leaves each of them as it is.
 type ChangePackageHold struct {
-	Event, Hold uint32 // the first night and its hold; that event stores the result for the idempotency key
+	Event, Hold uint32 // the first night, whose event remembers Key
 	Token       uint64
 	Key         inventory.Key
 	// Nights lists a change for each night that stays, in the order of the bundle. The other nights are released. The Token and Key
@@ -45,7 +45,6 @@ func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// Only the first night's result goes to the caller.
 		o.seats.ReplaceParts(now, c.Event, c.Hold, len(c.Nights), func(i int, bundle uint32) shard.Part {
 			result := &out.Outcome
 			if i > 0 {
@@ -105,8 +104,8 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 	return nil
 }
 
-// ReplacementOf returns the event and the number of the hold that has replaced a hold; newHold is 0 if there is none. For a package,
-// the new hold begins with a later night if the first night has passed. Read-only.
+// ReplacementOf returns the hold that has replaced a hold, or 0 as newHold. A package's new hold begins with a later night if the
+// first has passed. Read-only.
 func (o *Office) ReplacementOf(event, hold uint32) (newEvent, newHold uint32) {
 	for _, p := range o.seats.HoldParts(event, hold) {
 		if p.Group == 0 && o.ReplacedBy(p.Event, p.Hold) != 0 {

@@ -37,12 +37,12 @@ type ImportedBooking struct {
 	Order    Order
 	Places   []Place // what was paid for each place, ascending; empty if unknown
 
-	LaterPlaces [][]Place  // the same, for each element of Later
-	Span        bool       // the booking is a stay or a journey
+	LaterPlaces [][]Place // the same, for each element of Later
+	Span        bool
 	Seen        *OrderSeen // of a span: the part of its series that it was planned from; may be nil
 
 	Step     ImportStep
-	Reserved uint32 // the hold that an ImportReserve has made for this booking, which is released first; 0 for none
+	Reserved uint32 // the hold of an earlier ImportReserve, which is released first; 0 for none
 }
 
 // ImportStep says what to do with an ImportedBooking. The bookings of one order may be in several groups, so the engine reserves them
@@ -52,17 +52,17 @@ type ImportStep uint8
 // The steps. The numbers are in the log and never change.
 const (
 	ImportBook    ImportStep = 0
-	ImportReserve ImportStep = 1 // only hold the seats
-	ImportRelease ImportStep = 2 // only release Reserved
+	ImportReserve ImportStep = 1
+	ImportRelease ImportStep = 2
 )
 
 // The values of Token for an item in the result of ImportBookings.
 const (
 	ImportNew   = 0
-	ImportKnown = 1 // the booking had been imported before
-	ImportOther = 2 // it had been imported before, but with other events or seats
+	ImportKnown = 1 // imported before
+	ImportOther = 2 // imported before, but with other events or seats
 
-	ImportPromised = 3 // its places are promised to buyers of a waiting room; Version is then how many it could have had
+	ImportPromised = 3 // a waiting room has promised its places; Version is how many it could have had
 	ImportOutdated = 4 // an event has entered or left its span
 	ImportReserved = 5 // Hold is a hold, and not a booking
 )
@@ -186,7 +186,7 @@ func (c *ImportBookings) check(o *Office) error {
 	return nil
 }
 
-// importOne returns an item's element of out.Granted. A refusal of the item is no error.
+// importOne does not count a refusal of the item as an error.
 func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shard.Result) (inventory.Granted, error) {
 	// A reserved booking has passed the checks, and the rest of its order may be imported already.
 	if b.Reserved != 0 && o.seats.ReleaseImport(now, first, b.Reserved) {
@@ -265,7 +265,6 @@ func (b *ImportedBooking) isWellFormed(first uint32) bool {
 	return hasValidOrder && b.Valid(first) && placesFit(b.Places, b.Seats, b.Sale.Amount-b.Fees)
 }
 
-// placesFit reports whether places is empty, or lists exactly these seats with amounts that add up to at most amount.
 func placesFit(places []Place, seats []uint32, amount int64) bool {
 	for _, p := range places {
 		amount -= p.Amount

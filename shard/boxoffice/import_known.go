@@ -18,8 +18,8 @@ func (o *Office) Known(first uint32, b *ImportedBooking) OrderAt {
 	return OrderAt{}
 }
 
-// CompareImport returns ImportOther if a booking is unchanged since its import, and has other events or seats than b. Otherwise it
-// returns ImportKnown. Read-only.
+// CompareImport returns ImportOther if a booking is unchanged since its import, and has other events or seats than b, and
+// otherwise ImportKnown. Read-only.
 func (o *Office) CompareImport(known OrderAt, first uint32, b *ImportedBooking) uint64 {
 	records := o.seats.BundleOf(known.Event, known.Booking).Parts
 	if len(records) == 0 {

@@ -22,7 +22,7 @@ type PayOut struct {
 
 var (
 	opPayOut       = opcode.Define[PayOut](opcode.Op{Number: 90, Since: shard.TicketsVersion, Office: true})
-	opPayOutTender = opcode.Define[PayOut](opcode.Op{Number: 195, Since: shard.ConsoleVersion, Office: true}) // says how it was paid out
+	opPayOutTender = opcode.Define[PayOut](opcode.Op{Number: 195, Since: shard.ConsoleVersion, Office: true})
 )
 
 func (c *PayOut) Op() *opcode.Op {
@@ -67,8 +67,8 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 			return inventory.ErrBadRequest
 		}
 
-		// A payout covers the range from From to From+Amount of a payment's refunds, laid end to end. The range must lie within
-		// the payment's amount, and no two ranges may overlap.
+		// A payout covers the range From…From+Amount of a payment's refunds, laid end to end. Ranges must lie within the payment,
+		// and not overlap.
 		if payout.Amount > o.seats.PaidAmount(e.Booking(payout.Payment))-payout.From {
 			return inventory.ErrBadRequest
 		}
@@ -92,11 +92,10 @@ const maxTaxNote = 64 << 10
 
 // JournalRecord is a stored journal entry, with details about tax.
 //
-// An entry of kind shard.JournalTax records how a change of the booking affects its tax, and has either Tax or Resold set. It is
-// written before the entries for the money that the change refunds or keeps. Its Payment is the extra payment that was made for the
-// change, or the booking itself if there was none.
+// A shard.JournalTax entry records how a change affects the booking's tax, and has either Tax or Resold set. It precedes the
+// entries for the money that the change refunds or keeps. Its Payment is the change's extra payment, or else the booking.
 //
-// An entry that gives money to one night of a booking can have Tax too, which then describes the tax included in that money.
+// An entry that gives money to one night can have Tax too, for the tax in that money.
 type JournalRecord struct {
 	shard.JournalEntry
 	Tax    string // opaque to the state machine
@@ -157,7 +156,6 @@ func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
 	}
 }
 
-// recordForNight moves money to or from one night of a split booking.
 func (o *Office) recordForNight(now int64, at shard.Night, payment uint32, kind shard.JournalKind, amount int64, tax string) {
 	if amount > 0 {
 		e := shard.JournalEntry{Payment: payment, Kind: kind, Night: at.Index, Amount: amount, At: now}
@@ -165,8 +163,7 @@ func (o *Office) recordForNight(now int64, at shard.Night, payment uint32, kind 
 	}
 }
 
-// JournalOfAll returns the records about some payments, in the order in which they were made. Callers must not change them.
-// Read-only.
+// JournalOfAll returns the records about some payments, oldest first. Callers must not change them. Read-only.
 func (o *Office) JournalOfAll(event uint32, payments []uint32) (all []*JournalRecord) {
 	var numbers []uint32
 	t := &o.read(event).journal
@@ -186,7 +183,7 @@ func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 			return fmt.Errorf("journal entry %d is %+v", n, r.JournalEntry)
 		}
 		if t.byPayment[r.Payment][0] != n {
-			continue // check each payment only once
+			continue
 		}
 		b := e.Booking(r.Payment)
 		kept, paidOut := shard.JournalSum(t.of(r.Payment), shard.JournalKept), shard.JournalSum(t.of(r.Payment), shard.JournalPayout)
@@ -197,8 +194,7 @@ func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 	return nil
 }
 
-// sellerRun names the seller of an event's bookings from number From up to the next run. An event that is sold through one shop
-// therefore needs one record, however many bookings it has.
+// sellerRun names the seller of the bookings from From up to the next run, so an event with one shop needs one record.
 type sellerRun struct {
 	From   uint32
 	Seller string // empty if unknown
@@ -215,7 +211,6 @@ type sellers struct{ ledger[sellerRun] }
 
 func (t *sellers) init() { t.ledger = newLedger(frameSellers, func(uint32, *sellerRun) {}, nil) }
 
-// of returns "" if the booking's seller is unknown.
 func (t *sellers) of(booking uint32) string {
 	n := t.last()
 
@@ -247,5 +242,5 @@ func (o *Office) noteSeller(sale shard.Sale) {
 	}
 }
 
-// Seller returns through whom a booking was sold, or an extra payment was taken. It returns "" if that is unknown. Read-only.
+// Seller returns through whom a sale or an extra payment was taken, or "" if unknown. Read-only.
 func (o *Office) Seller(event, payment uint32) string { return o.read(event).sellers.of(payment) }

@@ -16,8 +16,7 @@ const never = math.MaxInt64
 
 const maxRecord = 8 << 20
 
-// record is the constraint for what a ledger stores. A record's slices are replaced, never changed in place, because
-// snapshots share them.
+// record is what a ledger stores. Its slices are replaced, never changed in place, because snapshots share them.
 type record[R any] interface {
 	*R
 	fields.Value
@@ -31,34 +30,29 @@ type record[R any] interface {
 // the type through fields or signatures, and most packages of the engine reach Office.
 type ledger[R any] interface {
 	anyLedger
-	// get returns record n for reading, or nil if there is none or it was forgotten.
+	// get returns record n for reading, or nil if it is absent or forgotten.
 	get(n uint32) *R
 	// share returns record n's share of the digest. The record must exist.
 	share(n uint32) uint64
 	add(gen uint64, r R) uint32
 	put(gen uint64, n uint32, r R)
 	all() iter.Seq2[uint32, *R]
-	// watchEvictions sets the function to call for each record of an evicted page.
 	watchEvictions(evicted func(*R))
 }
 
 type anyLedger interface {
 	last() uint32 // the number of the newest record, or 0 if there never was one
 	digest(h uint64) uint64
-	// freeze returns a read-only view, without the indexes.
 	freeze() anyLedger
 	// write writes nothing if the ledger never had a record.
 	write(f *frame.Writer)
-	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame. Unless e is nil, it
-	// evicts the pages that oldPages would yield.
+	// read continues after the ledger's first frame. Unless e is nil, it evicts the old pages.
 	read(f *frame.Reader, gen uint64, e *inventory.Event) frame.Kind
 	frameKind() frame.Kind
-	// verify checks the table, and that no record has changed since it was stored.
 	verify() error
 	due() int64 // nothing can be forgotten earlier, unix ms
-	// forget drops records that need no longer be kept. limit bounds the work, and done is how much of it was used.
+	// forget returns how much of limit, a bound on its work, it has used.
 	forget(now int64, limit int) (done int)
-	// oldPages yields the pages that can follow the event's evicted bookings.
 	oldPages(e *inventory.Event) iter.Seq[frame.PageEviction]
 	appendStored(list []frame.Stored) []frame.Stored
 }
@@ -69,7 +63,7 @@ type pagedLedger[R any, P record[R]] struct {
 	index   func(n uint32, r *R) // called for each record that is stored or read from a snapshot, perhaps repeatedly
 	unindex func(n uint32, r *R) // called for each record that is forgotten; may be nil
 	evicted func(r *R)           // may be nil
-	hasher  *hasher[R, P]        // reused once the ledger has more than fewRecords
+	hasher  *hasher[R, P]
 }
 
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) ledger[R] {
@@ -109,7 +103,7 @@ func (c *cell[R, P]) KeptUntil() int64 { return P(&c.r).keptUntil() }
 
 func (c *cell[R, P]) Write(f *frame.Writer) { f.Str(fields.Append(nil, P(&c.r))) }
 
-// fewRecords is how many records a ledger can have without keeping its hasher. Most ledgers of most events are nearly empty.
+// fewRecords is how many records a ledger can have without keeping its hasher. Most ledgers are nearly empty.
 const fewRecords = 16
 
 func (l *pagedLedger[R, P]) cell(n uint32, r R) cell[R, P] {
@@ -243,8 +237,7 @@ func freezeAll(ledgers []anyLedger) []anyLedger {
 	return frozen
 }
 
-// readAll reads the ledgers that come next in a snapshot, which omits empty ones. It takes the kind of the frame already read,
-// and returns the kind of the frame after the ledgers.
+// readAll reads the ledgers that come next in a snapshot, which omits empty ones. kind is that of the frame already read.
 func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64, e *inventory.Event) frame.Kind {
 	for _, each := range ledgers {
 		if r.Err == nil && each.frameKind() == kind {

@@ -31,7 +31,7 @@ type MailContent struct {
 type Mail struct {
 	Kind    uint8 // only the engine interprets it
 	Content MailContent
-	Reply   uint32 // the SMTP reply code of a rejection; 0 if the message was accepted
+	Reply   uint32 // the SMTP code of a rejection; 0 if accepted
 	At      int64  // unix ms; 0 in a command
 }
 
@@ -60,15 +60,15 @@ func listMailedNights(f *fields.Fields, nights *[]MailedNight) {
 // MailLog records the messages about one booking.
 type MailLog struct {
 	Booking  uint32
-	Resends  uint32        // how often staff have asked for the tickets to be sent again
-	Accepted uint32        // how many messages were accepted, including messages that have dropped out of Mails
+	Resends  uint32        // how often staff have asked for a resend
+	Accepted uint32        // counts the accepted messages, including those dropped from Mails
 	Mails    []Mail        // oldest first, never with two rejections in a row; replaced, never changed in place
-	Nights   []MailedNight // of the last message that was accepted
-	Mark     network.Mark  // set if a guest has paid nothing for the booking; its mail then counts against the guest's network
-	// LocalDates is a hash of the local dates and show times in the last message that was accepted, or 0 if they are unknown.
+	Nights   []MailedNight // of the last accepted message
+	Mark     network.Mark  // set for a guest's free booking, whose mail counts against the guest's network
+	// LocalDates hashes the local dates and show times in the last accepted message; 0 if unknown.
 	LocalDates uint64
-	Reissues   uint32 // how often the tickets had been reissued before the last message that was accepted
-	// Money is a hash of the amounts in the last message that was accepted, or 0 if they are unknown.
+	Reissues   uint32 // how many reissues preceded the last accepted message
+	// Money hashes the amounts in the last accepted message; 0 if unknown.
 	Money uint64
 	// Entries names the calendar entries that the messages about a span have had. Only the engine interprets it. It is replaced, never
 	// changed in place.
@@ -94,7 +94,7 @@ func (r *MailLog) keptUntil() int64 { return never }
 // IsZero reports whether no message was sent or asked for.
 func (r *MailLog) IsZero() bool { return r.Resends == 0 && len(r.Mails) == 0 }
 
-// Told returns the content of the last message that was accepted. It returns false if there is none.
+// Told returns the content of the last accepted message, if any.
 func (r *MailLog) Told() (MailContent, bool) {
 	for _, m := range slices.Backward(r.Mails) {
 		if m.Reply == 0 {
@@ -104,7 +104,7 @@ func (r *MailLog) Told() (MailContent, bool) {
 	return MailContent{}, false
 }
 
-// Rejected returns the last message if that was rejected, and otherwise nil.
+// Rejected returns the last message if it was rejected, or nil.
 func (r *MailLog) Rejected() *Mail {
 	if n := len(r.Mails); n > 0 && r.Mails[n-1].Reply != 0 {
 		return &r.Mails[n-1]
@@ -117,7 +117,7 @@ type NoteMail struct {
 	Event, Booking uint32
 	Mail           Mail
 	Nights         []MailedNight
-	LocalDates     uint64 // a hash of the local dates and show times in the message
+	LocalDates     uint64
 	Reissues       uint32 // how often its tickets had been reissued; 0 before MailPauseVersion
 	Money          uint64 // as in MailLog; 0 before shard.RefundMailVersion
 	Entries        []byte // as in MailLog; nil before shard.RefundMailVersion

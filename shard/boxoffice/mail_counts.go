@@ -54,7 +54,7 @@ func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
 			continue
 		}
 		if earlier.Message == c.Message {
-			return // a retry of a message that was counted
+			return
 		}
 		toRecipient++
 	}
@@ -93,8 +93,7 @@ func (m *mailCounts) init() {
 		func(n uint32, r *countedMail) { removeFrom(m.byNetwork, r.Network, n) })
 }
 
-// noteFreeSale makes the mail about a guest's free booking count against the guest's network. The hold is soon forgotten, so its
-// mark is copied to the mail log.
+// noteFreeSale copies a guest's mark to the mail log, because the hold is soon forgotten.
 func (o *Office) noteFreeSale(sale shard.Sale) {
 	e := o.seats.Event(sale.Event)
 	h, known := e.Hold(sale.Hold)

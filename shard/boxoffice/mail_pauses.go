@@ -60,7 +60,7 @@ func (o *Office) MailPausedSince(subject uint64, now int64) (since int64, paused
 
 type mailPause struct {
 	PauseMail
-	At int64 // when it began, in unix ms
+	At int64
 }
 
 func (r *mailPause) Fields(f *fields.Fields) {

@@ -18,10 +18,10 @@ type Payment struct {
 	Amount   int64 // minor units; 0 if nothing is paid
 	Currency [3]byte
 	Method   []byte // name of the payment provider
-	Options  []byte // the provider's own fields
-	Grace    int64  // milliseconds by which the payment postpones the hold's expiry
-	TTL      int64  // milliseconds that the buyer has to pay
-	Seller   string // through whom the payment is taken
+	Options  []byte
+	Grace    int64 // milliseconds by which the payment postpones the hold's expiry
+	TTL      int64 // milliseconds that the buyer has to pay
+	Seller   string
 }
 
 func (p *Payment) list(f *fields.Fields) {
@@ -34,8 +34,7 @@ func (p *Payment) list(f *fields.Fields) {
 	f.Text(&p.Seller, shard.MaxJournalName)
 }
 
-// beginPayment begins a move. It stores the tickets with their next revision, so that completeMove can tell whether they have
-// changed during the payment.
+// beginPayment stores the tickets with their next revision, so that completeMove can tell whether they have changed during the payment.
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
 	_, take := TicketDifference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)
@@ -45,7 +44,6 @@ func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *
 	}
 }
 
-// beginMove holds a move's new seats, and begins its checkout. followPayments does the rest.
 func (o *Office) beginMove(now int64, move moveRecord, payment *Payment, take []uint32, channel string, out *shard.Result) {
 	holder := o.seats.Event(move.Event).BookingHolder(move.Booking)
 	o.seats.HoldAndPayIn(now, &shard.Pay{
@@ -85,7 +83,7 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 		f.paid.addPayment(o.gen, move.Booking, paid.Booking, seatless)
 	}
 	if move.State == MoveDone {
-		return // only refunds follow
+		return
 	}
 
 	switch paid.State {
@@ -179,7 +177,7 @@ func (o *Office) MovePaidBy(checkout uint32) (MoveInfo, bool) {
 	return MoveInfo{}, false
 }
 
-// Move returns move n. It returns false if the move does not exist or was forgotten. Read-only.
+// Move returns move n, unless it is unknown or forgotten. Read-only.
 func (o *Office) Move(n uint32) (MoveInfo, bool) {
 	r := o.moves.get(n)
 	if r == nil {
@@ -188,7 +186,6 @@ func (o *Office) Move(n uint32) (MoveInfo, bool) {
 	return MoveInfo{r.Event, r.Booking, r.Checkout, r.State}, true
 }
 
-// moveRecord is a stored move. Three commands can begin a move, and each uses its own fields.
 type moveRecord struct {
 	Event, Booking uint32
 	Checkout       uint32
@@ -240,14 +237,14 @@ type bookingRef struct{ event, booking uint32 }
 type moves struct {
 	ledger[moveRecord]
 	byCheckout map[uint32]uint32
-	open       map[bookingRef]uint32 // the move of a booking that is being paid
+	open       map[bookingRef]uint32
 }
 
 func (m *moves) init(seats *shard.State) {
 	m.byCheckout = make(map[uint32]uint32)
 	m.open = make(map[bookingRef]uint32)
 	m.ledger = newLedger(frameMoves, func(n uint32, r *moveRecord) {
-		seats.FollowCheckout(r.Checkout, true) // followPayments learns of changes to this checkout
+		seats.FollowCheckout(r.Checkout, true)
 		m.byCheckout[r.Checkout] = n
 		k := bookingRef{r.Event, r.Booking}
 		if r.State == MovePaying {

@@ -18,8 +18,8 @@ import (
 type ChangeNights struct {
 	Event, Booking uint32 // the first record, whose event remembers Key
 
-	// Nights lists one change for each night. The changes have no idempotency keys of their own, and in each change's Payment only
-	// Amount is set. An ActionCancel without Changes cancels the whole night, including its tickets that are up for resale.
+	// Nights has one change for each night, without a Key, and with only Amount in its Payment. An ActionCancel without Changes
+	// cancels the whole night, including its tickets for resale.
 	Nights []ChangeTickets
 
 	// To is set for an exchange for another night. Nights then holds only the ActionCancel that ends the old tickets.
@@ -29,13 +29,11 @@ type ChangeNights struct {
 	Payment Payment // of all nights
 	Key     inventory.Key
 
-	// Revisions guards the price of a change when several nights share a voucher: the price then depends on the tickets of other
-	// nights too. Element i is the Tickets.Revision that the booking's night i must still have, or 0 for any. The field needs
-	// shard.OriginsVersion.
+	// Revisions guards a price that depends on other nights' tickets, through a shared voucher. Element i is the Tickets.Revision
+	// that night i must still have, or 0 for any. It needs shard.OriginsVersion.
 	Revisions []uint32
 
-	// Revision guards the booking as a whole, where Revisions guards single nights. Unless it is 0, Office.RevisionOfNights must
-	// still return this value. The field needs shard.SpansVersion.
+	// Revision, unless 0, is what Office.RevisionOfNights must still return. It needs shard.SpansVersion.
 	Revision uint32
 	Stay     *Stay // set if a span is extended, shortened or shifted
 
@@ -113,8 +111,7 @@ func (c *ChangeNights) all() (all []*ChangeTickets) {
 	return all
 }
 
-// apply sets out.Number to the booking, and out.Count to the number of the move if there is something to pay. With an error,
-// out.Event is the night that has caused it.
+// apply sets out.Number to the booking, and out.Count to the move, if any. With an error, out.Event is the night that has caused it.
 func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if o.seats.Version() < shard.SeasonsVersion {
@@ -175,7 +172,7 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	return o.refuseToBegin(now, c.Event, c.Booking, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
 
-// isOutdated checks c.Revision. A bundle over several groups has no revision, and always counts as outdated.
+// isOutdated counts a bundle over several groups as outdated, since it has no revision.
 func (c *ChangeNights) isOutdated(o *Office) bool {
 	if c.Revision == 0 {
 		return false
@@ -185,8 +182,7 @@ func (c *ChangeNights) isOutdated(o *Office) bool {
 	return spansGroups || c.Revision != o.RevisionOfNights(c.Event, c.Booking)
 }
 
-// refuse runs the checks that are repeated after a payment. The booking must exist. paying says whether another change is being
-// paid.
+// refuse runs the checks that are repeated after a payment. The booking must exist.
 func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Result) error {
 	if err := c.refuseMalformed(o); err != nil {
 		return err
@@ -219,7 +215,6 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 func (c *ChangeTickets) refuseAsNight(o *Office, now int64, paying bool, out *shard.Result) error {
 	err := c.refuseBooking(o, now, paying)
 	if c.cancelsNight() {
-		// End is not 0 once the night was cancelled or exchanged.
 		if err != nil || o.seats.NightOf(c.Event, c.Booking).End != 0 {
 			return ErrBookingChanged
 		}
@@ -286,7 +281,7 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 // that have kept the new seats, in the order of c.all().
 func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint32) {
 	if len(c.all()) == 0 || o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
-		return // there is nothing to cancel or to take back
+		return
 	}
 	o.seats.SplitBooking(c.Event, c.Booking)
 	if c.To != nil {
@@ -329,7 +324,7 @@ func (c *ChangeTickets) cancel(o *Office, now int64) {
 	}
 	o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForCancellation)
 	o.seats.Shrink(now, c.Event, c.Booking, after.Seats(), inventory.ChangeTrimmed)
-	o.countArrivals(c.Event, c.Booking) // tickets that came from other nights count for the vouchers of those nights
+	o.countArrivals(c.Event, c.Booking) // tickets from other nights count for those nights' vouchers
 }
 
 func (o *Office) endNight(now int64, event, booking uint32) {
@@ -372,7 +367,6 @@ func (o *Office) cancelIfEmpty(now int64, event, booking uint32, keep int64) {
 	}
 }
 
-// callOff cancels the night of a booking whose event is cancelled.
 func (o *Office) callOff(now int64, event, booking uint32) {
 	if night := o.seats.NightOf(event, booking); night.End == 0 && o.seats.Event(event).Booking(booking).State == inventory.BookingBooked {
 		o.seats.SplitBooking(night.Event, night.Booking)

@@ -11,8 +11,8 @@ import (
 
 // Arrival is the new night's side of an exchange, in which the old tickets end and their money is transferred in the journal.
 type Arrival struct {
-	// Night is an ActionExchange whose Changes are the new tickets, in the order of the old tickets. Its Booking is 0 if the booking
-	// has no record in that event yet. Its Tax is the tax in its Payment.
+	// Night is an ActionExchange whose Changes are the new tickets, in the order of the old. Its Booking is 0 without a record in
+	// that event yet, and its Tax is the tax in its Payment.
 	Night ChangeTickets
 
 	Transfer int64        // how much of the old tickets' money pays for the new tickets
@@ -26,12 +26,10 @@ func (a *Arrival) list(f *fields.Fields) {
 	f.I64(&a.Transfer)
 	f.Text(&a.Tax, maxTaxNote)
 
-	// An arrival has neither a package nor a voucher series.
 	listRare(f, &a.Counter, new(*PackageShare), new(uint64), new(uint32))
 	listOrigins(f, &a.Origins)
 }
 
-// tickets predicts the new night's tickets after the exchange.
 func (a *Arrival) tickets(o *Office) (before Tickets, after TicketList) {
 	if a.Night.Booking != 0 {
 		before = a.Night.before(o)
@@ -88,7 +86,6 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 		return inventory.ErrBadRequest
 	}
 
-	// The origins must name the new tickets, and nights that the booking will have.
 	nights := max(len(o.seats.BundleOf(command.Event, command.Booking).Parts), 1)
 	if command.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
 		nights += command.Stay.NewRecordsThrough(change.Event)
@@ -157,8 +154,8 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	o.write(c.Event).orders.store(o.gen, record)
 }
 
-// recordFor returns an arrival's Night with the new tickets' indexes and the booking's record in that event, which it adds if
-// needed. aside is the hold that has kept the new seats, or 0.
+// recordFor returns an arrival's Night with the new tickets' indexes and the booking's record there, which it adds if needed.
+// aside is the hold on the new seats, or 0.
 func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32) ChangeTickets {
 	to := a.Night
 	before, _ := a.tickets(o)
@@ -194,7 +191,6 @@ func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
 	}
 }
 
-// arrive gives the new tickets to the record from recordFor, and returns the index of the first.
 func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	before := to.before(o)
 	first = int(to.Changes[0].Index)
@@ -203,7 +199,7 @@ func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 		o.forgetTickets(to.Event, to.Booking, first, first+len(to.Changes))
 	}
 	_, take := TicketDifference(before.List, after)
-	o.seats.SetNightEnd(to.Event, to.Booking, 0) // a night that had ended is valid again
+	o.seats.SetNightEnd(to.Event, to.Booking, 0)
 	to.take(o, now, after, take)
 	o.write(to.Event).paid.setTickets(o.gen, to.Booking, before.next(after))
 	o.recordOrigins(to, a.originsFrom(first, len(before.List)))

@@ -57,7 +57,7 @@ func (c *ChangeNights) clone() *ChangeNights {
 	return &d
 }
 
-// holdAside holds what a night gains, and returns the hold, or 0 unless the change is an exchange.
+// holdAside returns 0 unless the change is an exchange.
 func (c *ChangeTickets) holdAside(o *Office, now int64, holder []byte, before, after TicketList, until int64) uint32 {
 	if c.Action != ActionExchange {
 		return 0
@@ -97,7 +97,6 @@ func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.Checkou
 		return
 	}
 
-	// Release the held seats, so that the change can take them.
 	aside := o.stateOfAside(move)
 	o.keepAsideUntil(now, move, now)
 	for _, night := range change.all() {

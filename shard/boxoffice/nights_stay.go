@@ -78,7 +78,7 @@ func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
 	return revision
 }
 
-// refuseStay expects that the elements of Nights have passed their own checks.
+// refuseStay expects that Nights have passed their own checks.
 func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error {
 	out.Event = c.Event
 	if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
@@ -91,7 +91,6 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 		return shard.ErrRefundTooHigh
 	}
 
-	// A dropped night must be unused, afford its transfer, and be left without tickets.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		if night.Action != ActionCancel {
@@ -117,7 +116,7 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 		}
 	}
 	if !o.vouchersCover(c.Stay.Vouchers) {
-		return ErrBookingChanged // the change is priced again
+		return ErrBookingChanged
 	}
 	return nil
 }
@@ -176,8 +175,7 @@ func (c *ChangeNights) stayIsWellFormed() bool {
 	return pool == 0
 }
 
-// NewRecordsThrough returns how many booking records are created for the added nights, up to and including the night of the given
-// event.
+// NewRecordsThrough returns how many booking records the added nights create, up to and including this event's.
 func (s *Stay) NewRecordsThrough(event uint32) (records int) {
 	for i := range s.Added {
 		night := &s.Added[i].Night
@@ -279,8 +277,8 @@ func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []M
 	paid.store(o.gen, record)
 }
 
-// OnPasses returns which tickets of an added night the booking's passes stand for. The element at a Pass.Position is 1 + the
-// ticket's index, or 0 if a change of the stay has added no ticket for that pass. Callers must not change the result. Read-only.
+// OnPasses returns, for each Pass.Position, 1 + the index of its ticket on an added night, or 0 if none was added. Callers must
+// not change the result. Read-only.
 func (o *Office) OnPasses(event, booking uint32) []uint32 {
 	return o.read(event).paid.of(booking).OnPasses
 }

@@ -59,7 +59,6 @@ func (a arriving) tickets(o *Office) (before Tickets, after TicketList) {
 	return before, a.edit.apply(o, &a.Night, before.List, len(before.List))
 }
 
-// apply returns a night's tickets after the edit, with the new tickets of night from the index first on.
 func (e *NightEdit) apply(o *Office, night *ChangeTickets, before TicketList, first int) TicketList {
 	step := issueStepFor(o.seats.Event(night.Event).Salt())
 	return before.receiveAt(first, night.Changes, step).Exchange(e.Exchanged, step).End(e.Ended)
@@ -99,7 +98,7 @@ func (a *AddedNight) refuseEdit(o *Office, out *shard.Result) error {
 	return a.ending().refuseToLeave(o, out)
 }
 
-// refuseEdited checks the tickets that an edited night ends up with. What it gives up makes room for what it gains.
+// refuseEdited lets what an edited night gives up make room for what it gains.
 func (a *AddedNight) refuseEdited(o *Office, now int64, command *ChangeNights, out *shard.Result) error {
 	night := &a.Night
 	e := o.seats.Event(night.Event)
@@ -150,7 +149,6 @@ func (c *ChangeNights) giveBackEdited(o *Office, now int64, a *AddedNight) {
 	o.seats.Refund(now, night.Event, night.Booking, a.Edit.Refund, shard.RefundForExchange)
 }
 
-// arrive returns the index of the first new ticket. to is the result of recordFor.
 func (a *AddedNight) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	if a.Edit == nil {
 		return a.Arrival.arrive(o, now, to)

@@ -57,8 +57,7 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	return o.vouchersCover(uses)
 }
 
-// vouchersCover reports whether the vouchers' limits leave room for the new tickets. Uses in a series are not checked, because
-// the booking already counts as one, and a further night adds none.
+// vouchersCover does not check uses in a series, because the booking already counts as one, and a further night adds none.
 func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	exceeds := func(count, limit uint32) bool { return limit > 0 && count > limit }
 	var seriesTickets uint32
@@ -66,7 +65,7 @@ func (o *Office) vouchersCover(uses []StayVoucher) bool {
 		voucher := &use.Voucher
 		used := o.VoucherUsage(use.Event, voucher.Code)
 		if r := o.termsOfRecord(use.Event, use.Booking); r == nil || r.more().Voucher != voucher.Code {
-			used.Uses++ // the booking does not use the voucher on this night yet
+			used.Uses++
 		}
 		if voucher.Limits.Series != 0 {
 			seriesTickets += use.Tickets

@@ -37,9 +37,9 @@ type Office struct {
 
 	rescheduled ledger[rescheduleRecord] // the events that have moved within their series in the last day
 
-	changed []uint32               // events whose settings changed since TakeChanged
-	taken   *table.Changes[uint32] // what TakeChanged has returned
-	created int                    // how many events there were at the last TakeChanged
+	changed []uint32
+	taken   *table.Changes[uint32]
+	created int
 
 	// These fields count against the budgets of the current log entry. BeginEntry resets them.
 	worked int // work spent on offering seats to waiting lists
@@ -56,7 +56,7 @@ type slot struct {
 	archived *archivedFile
 }
 
-// New returns the office of a group in which nothing was written yet.
+// New returns the empty office of a group.
 func New(seats *shard.State) *Office {
 	o := &Office{gen: 1, seats: seats, queues: noQueues{}, taken: new(table.Changes[uint32]), created: seats.Events(), series: newSeriesCounts()}
 	o.unpaid.init()
@@ -71,7 +71,7 @@ func New(seats *shard.State) *Office {
 	return o
 }
 
-// Seats returns the seats of the office's group.
+// Seats returns the group's seats.
 func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether the office has never been used. It is then left out of snapshots and digests.
@@ -100,7 +100,7 @@ func (o *Office) setSlot(event uint32, s slot) {
 
 var noFile = newFile(0)
 
-// read returns an event's file for reading. It is valid until the next call of write.
+// read returns a file that is valid until the next call of write.
 func (o *Office) read(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil:
@@ -111,7 +111,7 @@ func (o *Office) read(event uint32) *file {
 	return noFile
 }
 
-// write returns an existing event's file for writing, which it creates or reloads if needed.
+// write creates or reloads the file if needed. The event must exist.
 func (o *Office) write(event uint32) *file {
 	o.seats.Writes().Note(event)
 	if f := o.slot(event).file; f != nil {
@@ -125,7 +125,6 @@ func (o *Office) write(event uint32) *file {
 	return f
 }
 
-// install puts f in memory, and rebuilds what is derived from it.
 func (o *Office) install(f *file) {
 	f.used = o.countVouchers(f)
 	f.office = o
@@ -140,7 +139,6 @@ func (o *Office) install(f *file) {
 	}
 }
 
-// inMemory yields files in the order of their events.
 func (o *Office) inMemory() iter.Seq[*file] {
 	return func(yield func(*file) bool) {
 		for _, s := range o.slots {
@@ -172,7 +170,6 @@ func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 func (o *Office) After(now int64) {
 	o.followRenewals()
 
-	// tooLate collects the sales for an event of a series that was cancelled meanwhile.
 	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
@@ -193,7 +190,7 @@ func (o *Office) After(now int64) {
 		o.noteSaleInTerms(sale)
 		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
-		f.waitlist.wakeNetworkOf(o.seats, sale) // the buyer's network holds fewer seats now, so others in it may get offers
+		f.waitlist.wakeNetworkOf(o.seats, sale)
 		f.cancelToo(sale.Booking)
 		if len(f.header.cancellation.Series) > 0 {
 			tooLate = append(tooLate, sale)
@@ -209,7 +206,7 @@ func (o *Office) After(now int64) {
 	o.serveFreed(now)
 }
 
-// paidHold returns the hold that was paid for. It differs from the sale's hold after a late payment, which is booked with a new hold.
+// paidHold differs from the sale's hold after a late payment, which is booked with a new hold.
 func (o *Office) paidHold(e *inventory.Event, sale shard.Sale) uint32 {
 	checkout, known := o.seats.Checkout(e.Booking(sale.Booking).Checkout)
 	if known && e.Booking(sale.Booking).Bundle == 0 { // a bundle's checkout names only the first event's hold
@@ -250,7 +247,6 @@ var opStep = opcode.Define[Step](opcode.Op{Number: 1, Since: 8, Office: true})
 func (*Step) Op() *opcode.Op            { return opStep }
 func (c *Step) Fields(f *fields.Fields) { f.U32(&c.Limit) }
 
-// apply sets out.More if there is more to do.
 func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	o.continueRounds(now)
 	o.unpaid.empty(o.gen, now)

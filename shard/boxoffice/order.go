@@ -41,8 +41,8 @@ type Order struct {
 
 // SeatName is the name of the person who will use a ticket.
 type SeatName struct {
-	Part uint32 // the index of the ticket's event in a bundle, which has one order for all its events
-	Seat uint32 // the ticket's permanent key, which is the seat's number for a seat that was sold directly
+	Part uint32 // the index of the ticket's event in a bundle
+	Seat uint32 // the ticket's Key, which for a seat sold directly is its number
 	Name string // in an OrderChange, an empty name removes the entry
 }
 
@@ -78,15 +78,15 @@ func (r *Order) list(f *fields.Fields) {
 	})
 }
 
-// listLater covers the fields that need shard.CheckoutVersion. They cannot be in list, which is called in the middle of commands
-// and records, because new fields must come last.
+// listLater covers the fields that need shard.CheckoutVersion. New fields must come last, and list is called in the middle of
+// commands and records.
 func (r *Order) listLater(f *fields.Fields) {
 	f.Text(&r.BuyerName, MaxOrderName)
 	fields.List(f, &r.Terms, shard.MaxItems, func(f *fields.Fields, address *string) { f.Text(address, MaxTermsURL) })
 	f.I64(&r.TermsAt)
 }
 
-// NameOn returns the name on the ticket with this key in this part of the booking, or "" if there is none.
+// NameOn returns the name on a ticket in a part of the booking, or "".
 func (r *Order) NameOn(part int, key uint32) string {
 	if i, ok := slices.BinarySearchFunc(r.Names, SeatName{Part: uint32(part), Seat: key}, CompareSeats); ok {
 		return r.Names[i].Name
@@ -94,17 +94,17 @@ func (r *Order) NameOn(part int, key uint32) string {
 	return ""
 }
 
-// IsZero reports whether there is nothing in the order.
+// IsZero reports whether the order is empty.
 func (r *Order) IsZero() bool {
 	return r.Reference == "" && len(r.Terms) == 0 && !r.HasPersonalData()
 }
 
-// HasPersonalData reports whether the order has anything that is always removed when a buyer's personal data is erased.
+// HasPersonalData reports whether the order has anything that an erasure always removes.
 func (r *Order) HasPersonalData() bool {
 	return r.Email != "" || r.BuyerName != "" || r.Language != "" || len(r.Names) > 0 || len(r.Free) > 0
 }
 
-// erased returns the order without its personal data. The terms belong to the sale, and say nothing about the buyer.
+// erased keeps the terms, which belong to the sale and say nothing about the buyer.
 func (r *Order) erased() Order {
 	return Order{Reference: r.Reference, Terms: r.Terms, TermsAt: r.TermsAt}
 }
@@ -118,13 +118,11 @@ func (r *Order) acceptedAt(at int64) Order {
 	return dated
 }
 
-// equal ignores TermsAt.
 func (r *Order) equal(s *Order) bool {
 	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free) &&
 		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms) && r.Language == s.Language
 }
 
-// keepsAllOf reports whether the order still has every text of an earlier one.
 func (r *Order) keepsAllOf(was *Order) bool {
 	keeps := func(old, current string) bool { return old == "" || old == current }
 	keepsTexts := keeps(was.Reference, r.Reference) && keeps(was.Email, r.Email) && keeps(was.BuyerName, r.BuyerName)
@@ -195,7 +193,6 @@ func CompareSeats(a, b SeatName) int {
 
 func compareKeys(a, b OrderField) int { return cmp.Compare(a.Key, b.Key) }
 
-// merge returns a copy of the sorted list old, in which each change is inserted, replaces an equal element, or removes it.
 func merge[T any](old, changes []T, compare func(a, b T) int, removed func(T) bool) []T {
 	list := slices.Clone(old)
 	for _, c := range changes {

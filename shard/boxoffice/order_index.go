@@ -75,9 +75,9 @@ const maxFragments = 32
 // laterPart is the key of a record whose order is stored with another event.
 var laterPart = lookup.Whole(0)
 
-// SearchTexts returns the search for the bookings whose order has each of the folded texts in its reference, its e-mail address or one
-// of its names, after spelling.Fold and without regard to spaces. A text of less than three bytes excludes nothing. With laterParts,
-// the search also finds all records whose order is stored with another event. A look-up.
+// SearchTexts returns the search for the bookings whose Order.Texts contain each of the folded texts, after spelling.Fold and
+// ignoring spaces. A text of less than three bytes excludes nothing. With laterParts, it also finds all records whose order is
+// stored with another event. A look-up.
 func (o *Office) SearchTexts(folded []string, laterParts bool) lookup.Search {
 	var query lookup.Query
 	for _, text := range folded {

@@ -92,8 +92,7 @@ const (
 	ofMetadata
 )
 
-// word is the hash of a text that an order can be found by. Different texts may have the same hash, so each match is
-// verified.
+// word is the hash of a searchable text. Hashes can collide, so each match is verified.
 type word uint64
 
 func newWord(field uint64, text string) word { return word(frame.MixBytes(field, []byte(text))) }
@@ -104,7 +103,7 @@ func metadataWord(key, value string) word {
 	return newWord(frame.MixBytes(ofMetadata, []byte(key)), joined(value))
 }
 
-// words yields the words by which the order can be found. Some may occur twice.
+// words may yield a word twice.
 func (r *Order) words(yield func(word) bool) {
 	if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) {
 		return
@@ -135,7 +134,7 @@ func (r *Order) words(yield func(word) bool) {
 
 type anyOf []word
 
-// needs returns the words of a matching order: at least one of each element. A name has an alternative for each spelling.
+// needs returns sets of words, from each of which a matching order has at least one.
 func (q *OrderQuery) needs(name spelling.Query) (all []anyOf) {
 	r := Order{Reference: q.Reference, Email: q.Email}
 	if q.Key != "" {
@@ -154,10 +153,8 @@ func (q *OrderQuery) needs(name spelling.Query) (all []anyOf) {
 	return all
 }
 
-// candidates holds lists of bookings, each ascending.
 type candidates [][]uint32
 
-// after returns the lowest number above booking in any of the lists, or 0 if there is none.
 func (c candidates) after(booking uint32) (next uint32) {
 	for _, list := range c {
 		i, _ := slices.BinarySearch(list, booking+1)

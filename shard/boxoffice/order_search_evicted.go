@@ -14,7 +14,6 @@ type evictedWords []uint32
 
 const slotMask = table.RecordsInPage - 1
 
-// locateWord returns the index of a booking in wordIndex.evicted, and the element for one of its words.
 func locateWord(w word, booking uint32) (at int, element uint32) {
 	return int((booking - 1) / table.RecordsInPage), uint32(w)*table.RecordsInPage | (booking-1)&slotMask
 }

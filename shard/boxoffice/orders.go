@@ -65,7 +65,6 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
 	}
 
-	// Copied details must not outlive an erasure of their owner.
 	h, known := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold)
 	hasOtherHolder := known && string(h.Holder()) != c.CopiedFrom
 	if c.CopiedFrom != "" && hasOtherHolder {
@@ -139,7 +138,7 @@ type orderRecord struct {
 	Booking  uint32
 	Order    Order
 	Imported bool
-	BookedAt int64 // in the other system, unix ms
+	BookedAt int64
 }
 
 func (r *orderRecord) Fields(f *fields.Fields) {
@@ -160,8 +159,8 @@ type orders struct {
 	lastImported uint32 // no later booking was imported
 }
 
-// recordNumbers maps bookings to the numbers of their records, or to 0. Bookings are numbered in order, so pages take less memory
-// than a map entry for each, and the newest page stays in the CPU's cache.
+// recordNumbers maps bookings to their records, or to 0. Bookings are numbered in order, so pages take less memory than map
+// entries, and the newest stays in the CPU's cache.
 type recordNumbers map[uint32]*[numbersInPage]uint32
 
 const numbersInPage = 32
@@ -218,8 +217,7 @@ func (s *orders) store(gen uint64, r orderRecord) {
 	s.put(gen, n, r)
 }
 
-// storeOrder moves an unpaid order to its booking. A late payment is booked with another hold, so only the checkout identifies
-// the order.
+// storeOrder finds the unpaid order by its checkout, because a late payment is booked with another hold.
 func (o *Office) storeOrder(sale shard.Sale) {
 	if len(o.unpaid.byCheckout) == 0 || !o.seats.BookingIsShown(sale.Event, sale.Booking) {
 		return
@@ -236,7 +234,7 @@ type OrderInfo struct {
 	BookedAt int64 // of an imported booking: when the other system sold it, unix ms
 }
 
-// Order returns the order of a booking, or the zero value if it has none. Callers must not change its lists. Read-only.
+// Order returns a booking's order, or the zero value. Callers must not change its lists. Read-only.
 func (o *Office) Order(event, booking uint32) OrderInfo {
 	r := o.read(event).orders.of(booking)
 	return OrderInfo{r.Order, r.Imported, r.BookedAt}
@@ -245,7 +243,6 @@ func (o *Office) Order(event, booking uint32) OrderInfo {
 // NameOn returns the attendee's name on a ticket, or "". A bundle stores its names with its first event, so they are not found if
 // that event is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
-	// Home is 0 if this group decides the bundle.
 	first := OrderAt{t.Event, t.Booking}
 	part := 0
 	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {

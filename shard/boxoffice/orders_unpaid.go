@@ -15,7 +15,7 @@ const (
 // endOfDay rounds up, so that many records are due together.
 func endOfDay(at int64) int64 { return (at/day + 1) * day }
 
-// unpaidOrder is the order of a checkout that has made no booking yet. It is zeroed once there is a booking, or when it expires.
+// unpaidOrder is zeroed once its checkout has made a booking, or when it expires.
 type unpaidOrder struct {
 	Checkout uint32
 	Until    int64 // unix ms
@@ -109,8 +109,8 @@ func (o *Office) UnpaidCheckoutsOf(wanted func(event uint32) bool) (checkouts []
 	return checkouts
 }
 
-// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. If keepReference is set, the shop's reference and the
-// accepted terms and conditions stay, for the booking that the checkout may still make.
+// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. With keepReference, the reference and the accepted
+// terms stay, for a booking that may still be made.
 func (o *Office) EraseUnpaidOrder(checkout uint32, keepReference bool) {
 	n := o.unpaid.byCheckout[checkout]
 	if n == 0 {

@@ -15,23 +15,22 @@ import (
 //
 // A ticket is "live" while it is valid or up for resale.
 
-// maxFeesNote limits Origin.Fees, in bytes.
 const maxFeesNote = 32 << 10
 
 // Origin describes the sale of some tickets that have come from another night.
 type Origin struct {
-	Night   uint8  // the index of the night that sold the tickets, among the parts of the booking
+	Night   uint8  // the index of the selling night among the booking's parts
 	Voucher string // empty if there is none
 	Channel string // empty for general sale
 	// Fees lists the sale's fees per ticket. It is opaque to the state machine, and empty if the new night charges the same fees.
 	Fees    string
 	Tickets []Descent
 
-	// Live counts the Tickets that are valid or for resale. The state machine sets it, and commands leave it 0.
+	// Live counts the live Tickets. The state machine sets it, and commands leave it 0.
 	Live uint32
 }
 
-// Descent links a ticket that has arrived by an exchange to its ancestor: the ticket that the buyer originally bought.
+// Descent links a ticket that has arrived by an exchange to the one originally bought.
 type Descent struct {
 	Index uint32 // in the TicketList of the new night
 
@@ -64,8 +63,8 @@ func listOrigins(f *fields.Fields, origins *[]Origin) {
 	})
 }
 
-// Origins returns the sales of the tickets that a booking record has received from other nights, and the indexes of the tickets
-// that it has given up for other nights. Callers must not change the results. Read-only.
+// Origins returns the sales of the tickets that a booking record has received from other nights, and the indexes of those that
+// have left. Callers must not change the results. Read-only.
 func (o *Office) Origins(event, booking uint32) (received []Origin, departed []uint32) {
 	r := o.read(event).paid.of(booking)
 	return r.Origins, r.Departed
@@ -123,7 +122,7 @@ func (o *Office) countArrivals(event, booking uint32) {
 
 	forResale := make(map[uint32]bool)
 	for _, n := range f.resale.openOf(booking) {
-		index := f.resale.get(n).Ticket - 1 // a listing numbers tickets from 1
+		index := f.resale.get(n).Ticket - 1
 		forResale[index] = true
 	}
 
@@ -140,7 +139,6 @@ func (o *Office) countArrivals(event, booking uint32) {
 	}
 	o.write(event).paid.store(o.gen, record)
 
-	// Forward the differences to the nights that sold the tickets with a voucher.
 	nights := o.seats.BundleOf(event, booking).Parts
 	for i, origin := range record.Origins {
 		if origin.Voucher == "" || origin.Live == before[i].Live || int(origin.Night) >= len(nights) {

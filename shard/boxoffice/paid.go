@@ -113,19 +113,18 @@ func inArea(code uint32) bool {
 	return is
 }
 
-// paidRecord holds the tickets and the extra payments of a booking. Snapshots share its slices, so they are clipped or cloned
-// before a change.
+// paidRecord has slices that snapshots share, so they are clipped or cloned before a change.
 type paidRecord struct {
 	Booking  uint32
 	Listed   bool     // the prices are in Places, the older form. Despite the name, it is false once Tickets is in use
 	Places   []Place  // ascending; places that were cancelled since are still in it
-	Payments []uint32 // the booking records of the extra payments, the oldest first
-	Tickets  Tickets  // replaces Places, once the tickets are listed
+	Payments []uint32 // the booking records of the extra payments, oldest first
+	Tickets  Tickets
 	Unspent  []uint32 // the Payments that have no seats, and whose exchange was not made
-	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
+	Reissues uint32
 
 	// These fields follow tickets through exchanges for other nights: see origins.go.
-	Origins  []Origin // of the tickets that have arrived
+	Origins  []Origin
 	Departed []uint32 // the indexes of the tickets that have left
 	Away     uint32   // how many tickets that this night sold with a voucher were exchanged, and are still live
 
@@ -154,10 +153,9 @@ func (r *paidRecord) keptUntil() int64 { return never }
 type paid struct {
 	ledger[paidRecord]
 	byBooking map[uint32]uint32
-	byPayment map[uint32]uint32 // the booking that an extra payment is for
+	byPayment map[uint32]uint32
 }
 
-// init takes a function to call for each record that is stored or read from a snapshot.
 func (m *paid) init(changed func(booking uint32)) {
 	m.ledger = newLedger(framePaid, func(n uint32, r *paidRecord) {
 		if m.byBooking == nil {
@@ -221,8 +219,8 @@ func (m *paid) spend(gen uint64, booking, extra uint32) {
 	m.store(gen, r)
 }
 
-// Places returns a new list of what was paid for each place of a booking, as an import or a command of positional.go has stored it.
-// ok is false if the prices follow from the terms of the booking's hold, or if its tickets are listed. Read-only.
+// Places returns a new list of the prices that an import or a command of positional.go has stored for a booking. ok is false if
+// the prices follow from its hold's terms, or its tickets are listed. Read-only.
 func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 	r := o.read(event).paid.of(booking)
 	if !r.Listed {
@@ -232,7 +230,6 @@ func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 	return slices.DeleteFunc(slices.Clone(r.Places), func(p Place) bool { return !hasPlace(seats, p.Seat) }), true
 }
 
-// hasPlace reports whether a booking's seats include a place: a seat, or the nth place in an area.
 func hasPlace(seats []uint32, code uint32) bool {
 	i, found := slices.BinarySearch(seats, code)
 	if found {

@@ -49,7 +49,7 @@ func (c *CancelPlaces) Fields(f *fields.Fields) {
 // apply has the result of shard.CancelSeats, or ErrBookingChanged.
 func (c *CancelPlaces) apply(o *Office, now int64, out *shard.Result) {
 	cancel := c.Cancel
-	cancel.Key = inventory.Key{} // Once remembers the result
+	cancel.Key = inventory.Key{}
 	o.seats.Once(now, cancel.Event, &c.Cancel.Key, out, func(e *inventory.Event) {
 		booked := o.seats.BookingIsShown(cancel.Event, cancel.Booking) && e.Booking(cancel.Booking).State == inventory.BookingBooked
 		if booked && !slices.Equal(c.Has, e.BookingSeats(cancel.Booking)) {
@@ -110,13 +110,12 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 				out.Err = ErrAlreadyCheckedIn
 				return
 			}
-			p.Seat = TicketPlace(p.Seat) // a listing has no ordinal
+			p.Seat = TicketPlace(p.Seat)
 			given = append(given, p)
 		}
 
 		f := o.write(c.Event)
 
-		// Old listings that the booking took back must not pile up.
 		if o.isolated() {
 			f.resale.supersede(o.gen, c.Booking, given)
 		}
@@ -191,7 +190,7 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			seats = unsold
 		}
 		if len(seats) == 0 {
-			return // all of them are sold, or were taken back before
+			return
 		}
 		if out.Err = e.CheckSeats(seats, seating.MaxSeatsPerHold); out.Err != nil {
 			return

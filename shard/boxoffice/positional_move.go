@@ -29,7 +29,7 @@ func (x *Exchange) list(f *fields.Fields) {
 	listPlaces(f, &x.Places)
 }
 
-// Seats returns the net effect of the exchange: the seats and area codes that the booking frees, and those that it takes.
+// Seats returns the net seats and area codes that the booking frees and takes.
 func (x *Exchange) Seats() (free, take []uint32) {
 	gain := make(map[uint32]int)
 	for _, p := range x.Pairs {
@@ -60,9 +60,9 @@ type MoveBooking struct {
 	Event    uint32
 	Booking  uint32
 	Hold     uint32 // the booking's hold as the caller knows it; it changes with each move
-	Settings uint32 // version of the event's settings by which the prices were worked out
+	Settings uint32 // the version that the prices were computed with
 	Exchange
-	Refund  int64 // the amount to refund, minor units
+	Refund  int64 // minor units
 	Payment Payment
 	Key     inventory.Key
 }
@@ -83,7 +83,7 @@ func (c *MoveBooking) Fields(f *fields.Fields) {
 	c.Payment.list(f)
 }
 
-// apply sets out.Number to the booking, and out.Count to the number of the move if there is something to pay.
+// apply sets out.Number to the booking, and out.Count to the move, if any.
 //
 // Errors: ErrBookingChanged and ErrSettingsChanged if the prices may be others now; inventory.ErrNotOfBooking; ErrEventCancelled;
 // inventory.ErrSeatsUnavailable with out.Conflicts; shard.ErrPaymentOpen while another move is being paid;
@@ -180,8 +180,8 @@ func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
 	o.seats.NoteChange(now, event, booking, inventory.ChangeMoved)
 }
 
-// LastOf returns the index of a seat, or of the last place in the same area, or -1 if there is none. Of the places in an area, a
-// booking gives back the last place first.
+// LastOf returns the index of a seat, or of the last place in the same area, which a booking gives back first. It returns -1 if
+// there is none.
 func LastOf(places []Place, code uint32) int {
 	for i, p := range slices.Backward(places) {
 		if TicketPlace(p.Seat) == TicketPlace(code) {

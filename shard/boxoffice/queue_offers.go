@@ -45,7 +45,6 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 		return inventory.ErrSeatsUnavailable
 	}
 
-	// A channel's line also reaches that channel's seats.
 	key := e.KeyOf(q.Channel)
 	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
@@ -83,7 +82,6 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 			types = append(types, "") // the remaining tickets have the standard price
 		}
 
-		// Bit 0 stands for category 1.
 		affordable := rules.Affordable(new(rules.List(q.Channel)), types, *q.MaxPrice)
 		ranked = slices.DeleteFunc(slices.Clone(ranked), func(c uint32) bool { return affordable>>(c-1)&1 == 0 })
 		allChoicesTooExpensive := len(q.Categories) > 0 && len(ranked) == 0

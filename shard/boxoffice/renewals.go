@@ -15,7 +15,6 @@ import (
 // A campaign makes the renewals for one package, and each request to run it is a round. A renewal's record outlives its hold, so
 // that nothing is held again that was paid or declined. It has no personal data, which stays with last season's booking.
 
-// maxRenewalName bounds the names of packages and places.
 const maxRenewalName = 1 << 10
 
 // CampaignStatus says whether the group's leader has work to do for a Campaign.
@@ -88,10 +87,10 @@ type Renewal struct {
 
 	// The remaining fields describe the hold's first night. They are zero if nothing was ever held.
 
-	FirstEvent, FirstHold uint32   // the hold that the subscriber's link names
-	Event, Hold           uint32   // the latest hold
-	Booking               uint32   // the booking that the hold became, or 0
-	Seats                 []uint32 // the seats of the latest hold
+	FirstEvent, FirstHold uint32 // the hold that the subscriber's link names
+	Event, Hold           uint32 // the latest hold
+	Booking               uint32 // the booking that the hold became, or 0
+	Seats                 []uint32
 }
 
 // Fields implements [fields.Value].
@@ -175,7 +174,7 @@ func (s *renewals) store(gen uint64, r Renewal) uint32 {
 
 // StartRenewals begins a campaign, or its next round.
 type StartRenewals struct {
-	Event    uint32 // the event that stores the result for the idempotency key
+	Event    uint32 // the event that remembers Key
 	Key      inventory.Key
 	Campaign Campaign
 }
@@ -244,8 +243,7 @@ func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
 	return nil
 }
 
-// HoldsOfRenewal yields the event and the number of each hold that a renewal has had, from the first to the latest. It leaves out
-// replacements that are no longer remembered.
+// HoldsOfRenewal yields each event and hold that a renewal has had, oldest first, except forgotten replacements.
 func (o *Office) HoldsOfRenewal(r *Renewal) iter.Seq2[uint32, uint32] {
 	return func(yield func(event, hold uint32) bool) {
 		latest := holdRef{r.Event, r.Hold}
@@ -265,7 +263,7 @@ func (o *Office) RenewalOfBooking(event, booking uint32) *Renewal {
 	return o.Renewal(o.renewals.byBooking[bookingRef{event, booking}])
 }
 
-// RenewalChannel returns the channel whose seats a renewal's hold may include, or "" if there is none.
+// RenewalChannel returns the channel whose seats a renewal's hold may include, or "".
 func (o *Office) RenewalChannel(event, hold uint32) string {
 	if r := o.RenewalOfHold(event, hold); r != nil {
 		return r.Channel
@@ -299,7 +297,7 @@ func (o *Office) followRenewals() {
 			renewal.Hold = next
 		}
 		switch h, _ := o.seats.Event(renewal.Event).HoldInfo(renewal.Hold); h.State {
-		case inventory.HoldHeld: // the hold was replaced
+		case inventory.HoldHeld:
 			renewal.Places = max(renewal.Places, inventory.People(h.Seats))
 			renewal.Seats = h.Seats
 		case inventory.HoldBooked:
@@ -315,8 +313,7 @@ func (o *Office) followRenewals() {
 	o.renewals.ended = o.renewals.ended[:0]
 }
 
-// noteLateRenewal marks a renewal as paid after a late payment. Such a sale has another hold, so the renewal is found through the
-// checkout.
+// noteLateRenewal finds the renewal through the checkout, because a late payment is booked with another hold.
 func (o *Office) noteLateRenewal(sale shard.Sale) {
 	if len(o.renewals.byHold) == 0 {
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// MaxRenew is the maximum number of subscribers in a Renew.
+// MaxRenew limits Renew.Subscribers.
 const MaxRenew = 256
 
 // RenewalSubject is added to a renewal's number in the feed, to tell it from entries of waiting lists and from queue tickets.
@@ -22,12 +22,12 @@ type MissReason uint8
 
 // The reasons. The numbers are in the log and never change.
 const (
-	MissNotInChart MissReason = 1 // the new chart lacks the place
+	MissNotInChart MissReason = 1
 	MissUnpriced   MissReason = 2 // the package has no price for the place
-	MissErased     MissReason = 3 // the subscriber's personal data was erased
+	MissErased     MissReason = 3
 	MissTooMany    MissReason = 4 // a limit on holds or places is reached
-	MissBlocked    MissReason = 5 // staff have blocked the place
-	MissChannel    MissReason = 6 // the place is kept for another channel
+	MissBlocked    MissReason = 5
+	MissChannel    MissReason = 6
 	MissTaken      MissReason = 7 // somebody else has the place, or it is promised to a waiting room
 	MissWhole      MissReason = 8 // the seat belongs to a table or box that is sold only whole
 )
@@ -50,7 +50,7 @@ func (m *MissedPlace) list(f *fields.Fields) {
 // WantedPlace is a place that a subscriber had last season. Its Reason is set if the engine already knows that it cannot be held.
 type WantedPlace struct {
 	MissedPlace
-	Codes []uint32 // for each night: the seat's number, or the code that all places of its standing area share
+	Codes []uint32 // for each night: a seat's number, or its area's code
 	Type  string
 }
 
@@ -232,7 +232,6 @@ func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlac
 	return free, missed
 }
 
-// checkOnAllNights returns the place with the first reason that check gives, unless it has one already.
 func (c *Renew) checkOnAllNights(o *Office, place WantedPlace, check func(e *inventory.Event, night int) MissReason) WantedPlace {
 	for night := 0; place.Reason == 0 && night < len(place.Codes); night++ {
 		place.Event = c.Terms.Events[night].Event
@@ -251,7 +250,6 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 	case e.CheckSeats(seats, seating.MaxSeatsPerHold) != nil:
 		return MissNotInChart
 	case e.UnavailableIn(channel, now, seats, &out) == nil:
-		// A waiting room may have promised the free places.
 		if e.Guarantees(now) && e.RefusePromised(now, nil, e.GeneralAmong(seats, channel), &out) != nil {
 			return MissTaken
 		}
@@ -264,7 +262,6 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 	return MissBlocked
 }
 
-// dropSoldOutTypes gives the standard price to places whose type is sold out on some night.
 func (c *Renew) dropSoldOutTypes(o *Office, places []WantedPlace) (dropped bool) {
 	for i := range places {
 		for night := 0; places[i].Type != "" && night < len(c.Terms.Events); night++ {

@@ -19,7 +19,6 @@ import (
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")
 
-// noteResold sells the listings of the seats that the booking record buyer has just taken.
 func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	if len(f.resale.open) == 0 {
 		return
@@ -77,25 +76,23 @@ func (o *Office) resell(now int64, f *file, n uint32) {
 	o.countArrivals(f.event, listing.Booking) // the ticket may have been sold with a voucher for another event of the booking
 }
 
-// ResaleStatus says what has become of a seat that was given back for resale.
+// ResaleStatus says what has become of a listing.
 type ResaleStatus uint8
 
-// The states of a seat for resale.
+// The states of a listing.
 const (
 	ResaleOpen      ResaleStatus = 1 // on sale, or awaiting the payment of its Buyer
 	ResaleSold      ResaleStatus = 2
 	ResaleTakenBack ResaleStatus = 3
-	// ResaleCancelled means that the booking was cancelled. It is set only when the seat is next sold; until then the status is open.
-	// If only its night is cancelled, it is set at once.
+	// ResaleCancelled is set when a cancelled booking's seat is next sold, or at once if only its night is cancelled.
 	ResaleCancelled ResaleStatus = 4
 )
 
-// Resale is a listing: a seat, or a place in an area, that was given back for resale. The method supersede zeroes records that are
-// no longer of interest.
+// Resale is a listing. The method supersede zeroes records that are no longer of interest.
 type Resale struct {
 	Booking  uint32
-	Place          // its Amount is refunded once it is sold; a place in an area has the ordinal 1
-	Refunded int64 // the amount that is refunded, or being refunded
+	Place    // its Amount is refunded once it is sold; a place in an area has the ordinal 1
+	Refunded int64
 	GivenAt  int64 // unix ms
 	EndedAt  int64 // unix ms; 0 while it is on sale
 	Status   ResaleStatus
@@ -121,7 +118,7 @@ func (r *Resale) Fields(f *fields.Fields) {
 
 func (r *Resale) keptUntil() int64 {
 	switch r.Status {
-	case 0: // emptied by supersede
+	case 0:
 		return 0
 	case ResaleTakenBack:
 		return r.EndedAt + inventory.Retention
@@ -135,7 +132,7 @@ type Listing struct {
 	Resale
 }
 
-// Resales returns what a booking has given back for resale, in the order in which it was given. Read-only.
+// Resales returns a booking's listings, oldest first. Read-only.
 func (o *Office) Resales(event, booking uint32) (all []Listing) {
 	t := &o.read(event).resale
 	for _, n := range t.byBooking[booking] {
@@ -144,12 +141,12 @@ func (o *Office) Resales(event, booking uint32) (all []Listing) {
 	return all
 }
 
-// Resells reports whether a booking has listings that are still open. It implements shard.Office.
+// Resells reports whether a booking has open listings. It implements shard.Office.
 func (o *Office) Resells(event, booking uint32) bool {
 	return len(o.read(event).resale.openOf(booking)) > 0
 }
 
-// resale's maps are nil until the first record, to keep small events small.
+// resale has nil maps until the first record, to keep small events small.
 type resale struct {
 	ledger[Resale]
 	byBooking map[uint32][]uint32 // ascending
@@ -238,7 +235,6 @@ func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 	}
 }
 
-// maxTakenBack is how many ResaleTakenBack records supersede leaves a booking.
 const maxTakenBack = seating.MaxSeatsPerHold
 
 // supersede keeps records from piling up when a booking gives places back and takes them back again and again. It empties the
@@ -269,7 +265,6 @@ func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
 }
 
-// listedTickets includes listings in any state.
 func (t *resale) listedTickets(booking uint32) map[uint32]bool {
 	indexes := make(map[uint32]bool)
 	for _, n := range t.byBooking[booking] {

@@ -15,7 +15,7 @@ import (
 // open, and awaits the payment of its Buyer. It is sold with the capture. If the buyer's booking ends first, the listing is on
 // sale again.
 
-// sellTo sells listing n to a booking record, or makes it await that record's payment. buyer is 0 if it is unknown.
+// sellTo sells listing n, or makes it await the buyer's payment. buyer is 0 if unknown.
 func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
 	// Older cluster versions sell a listing as soon as its seat is booked, and their logs must apply with the same results.
 	canWait := buyer != 0 && o.seats.Version() >= shard.CapturedResaleVersion
@@ -29,7 +29,6 @@ func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
 	o.followBuyer(f.event, buyer)
 }
 
-// checkoutOf returns 0 if this group has no checkout for the record.
 func (o *Office) checkoutOf(event, record uint32) uint32 {
 	first := o.seats.NightOf(event, record)
 	return o.seats.Event(first.Event).Booking(first.Booking).Checkout
@@ -39,7 +38,7 @@ func (o *Office) isPaidElsewhere(event, record uint32) bool {
 	return o.seats.BundleOf(event, record).Home != 0
 }
 
-// mayBeUncaptured reports whether a record's payment is only authorized, or is in another group and so unknown here.
+// mayBeUncaptured is true for a payment in another group, which is unknown here.
 func (o *Office) mayBeUncaptured(event, record uint32) bool {
 	paid, _ := o.seats.Checkout(o.checkoutOf(event, record))
 	return paid.State == shard.CheckoutBooked || o.isPaidElsewhere(event, record)
@@ -67,7 +66,7 @@ func (o *Office) followResales(now int64, checkout uint32) {
 	}
 }
 
-// settleResales ends the wait for a buyer whose payment is no longer open. A booking whose capture has failed is cancelled.
+// settleResales relies on a booking being cancelled when its capture fails.
 func (o *Office) settleResales(now int64, event, buyer uint32) {
 	for _, n := range slices.Clone(o.read(event).resale.awaiting[buyer]) {
 		if o.isBooked(event, buyer) {
@@ -109,7 +108,6 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 	}
 }
 
-// uncapturedIn returns the newest booking record with a standing place whose payment may still fail; 0 if there is none.
 func (o *Office) uncapturedIn(event, place uint32) uint32 {
 	e := o.seats.Event(event)
 	isPlace := func(code uint32) bool { return TicketPlace(code) == place }
@@ -128,7 +126,6 @@ func (t *resale) refuseAwaiting(records []uint32, out *shard.Result) error {
 			continue
 		}
 
-		// As for a claim, a conflict in an area has no quantity.
 		conflict := inventory.Conflict{Seat: r.Seat, Status: inventory.Booked}
 		if area, _, inArea := inventory.SplitCode(r.Seat); inArea {
 			conflict = inventory.Conflict{Seat: inventory.AreaCode(area, 0), Status: inventory.Held}

@@ -2,8 +2,7 @@ package boxoffice
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// HasOwnUnsold reports whether the organizer still has a seat or a place that is on general sale or held. The seats and places
-// that buyers have listed for resale are not the organizer's. Read-only.
+// HasOwnUnsold reports whether a place is still on general sale or held, other than those listed for resale. Read-only.
 func (o *Office) HasOwnUnsold(event uint32) bool {
 	e := o.seats.Event(event)
 	listings := &o.read(event).resale

@@ -31,7 +31,6 @@ func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, ou
 	return nil
 }
 
-// placeChange is what a change does to a booking's places at one night.
 type placeChange struct {
 	*ChangeTickets
 	free, take []uint32
@@ -55,8 +54,8 @@ func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange
 	return changes
 }
 
-// refuseByRooms checks the limits and the promises. mustPay means that the booking keeps its old places beside the new ones until
-// a payment succeeds.
+// refuseByRooms checks the limits and the promises. With mustPay, the booking keeps its old places beside the new ones until a
+// payment succeeds.
 func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, mustPay bool, out *shard.Result) error {
 	if err := o.refuseByLimits(holder, changes, out); err != nil {
 		return err

@@ -49,7 +49,6 @@ func (s *OrderSeen) isOutdated(o *Office) bool {
 	return s != nil && (s.hasLostEvent(o) || len(s.arrivals(o)) > 0)
 }
 
-// hasLostEvent reports whether one of Near has been deleted or rescheduled, or may have been.
 func (s *OrderSeen) hasLostEvent(o *Office) bool {
 	for n := o.rescheduled.last(); n > s.Reschedules; n-- {
 		if r := o.rescheduled.get(n); r == nil || slices.Contains(s.Near, r.Event) {
@@ -116,7 +115,7 @@ func (r *Reschedule) isOutdated(o *Office, now int64, event uint32) bool {
 		return false
 	}
 	spans := o.PendingSpans()
-	if len(spans) == 0 && o.seats.Bundles() == 0 { // nothing in the group has several nights
+	if len(spans) == 0 && o.seats.Bundles() == 0 {
 		return false
 	}
 

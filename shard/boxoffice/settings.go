@@ -13,13 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// ErrSettingsChanged means that an event's settings are not of the version that a command requires.
+// ErrSettingsChanged means that an event's settings lack the version that a command requires.
 var ErrSettingsChanged = errors.New("usher: the event's settings have changed")
 
 // MaxPastSettings is how many earlier settings an event keeps.
 const MaxPastSettings = 1_000
 
-// maxPastBytes limits the earlier settings of an event together.
 const maxPastBytes = 4 << 20
 
 // ErrTooManySettings means that an event has no room for another change of its prices.
@@ -29,7 +28,7 @@ var ErrTooManySettings = errors.New("usher: the event's prices were changed too 
 // keep the prices that they were made with, so the office keeps the earlier settings.
 type ChangeEvent struct {
 	Event     uint32
-	IfVersion uint32 // the version that the settings must have, or 0 for any
+	IfVersion uint32 // the settings' required version, or 0 for any
 	Meta      []byte
 	OnsaleAt  int64 // unix ms
 	OffsaleAt int64 // unix ms; 0 for never
@@ -44,8 +43,8 @@ type ChangeEvent struct {
 	Vouchers      []Voucher   // changes of the voucher list, made after DropOverrides
 	Override      bool        // Channels may take places that a waiting room has promised
 	Room          *RoomChange // if nil, the waiting room stays as it is, and so must Rules.Gated
-	// UndoScansBefore is when the new date of a postponed event begins, in unix ms, or 0. Earlier scans at the door are undone, so that
-	// their tickets admit again.
+	// UndoScansBefore is when a postponed event's new date begins, in unix ms, or 0. Earlier scans are undone, so that their
+	// tickets admit again.
 	UndoScansBefore int64
 	Reschedule      *Reschedule // set if the event moves within its series
 }
@@ -163,7 +162,6 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// noteNewSettings stores history with one more change counted, and returns the new version.
 func (o *Office) noteNewSettings(now int64, event uint32, history settings) uint32 {
 	f := o.write(event)
 	history.Changes++
@@ -197,7 +195,6 @@ func (r *settings) list(f *fields.Fields) {
 	})
 }
 
-// version is 1 for the settings that an event was created with.
 func (r *settings) version() uint32 { return r.Changes + 1 }
 
 // keep adds the present settings to the past ones, unless no hold was made with them. It returns false if there is no room.
@@ -233,8 +230,7 @@ func (r *settings) check(e *inventory.Event) error {
 	return nil
 }
 
-// SettingsVersion returns the version of an event's settings. It begins at 1, and grows with each change. It is 0 once
-// the event is deleted. Read-only.
+// SettingsVersion returns the version of an event's settings, which counts from 1, or 0 once the event is deleted. Read-only.
 func (o *Office) SettingsVersion(event uint32) uint32 {
 	switch s := o.slot(event); {
 	case s.file != nil:
@@ -255,8 +251,7 @@ func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 	}
 }
 
-// PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers
-// must not change them. Read-only.
+// PastSettings returns an event's earlier settings that holds were made with, oldest first. Callers must not change them. Read-only.
 func (o *Office) PastSettings(event uint32) []PastSettings { return o.headerOf(event).settings.Past }
 
 func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) bool {
@@ -268,7 +263,7 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 	return out.Err != nil
 }
 
-// refuseChannels checks, among other things, that general sale keeps what a waiting room has promised. Read-only.
+// refuseChannels requires that general sale keeps what a waiting room has promised. Read-only.
 func (c *ChangeEvent) refuseChannels(e *inventory.Event, now int64, out *shard.Result) error {
 	if err := e.RefuseChannels(c.Channels, &out.Outcome); err != nil {
 		return err

@@ -2,8 +2,8 @@ package boxoffice
 
 import "github.com/usherhq/usher/shard"
 
-// Preview is a dry run of a change of an event's settings. It sets out.Err if the new channels conflict with the event's seats, or
-// if there is no room to keep the present prices for the holds that were made with them. Read-only.
+// Preview is a dry run. It sets out.Err if the new channels conflict with the event's seats, or there is no room to keep the
+// present prices. Read-only.
 func (c *ChangeEvent) Preview(o *Office, out *shard.Result) {
 	e := o.seats.Event(c.Event)
 

@@ -14,15 +14,15 @@ import (
 // The settings of 64 events do not fit into a command. So the command carries the room's section of Meta once, and says which
 // bytes it replaces in each event.
 type RoomChange struct {
-	Open   []byte      // a packed waitroom.OpenRoom, which package group applies to each event
-	Others []RoomEvent // the room's other events
-	Text   []byte      // the room's section of an event's Meta
+	Open   []byte // a packed waitroom.OpenRoom, which package group applies to each event
+	Others []RoomEvent
+	Text   []byte // the room's section of an event's Meta
 }
 
 // RoomEvent is the change to one of a room's other events.
 type RoomEvent struct {
 	Event     uint32
-	IfVersion uint32 // the version that its settings must have
+	IfVersion uint32 // its settings' required version
 	From, To  uint32 // the bytes of its Meta that RoomChange.Text replaces
 	PerHolder uint32 // the event's new limit on places per holder
 }

@@ -14,11 +14,10 @@ type Verdict int
 // The verdicts.
 const (
 	Visit Verdict = iota // it may match, and is in memory or loaded
-	Skip                 // it cannot match
-	Wait                 // unlock, call Sieve.Load, lock, and test this event again
+	Skip
+	Wait // unlock, call Sieve.Load, lock, and test this event again
 )
 
-// indexesAtOnce is how many events' indexes one Load reads.
 const indexesAtOnce = 256
 
 // A Sieve keeps a search for bookings from parsing evicted events that have no match, and from reading the archive under the
@@ -27,25 +26,23 @@ const indexesAtOnce = 256
 // A Sieve belongs to one scan of events in ascending order, which calls Test for each event under the lock, and Close at the end.
 // Only Test and TestIndexes need the lock. Not for concurrent use.
 type Sieve struct {
-	holder  string  // empty for any holder
-	needs   []anyOf // an order must contain one word of each element
+	holder  string // empty for any holder
+	needs   []anyOf
 	reaches func(eventID string) bool
 
 	matches map[frame.Stored]bool // whether each index that was read may match; an event that changes gets new indexes
 	unread  []unreadIndex
 
 	toLoad  []frame.Loader
-	loaded  eventIn // the event that is loaded, or about to be
+	loaded  eventIn
 	release []func()
 }
 
-// unreadIndex is an index of an event's holders, or else of the words in its orders.
 type unreadIndex struct {
 	stored    frame.Stored
 	ofHolders bool
 }
 
-// eventIn identifies an event across groups.
 type eventIn struct {
 	office *Office
 	event  uint32
@@ -89,7 +86,7 @@ func (s *Sieve) TestIndexes(o *Office, event uint32) Verdict {
 	return Visit
 }
 
-// indexesOf returns the indexes that must all match for an event to be scanned. canMatch is false if one of them is empty.
+// indexesOf returns the indexes that must all match. canMatch is false if one is empty.
 func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch bool) {
 	if o.seats.Archived(event) {
 		holders := o.seats.HolderIndex(event)

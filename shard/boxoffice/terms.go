@@ -23,7 +23,7 @@ const (
 
 // Errors of claims with a voucher.
 var (
-	// ErrVoucherUsedUp means that a voucher has been used as often, or for as many tickets, as it may be.
+	// ErrVoucherUsedUp means that a voucher has reached its limit of uses or tickets.
 	ErrVoucherUsedUp = errors.New("usher: the voucher is used up")
 	// ErrVoucherExpired means that the voucher's end has passed, by the log's time.
 	ErrVoucherExpired = errors.New("usher: the voucher has expired")
@@ -39,10 +39,10 @@ type Terms struct {
 // EventTerms are the terms for the seats of one event.
 type EventTerms struct {
 	Event    uint32
-	Settings uint32 // the version of the event's settings that these terms were checked with, and that must be current; 0 for any
+	Settings uint32 // the version that these terms were checked with, which must be current; 0 for any
 	HoldTerms
 	VoucherUses uint32 // how many holds and bookings may use the voucher at a time; 0 for any number
-	Instead     uint32 // an ended hold, already paid, that the new hold replaces at the same price; 0 if there is none
+	Instead     uint32 // an ended, paid hold that the new one replaces at the same price, or 0
 	Limits      VoucherLimits
 	Tickets     uint32 // how many seats and places the claim is for; 0 unless Limits counts them
 	OtherNights uint32 // if the voucher counts over a series of events: its tickets in the claim's other events
@@ -191,7 +191,7 @@ func (t *Terms) Fields(f *fields.Fields) {
 		f.U32(&e.VoucherUses)
 		f.U32(&e.Instead)
 	})
-	if f.AtEnd() { // as for most claims
+	if f.AtEnd() {
 		return
 	}
 
@@ -251,8 +251,8 @@ func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool
 	return false
 }
 
-// refuseTerms checks the terms of a new hold. replaced is the hold that it replaces, or 0, whose voucher and tickets do not count
-// against the limits. With an error, it sets out.Number and out.Count.
+// refuseTerms checks a new hold's terms. replaced is the hold that it replaces, or 0, whose voucher and tickets do not count.
+// With an error, it sets out.Number and out.Count.
 func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inventory.Outcome) (err error) {
 	out.Number = 0
 	out.Count, err = o.refuseVoucher(now, t, replaced)
@@ -268,7 +268,7 @@ func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inv
 	return o.refuseTypes(now, t.Event, t.Types, owned, t.Instead == 0, out)
 }
 
-// refuseVoucher checks the voucher and the version of the settings. covered is set with ErrVoucherTooSmall.
+// refuseVoucher sets covered with ErrVoucherTooSmall.
 func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	switch {
 	case o.seats.Event(t.Event) == nil:
@@ -313,7 +313,6 @@ func (o *Office) VoucherIsGone(event, hold uint32) bool {
 
 // NoteTerms stores the terms of the holds that a claim was granted.
 func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
-	// A claim for one event has its hold in out.Number, and no list.
 	granted := out.Granted
 	if len(granted) == 0 {
 		granted = []inventory.Granted{{Event: out.Event, Hold: out.Number}}
@@ -374,11 +373,11 @@ func (t *EventTerms) optionalFields() *moreTerms {
 	}
 }
 
-// ChannelSeats are the seats of a hold that were kept for a channel when the hold was made. A hold keeps them with its terms,
-// because a channel can have prices of its own, and can end.
+// ChannelSeats are the seats of a hold that a channel kept when the hold was made. They are stored because a channel can have its
+// own prices, and can end.
 type ChannelSeats struct {
 	Name  string
-	Seats []uint32 // ascending; each place of an area has a code of its own, with its ordinal as the quantity
+	Seats []uint32 // ascending; each place of an area has its own code, with its ordinal as quantity
 }
 
 // AddPlaces adds the first places of an area.
@@ -388,7 +387,7 @@ func (c *ChannelSeats) AddPlaces(area, places uint32) {
 	}
 }
 
-// channelOf returns the seats of a hold that are kept for a channel now. A claim has the key of one channel at most.
+// channelOf relies on a claim having at most one channel's key.
 func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 	if e.Channels() == 0 {
 		return c
@@ -408,7 +407,7 @@ func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 	return c
 }
 
-// PriceTerms are what the price of a hold, or of the booking that it became, is worked out from.
+// PriceTerms are what the price of a hold or its booking is computed from.
 type PriceTerms struct {
 	HoldTerms
 	Hold    uint32   // the price is what it was when this hold was made
@@ -416,8 +415,7 @@ type PriceTerms struct {
 	Channel ChannelSeats
 }
 
-// PriceTerms returns what the price of a hold and of its booking is computed from. Callers must not change it.
-// Read-only.
+// PriceTerms returns a hold's PriceTerms. Callers must not change them. Read-only.
 func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	r, ok := o.termsOf(event, hold)
 	if !ok {
@@ -427,7 +425,7 @@ func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	return PriceTerms{r.holdTerms(), cmp.Or(m.Instead, hold), m.Seats, m.Channel}
 }
 
-// VoucherUsage returns how much of a voucher the holds and bookings of an event use now. Read-only.
+// VoucherUsage returns how much of a voucher an event uses now. Read-only.
 func (o *Office) VoucherUsage(event uint32, code string) Usage {
 	return o.usage(event, code, 0)
 }

@@ -32,15 +32,15 @@ type moreTerms struct {
 	Counter     *CounterSale
 	Package     *PackageShare
 	Seats       []uint32 // of the booking, when it was made
-	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0 if there is none
-	VoucherUses uint32   // how many holds and bookings may use the voucher at a time
+	Instead     uint32   // the earlier hold whose prices apply after a late payment or a ChangeHold.Shrink, or 0
+	VoucherUses uint32
 	Channel     ChannelSeats
 
-	VoucherTickets uint32 // how many tickets may have the voucher at a time
+	VoucherTickets uint32
 	Tickets        uint32 // how many places the hold was for, if the voucher counts them
-	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0 if there is none
+	ReplacedBy     uint32 // the replacing hold, or 0
 	OtherNights    uint32 // how many tickets of the claim's other events have the voucher
-	Series         uint64 // identifies the series over which the voucher counts
+	Series         uint64
 }
 
 // Records share these values, since change makes a copy.
@@ -64,7 +64,7 @@ func (r *termsRecord) more() *moreTerms {
 	return r.rest
 }
 
-// change returns the rest of the record for writing. It is a copy, because snapshots share the old one.
+// change returns a copy for writing, because snapshots share the old value.
 func (r *termsRecord) change() *moreTerms {
 	r.rest = new(*r.more())
 	return r.rest
@@ -119,7 +119,6 @@ type terms struct {
 	rechecks  rechecks
 }
 
-// init takes the function to call for each record that is stored or read.
 func (t *terms) init(changed func(n uint32, r *termsRecord)) {
 	t.ledger = newLedger(frameTerms, func(n uint32, r *termsRecord) {
 		t.note(n, r)
@@ -136,7 +135,7 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
 	m := r.more()
-	if t.byHold.Get(uint64(r.Hold)) != n { // the record is new
+	if t.byHold.Get(uint64(r.Hold)) != n {
 		t.countInSeries(m, 1)
 	}
 	t.byHold.Set(uint64(r.Hold), n)
@@ -150,8 +149,7 @@ func (t *terms) note(n uint32, r *termsRecord) {
 
 func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
-// termsOf returns the terms of a hold, if any. The nights of a plain span have no records until they are booked or replaced, so
-// their terms follow from their holds.
+// termsOf derives the terms of a plain span's night from its hold, which has no record until it is booked or replaced.
 func (o *Office) termsOf(event, hold uint32) (_ termsRecord, ok bool) {
 	if r := o.read(event).terms.of(hold); r != nil {
 		return *r, true
@@ -163,7 +161,6 @@ func (o *Office) termsOf(event, hold uint32) (_ termsRecord, ok bool) {
 	return termsRecord{Hold: hold, rest: plainSpanTerms(night == inventory.HoldFirstNight)}, true
 }
 
-// nightFlag returns 0 if the hold is unknown.
 func (o *Office) nightFlag(event, hold uint32) inventory.HoldFlags {
 	if e := o.seats.Event(event); e != nil {
 		if h, known := e.Hold(hold); known {
@@ -188,7 +185,7 @@ func (t *terms) typesOf(hold uint32) []TicketType {
 	return nil
 }
 
-// noteSaleInTerms stores which booking a hold has become, because the hold is forgotten before the booking.
+// noteSaleInTerms is needed because the hold is forgotten before the booking.
 func (o *Office) noteSaleInTerms(sale shard.Sale) {
 	r, ok := o.termsOf(sale.Event, sale.Hold)
 	if !ok {
@@ -231,7 +228,7 @@ func (t *terms) nextRecheck() int64 {
 	return t.rechecks[0].at
 }
 
-// forgetEnded empties the records of forgotten holds without a booking. It checks up to limit records, and returns how many it checked.
+// forgetEnded checks up to limit records, and returns how many it checked.
 func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
 	for t.nextRecheck() <= now && done < limit {
 		next := heap.Pop(&t.rechecks).(recheck)

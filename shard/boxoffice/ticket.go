@@ -15,15 +15,15 @@ import (
 // booking has had. So an old code never admits again, but still identifies its ticket, until a full list forgets it
 // (ticket_history.go).
 
-// MaxTicketType is the maximum size in bytes of a ticket type's name.
+// MaxTicketType limits a ticket type's name, in bytes.
 const MaxTicketType = inventory.MaxTypeName
 
-// Ticket is the right of a booking to one seat, or to one place in an area.
+// Ticket is a booking's right to one place.
 type Ticket struct {
-	// Key never changes. The ticket's name and check-in are stored under it. It is the ticket's first code.
+	// Key is the ticket's first code, under which its name and check-ins are stored. It never changes.
 	Key    uint32
 	Code   uint32 // the only code that admits
-	Seat   uint32 // a seat's number, or the code that all places of an area share: see TicketPlace
+	Seat   uint32 // as TicketPlace returns it
 	Type   string // empty if there is none
 	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
 	Off    int64  // how much more it would have cost without a discount; 0 until the booking's tickets are first changed
@@ -31,13 +31,13 @@ type Ticket struct {
 
 	// A ticket's codes have ascending serial numbers, called issues. A reissue revokes all earlier codes. These fields describe the
 	// last two reissues, and are 0 if there was no such reissue.
-	Revoked    uint32 // the issue that the reissue before the last gave the ticket
-	Reissue    uint32 // the issue that the last reissue gave the ticket
-	ReissuedAt int64  // when the last reissue was made, unix ms
+	Revoked    uint32 // the issue of the reissue before the last
+	Reissue    uint32 // the issue of the last reissue
+	ReissuedAt int64  // of the last reissue, unix ms
 }
 
-// SoldTicket returns a ticket that has not changed since it was sold. code is the number of its seat. For the nth place that a
-// booking has in an area, it is inventory.AreaCode with the quantity n.
+// SoldTicket returns a ticket as it was sold. code is its seat's number or, for a booking's nth place in an area,
+// inventory.AreaCode with the quantity n.
 func SoldTicket(code uint32) Ticket { return Ticket{Key: code, Code: code, Seat: TicketPlace(code)} }
 
 // TicketPlace maps all places of an area to one code, the area's code with quantity 1. It returns a seat's number unchanged.

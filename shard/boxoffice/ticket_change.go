@@ -14,7 +14,6 @@ type TicketChange struct {
 	// Unused means that the ticket was picked from several because it was unused, so it must still be.
 	Unused bool
 
-	// The ticket's new place, type, price and discount.
 	Seat   uint32
 	Type   string
 	Amount int64
@@ -44,7 +43,7 @@ func (l TicketList) Accepts(changes []TicketChange) bool {
 	return true
 }
 
-// IssueStep is how far a ticket's issue, the serial number within its code, advances with each new code.
+// IssueStep is how far a ticket's issue advances with each new code.
 type IssueStep uint32
 
 // issueStepFor returns a larger step for an event that was restored from a backup, whose salt is not zero, to skip the codes that
@@ -105,16 +104,14 @@ func (l TicketList) Reissue(changes []TicketChange, now int64, step IssueStep) T
 	return l
 }
 
-// Restore returns the list after tickets are taken back from resale. The tickets at indexes become valid again, and keep their
-// codes, so that what the buyer has printed still admits. The tickets in others were given back by an older command, before the
-// booking had a list. They have no codes yet, and are appended.
+// Restore returns the list after tickets are taken back from resale. Those at indexes keep their codes, so that what the buyer
+// has printed still admits. Those in others were given back by an older command, before the booking had a list, and are appended.
 func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 	l = slices.Clone(l)
 	for _, i := range indexes {
 		l[i].Ended = false
 	}
 
-	// An appended ticket needs an unused key: its place's code if possible.
 	keys := make(map[uint32]bool, len(l))
 	for _, t := range l {
 		keys[t.Key] = true
@@ -140,7 +137,6 @@ func (l TicketList) Receive(changes []TicketChange, step IssueStep) TicketList {
 	return l.receiveAt(len(l), changes, step)
 }
 
-// receiveAt puts new tickets in place of the ended ones from the index first on.
 func (l TicketList) receiveAt(first int, changes []TicketChange, step IssueStep) TicketList {
 	l = slices.Concat(l, make(TicketList, max(first+len(changes)-len(l), 0)))
 	for i, c := range changes {
@@ -160,7 +156,7 @@ func (l TicketList) CodesUsedUp() bool {
 	return len(l) > MaxTickets || slices.ContainsFunc(l, func(t Ticket) bool { return issueOf(t.Code) == maxIssue })
 }
 
-// TicketDifference returns the places that a booking frees and those that it takes when its tickets change, both as a booking lists them.
+// TicketDifference returns the places that a change frees and takes, as a booking lists them.
 func TicketDifference(before, after TicketList) (free, take []uint32) {
 	gain := make(map[uint32]int)
 	for _, t := range before.Valid() {

@@ -59,7 +59,6 @@ func (c *ChangeNights) firstIndexOf(o *Office, a *Arrival, list TicketList) (fir
 	return first, ok
 }
 
-// neededTickets marks the tickets that must not be forgotten.
 func (c *ChangeNights) neededTickets(o *Office, event, booking uint32) (needed [MaxTickets]bool) {
 	f := o.read(event)
 	record := f.paid.of(booking)
@@ -102,7 +101,6 @@ func (c *ChangeNights) neededTickets(o *Office, event, booking uint32) (needed [
 	return needed
 }
 
-// descentsInUse covers the tickets that are valid or listed, and those that the command adds.
 func (c *ChangeNights) descentsInUse(o *Office, nights []shard.Part) (inUse []Descent) {
 	for _, night := range nights {
 		f := o.read(night.Event)

@@ -63,8 +63,8 @@ func (*Assignment) keptUntil() int64 { return never }
 // assignments only ever adds records. The maps are nil while there is none.
 type assignments struct {
 	ledger[Assignment]
-	byBooking map[uint32][]Assignment // the oldest first
-	byUnit    map[string]uint32       // the booking record that has the unit now
+	byBooking map[uint32][]Assignment
+	byUnit    map[string]uint32 // the booking record that has the unit now
 }
 
 func (t *assignments) init() { t.ledger = newLedger(frameAssignments, t.index, nil) }
@@ -124,7 +124,7 @@ func PlacesWithUnits(e *inventory.Event, booking uint32) map[uint32]uint32 {
 	return places
 }
 
-// fittingUnits returns the first of the units for which a booking record has a place, each once.
+// fittingUnits returns the units for which a booking record has a place, each once, preferring the earlier ones.
 func fittingUnits(e *inventory.Event, booking uint32, units []string) (fitting []string) {
 	places := PlacesWithUnits(e, booking)
 	for _, name := range units {
@@ -179,7 +179,6 @@ func (o *Office) recordIn(night, event, booking uint32) uint32 {
 	return 0
 }
 
-// passUnitsOn gives a booking its units of the night before, as far as they are free and fit.
 func (o *Office) passUnitsOn(event, booking uint32, from, to UnitNight) (changed bool) {
 	before := o.read(from.Event).assignments.of(o.recordIn(from.Event, event, booking))
 	record := o.recordIn(to.Event, event, booking)

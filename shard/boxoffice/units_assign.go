@@ -123,7 +123,6 @@ func (c *Assign) refuseNamed(o *Office, record uint32, out *shard.Result) error 
 	return nil
 }
 
-// chooseUnits lets the record keep the units that it has.
 func (c *Assign) chooseUnits(o *Office, record uint32) ([]string, error) {
 	e := o.seats.Event(c.Nights[0].Event)
 	places := PlacesWithUnits(e, record)

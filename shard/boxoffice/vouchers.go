@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// MaxVoucherChanges is the maximum number of vouchers in one command.
+// MaxVoucherChanges limits the vouchers in one command.
 const MaxVoucherChanges = 1000
 
 // ErrTooManyVouchers means that an event's voucher list would exceed its limit.
@@ -194,7 +194,7 @@ func (l *vouchers) check() error {
 type ChangeVouchers struct {
 	Event     uint32
 	IfVersion uint32 // the version that the settings must have, because Voucher.InSettings depends on them
-	Limit     uint32 // the maximum number of entries that the list may have. It does not stop a withdrawal
+	Limit     uint32 // the most entries that the list may have; it does not stop a withdrawal
 	List      []Voucher
 	Key       inventory.Key
 }

@@ -15,7 +15,7 @@ import (
 // Usage is how much of a voucher is in use.
 type Usage struct {
 	Uses    uint32 // holds and bookings
-	Tickets uint32 // their seats and places, including any that are for resale and can still be taken back
+	Tickets uint32 // their places, including any for resale that can still be taken back
 }
 
 // refuseUse checks what is left of a voucher, as for refuseVoucher. A limit of 0 means no limit.
@@ -79,7 +79,7 @@ func addUsage[K comparable](counts map[K]Usage, k K, uses, tickets int) Usage {
 	return u
 }
 
-// voucherUse's zero value is no use.
+// voucherUse is zero for no use.
 type voucherUse struct{ hold, bundle, tickets uint32 }
 
 func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
@@ -126,7 +126,6 @@ func (o *Office) countVouchers(f *file) *voucherCounts {
 	return c
 }
 
-// set replaces the use that record n of the terms contributes.
 func (c *voucherCounts) set(n uint32, r *termsRecord, use voucherUse) (was voucherUse) {
 	if r.Booking != 0 {
 		addTo(c.byBooking, r.Booking, n)

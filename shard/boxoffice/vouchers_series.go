@@ -100,7 +100,7 @@ func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
 		nights := addUsage(c.byBundle, bundleVoucher{v, u.bundle}, sign, tickets).Uses
 		otherNights := nights
 		if sign > 0 && nights > 0 {
-			otherNights-- // nights includes the night that was just added
+			otherNights--
 		}
 		if otherNights > 0 { // the bundle is counted already, or still counts
 			uses = 0

@@ -27,13 +27,13 @@ var (
 )
 
 const (
-	// MaxWaiting is how many parties can wait for seats of an event at a time.
+	// MaxWaiting limits an event's waiting parties.
 	MaxWaiting = 100_000
-	// MaxParty is the maximum number of seats and places that a party can wait for.
+	// MaxParty limits the places that a party can wait for.
 	MaxParty = inventory.MaxApart
 	// MaxOffer is how long an offer can last, in milliseconds.
 	MaxOffer = 7 * 24 * 3_600_000
-	// MaxInvitation is the maximum size in bytes of an invitation's code.
+	// MaxInvitation limits an invitation's code, in bytes.
 	MaxInvitation = 255
 )
 
@@ -155,7 +155,6 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 		}
 	}
 
-	// An invitation can set a lower limit than the event's.
 	wanted := current + c.Wish.Quantity
 	invitationIsStricter := invitedSeats > 0 && invitedSeats < limit
 	if invitationIsStricter && wanted > invitedSeats {
@@ -253,13 +252,13 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	o.wake(now, event)
 }
 
-// LastParty returns the number of an event's newest party, or 0 if there never was a party. Read-only.
+// LastParty returns an event's newest party, or 0 if there never was one. Read-only.
 func (o *Office) LastParty(event uint32) uint32 { return o.read(event).waitlist.last() }
 
 type partyRecord struct {
 	Wish      Wish
 	Holder    []byte
-	Offer     int64 // how long an offer lasts, ms
+	Offer     int64
 	JoinedAt  int64 // unix ms, like the next two
 	LeftAt    int64 // 0 unless the party has left
 	OfferedAt int64
@@ -313,7 +312,7 @@ func (r *partyRecord) keptUntil() int64 {
 
 func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 
-// waitlist's maps are nil until the first party, to keep small events small.
+// waitlist has nil maps until the first party, to keep small events small.
 type waitlist struct {
 	ledger[partyRecord]
 	byHolder  map[string]uint32 // a holder's newest party
@@ -356,7 +355,7 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 	delete(w.byHold, r.Hold)
 }
 
-// merge moves waiting parties to other categories. They keep their turns, which follow from their numbers.
+// merge keeps the parties' turns, which follow from their numbers.
 func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	clear(w.queues) // filling them in order is faster than inserting into them
 	for _, n := range w.waiting {
@@ -370,7 +369,7 @@ func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	}
 }
 
-// noteSale stores an offer's booking, because the hold is forgotten before the booking.
+// noteSale is needed because the hold is forgotten before the booking.
 func (w *waitlist) noteSale(gen uint64, hold, booking uint32) {
 	if n := w.byHold[hold]; n != 0 {
 		r := *w.get(n)
@@ -389,7 +388,7 @@ func (o *Office) EndEra() {
 			continue
 		}
 		o.saltParties(event)
-		if f := o.slots[event].file; a != nil && f != nil { // the change has brought an archived file back into memory
+		if f := o.slots[event].file; a != nil && f != nil {
 			o.evictNow(f)
 		}
 	}

@@ -21,7 +21,7 @@ func (w *waitlist) networkIsFull(m network.Mark, e *inventory.Event) bool {
 	return uint32(len(w.byNetwork[m.Network()])) >= w.networkShare(e).For(m)
 }
 
-// mayBeOffered applies the rules for guests and their networks. The caller has ended expired holds.
+// mayBeOffered expects that expired holds have been ended.
 func (r *partyRecord) mayBeOffered(e *inventory.Event) bool {
 	return e.HoldLimits().Guests.Allow(r.Mark) && e.RefuseNetwork(&inventory.Terms{Holder: r.Holder, Mark: r.Mark}, r.Wish.Quantity) == nil
 }
@@ -61,8 +61,8 @@ func (w *waitlist) checkNetworks() error {
 	return nil
 }
 
-// PartiesByNetwork iterates over the networks with parties that wait for an event, in no order, with the numbers of these parties.
-// Callers must neither change nor keep the lists. Read-only.
+// PartiesByNetwork yields each network with its parties that wait for an event, in no order. Callers must not change or keep the
+// lists. Read-only.
 func (o *Office) PartiesByNetwork(event uint32) iter.Seq2[network.ID, []uint32] {
 	return maps.All(o.read(event).waitlist.byNetwork)
 }

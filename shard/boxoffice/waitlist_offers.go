@@ -14,7 +14,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	e := o.seats.Event(f.event)
 
 	if !record.mayBeOffered(e) {
-		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
+		return inventory.ErrLimitExceeded
 	}
 	const noInvitation = 0
 	if o.seats.RefuseGuest(f.event, record.Holder, record.Mark, noInvitation, record.Wish.Quantity, new(inventory.Outcome)) != nil {
@@ -36,7 +36,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	return err
 }
 
-// suits reports whether free seats meet the criteria. The caller has ended expired holds.
+// suits expects that expired holds have been ended.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
 	items, _ := w.items(e, inventory.Reach{}, allowanceOf(e, holder))
 	return slices.ContainsFunc(items, func(it inventory.Item) bool {
@@ -62,7 +62,7 @@ func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 	}
 }
 
-// noteOffer stores a party that has got a hold. If the voucher can no longer be used, the offer is made without it.
+// noteOffer drops a voucher that can no longer be used.
 func (o *Office) noteOffer(now int64, f *file, party uint32, record partyRecord) {
 	asked := record.terms()
 	asked.Settings = 0 // the party may have joined under older settings
@@ -128,7 +128,7 @@ type SetPartyTerms struct {
 	Event uint32
 	Party uint32
 	Key   inventory.Key
-	Terms Terms // the ticket types and voucher, for at most this one event
+	Terms Terms
 }
 
 var opSetPartyTerms = opcode.Define[SetPartyTerms](opcode.Op{Number: 115, Since: shard.TicketsVersion, Office: true})

@@ -61,7 +61,7 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 	return PartyLapsed
 }
 
-// Party returns one of an event's parties by its number. It returns false if the party does not exist or was forgotten. Read-only.
+// Party returns party n of an event, unless it is unknown or forgotten. Read-only.
 func (o *Office) Party(event, n uint32) (Party, bool) {
 	w := &o.read(event).waitlist
 	r := w.get(n)
@@ -84,13 +84,13 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	return p, true
 }
 
-// PartyOf returns the number of a holder's newest party, or 0 if there is none or it was forgotten. Read-only.
+// PartyOf returns a holder's newest party, or 0 if none is remembered. Read-only.
 func (o *Office) PartyOf(event uint32, holder string) uint32 {
 	return o.read(event).waitlist.byHolder[holder]
 }
 
-// PartyStamp is a cheap way to see whether party n has changed, without calling Party. stamp changes whenever the party does. If the
-// party is waiting, ahead is the number of waiting parties before it. Read-only.
+// PartyStamp is a cheap way to see whether party n has changed: stamp changes whenever it does. For a waiting party, ahead is as
+// in Party. Read-only.
 func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int) {
 	w := &o.read(event).waitlist
 	r := w.get(n)
@@ -113,7 +113,7 @@ func (o *Office) WaitlistStamp(event uint32, now int64) uint64 {
 	return o.read(event).waitlist.digest(0)
 }
 
-// Parties returns up to limit parties of an event with numbers above after, in the order in which they joined. Read-only.
+// Parties returns up to limit parties with numbers above after, in the order of joining. Read-only.
 func (o *Office) Parties(event, after uint32, limit int) (parties []Party) {
 	last := o.read(event).waitlist.last()
 	for n := after; n < last && len(parties) < limit; n++ {

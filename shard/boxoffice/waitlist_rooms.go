@@ -16,7 +16,7 @@ type Queues interface {
 	// HoldsUp reports whether the room is paused or closed, or a queue ticket up to newest, other than own, still waits for
 	// the event or is admitted.
 	HoldsUp(event, newest, own uint32) bool
-	// TakeMoved removes and returns an event for which HoldsUp may have become false. It returns false if no such event is left.
+	// TakeMoved removes and returns an event for which HoldsUp may have become false, if any is left.
 	TakeMoved() (event uint32, ok bool)
 }
 
@@ -36,7 +36,6 @@ func (o *Office) isBehindQueue(event uint32, p *partyRecord) bool {
 	return o.isolated() && o.queues.HoldsUp(event, p.Behind, p.OwnTicket)
 }
 
-// isUninvited reports whether a party's holder has no valid invitation.
 func (o *Office) isUninvited(event uint32, p *partyRecord) bool {
 	return o.isolated() && !o.queues.IsInvited(event, p.Holder)
 }
@@ -47,7 +46,6 @@ func (o *Office) followQueues(now int64) {
 	}
 }
 
-// wake triggers a new round if the last round stopped at a party that is no longer held up.
 func (o *Office) wake(now int64, event uint32) {
 	if !o.isAwaited(now, event) {
 		return

@@ -47,7 +47,7 @@ type roundState uint8
 
 // The states of a round. The numbers are in snapshots and never change.
 const (
-	roundInterrupted roundState = 1 // Step continues it
+	roundInterrupted roundState = 1
 	roundBehindQueue roundState = 2 // the round begins again when the event's waiting room no longer holds up party Next
 )
 
@@ -90,7 +90,7 @@ func (o *Office) BeginEntry() {
 // isolated reports whether rounds have a budget of work, and follow the rules of waiting rooms.
 func (o *Office) isolated() bool { return o.seats.Version() >= shard.IsolationVersion }
 
-// isAwaited reports whether a party waits for seats of an event that is on sale. An archived file has no such party.
+// isAwaited reports whether a party waits for an event that is on sale. An archived file has no such party.
 func (o *Office) isAwaited(now int64, event uint32) bool {
 	f := o.slot(event).file
 	return f != nil && len(f.waitlist.queues) > 0 && !o.seats.Event(event).SaleOver(now)
@@ -191,14 +191,14 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 		o.worked++
 		switch err {
 		case nil:
-		case inventory.ErrLimitExceeded: // the holder may have no more seats
+		case inventory.ErrLimitExceeded:
 			if !skipped[wish] {
 				skipped[wish] = true
 				progress.Skipped = append(progress.Skipped, wish)
 			}
 		case inventory.ErrNotOnSale, inventory.ErrTooManyHolds: // nobody can get a hold, so the round ends
 			return round{}
-		default: // no free seats meet the criteria
+		default:
 			delete(skipped, wish)
 			continue
 		}
@@ -219,7 +219,6 @@ func (o *Office) offerIfInvited(now int64, f *file, party uint32, record *partyR
 	return o.offer(now, f, party)
 }
 
-// firstInQueues returns the first party, from the number from on, of each queue that the free seats may still suit.
 func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (next turns) {
 	e := o.seats.Event(f.event)
 	w := &f.waitlist

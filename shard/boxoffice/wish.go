@@ -14,10 +14,10 @@ import (
 // Wish holds the criteria of a party on a waiting list or in a waiting room. An offer is a hold that meets them: either seats, which
 // must be side by side unless Apart is set, or places in one standing area.
 type Wish struct {
-	Quantity   uint32    // 1…MaxParty, with Accessible and Companion
-	Category   uint32    // the preferred category, numbered from 1; 0 for any
-	Accessible uint32    // how many of the seats must be accessible seats
-	Companion  uint32    // how many must be companion seats
+	Quantity   uint32 // 1…MaxParty, with Accessible and Companion
+	Category   uint32 // the preferred category, numbered from 1; 0 for any
+	Accessible uint32
+	Companion  uint32
 	Apart      bool      // the seats need not be side by side
 	Fallbacks  [3]uint32 // the categories to try after Category, in order; 0 ends the list
 	Among      uint64    // if not 0, a bit mask of the categories that "any" stands for; bit 0 is category 1
@@ -148,7 +148,6 @@ func (w *Wish) refuseProducts(e *inventory.Event, holder []byte, out *inventory.
 	return e.RefuseProducts(holder, forbidden[:1], nil, out)
 }
 
-// allowance returns inventory.Event.ProductLeft of an area for one buyer.
 type allowance = func(area uint32) int
 
 func allowanceOf(e *inventory.Event, holder []byte) allowance {
