@@ -8,41 +8,32 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file parses the requests that a client sends over its websocket, other than API calls. A request is a JSON object
-// with an id and exactly one verb, as in {"id":1,"subscribe":{"event_id":"club:2030-05-01"}}.
-//
-// request.Fields remembers the first invalid field, also of a nested object. So the functions that read fields return no
-// error, and parseRequest gets it from Done.
-
-// clientFrame is a parsed request. It authenticates if token is set, sets a focus if sight is set, and sets a priority if
+// clientFrame is a parsed request other than an API call. It authenticates, or sets a focus or a priority, if token, sight or
 // priority is set. Otherwise it subscribes or unsubscribes.
 type clientFrame struct {
-	id        uint64 // chosen by the client, and repeated in the response
-	subscribe bool   // the verb is "subscribe"
+	id        uint64
+	subscribe bool
 
-	// What the request is about. At most one of eventID, holdID, entryID and ticket is set.
+	// At most one of eventID, holdID, entryID and ticket is set.
 	eventID  string  // an event's ID or, if nights is set, the name of the combined seat map
-	nights   *nights // the events whose seat maps are combined, such as the nights of a hotel stay; nil for a single event
-	topic    topic   // what the client follows of the event
-	holderID string  // the holder of topicHolder, as the client wrote it
+	nights   *nights // nil for a single event
+	topic    topic
+	holderID string // the holder of topicHolder, as the client wrote it
 	holdID   string
-	entryID  string // an entry of a waiting list
-	ticket   string // a queue ticket
+	entryID  string
+	ticket   string
 
-	// The options of a subscription to seats.
 	since *knownVersion // the version that the client already has, or nil
-	heat  bool          // the client also wants to know how contested the seats are
+	heat  bool
 
-	// The arguments of the other verbs.
-	sight    *heat.Sight // the seats or the section that the client looks at
-	priority *priority   // how urgently the client needs seat changes
-	token    string      // a key's secret or a buyer's token
+	sight    *heat.Sight
+	priority *priority
+	token    string
 
 	text       []byte // the frame itself, which is valid only while the request is handled
-	handedOver bool   // a gateway, not the client, wrote the request, to move a subscription to the node that it mirrors
+	handedOver bool   // a gateway wrote the request, to move a subscription to its upstream
 }
 
-// topic is what a subscription to an event is about.
 type topic string
 
 const (
@@ -52,7 +43,7 @@ const (
 	topicCounts   topic = "counts" // clients ask for it by naming a stock_id
 )
 
-// parseRequest reads a client's frame. The returned id is nil if the frame's id could not be read.
+// parseRequest returns a nil id if the frame's id could not be read.
 func parseRequest(body *request.Fields) (clientFrame, *uint64, error) {
 	req := clientFrame{id: uint64(body.Integer("id", 0, request.MaxExact))}
 	if err := body.Failed(); err != nil {
@@ -77,7 +68,6 @@ func parseRequest(body *request.Fields) (clientFrame, *uint64, error) {
 	return req, &id, body.Done()
 }
 
-// readVerb returns the request's verb. It returns an error unless there is exactly one.
 func readVerb(body *request.Fields) (string, error) {
 	found := ""
 	for _, verb := range []string{"subscribe", "unsubscribe", "focus", "priority", "auth"} {
@@ -95,9 +85,7 @@ func readVerb(body *request.Fields) (string, error) {
 	return found, nil
 }
 
-// readSubject reads what a request subscribes to or unsubscribes from.
 func (req *clientFrame) readSubject(body *request.Fields, verb string) {
-	// The request must name exactly one thing.
 	fields := body.Object(verb)
 	req.eventID = fields.OptionalText("event_id")
 	stockID := fields.OptionalText("stock_id")
@@ -114,7 +102,6 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 		body.Refuse(verb, "must name exactly one of event_id, stock_id, hold_id, entry_id and ticket")
 	}
 
-	// An event has several topics, and its seats have further options.
 	if req.eventID != "" {
 		req.readTopic(fields)
 	}
@@ -130,7 +117,7 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 		if fields.Has("since") {
 			since := fields.Object("since")
 			req.since = &knownVersion{epoch: since.Text("epoch"), version: uint64(since.Integer("version", 0, request.MaxExact))}
-			_ = since.Done() // the body's Done returns this error too
+			_ = since.Done()
 		}
 		req.heat = fields.Flag("heat", false)
 	}
@@ -148,8 +135,7 @@ func (req *clientFrame) readTopic(fields *request.Fields) {
 	}
 }
 
-// key returns the key in conn.subs of the subscription that the request is about. Requests about the same thing have the
-// same key, so a connection follows each thing at most once.
+// key returns the subscription's key in conn.subs. A connection follows each thing at most once.
 func (req *clientFrame) key() string {
 	switch {
 	case req.holdID != "":
@@ -164,7 +150,6 @@ func (req *clientFrame) key() string {
 	return "event " + req.eventID
 }
 
-// subject returns the kind of thing that the request is about.
 func (req *clientFrame) subject() subject {
 	switch {
 	case req.holdID != "":

@@ -14,35 +14,25 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// This file defines a connection and its queue of outgoing frames. The queue is bounded in bytes, so a slow client cannot use
-// up the server's memory. When it is full, the connection drops what can be sent again later: first frames about heat (how
-// contested the seats are), then snapshots and deltas of seat maps. If that does not help, it closes the websocket.
-
-// conn is the server's end of one websocket. Three kinds of goroutine use it:
+// conn is the server's end of one websocket. Its reader and its writer are jobs that at most one goroutine at a time does, and an
+// idle websocket has neither. Only the writer writes messages.
 //
-//   - The reader reads and handles the client's frames (reader.go).
-//   - The writer writes the queued frames to the socket (writer.go). Nobody else writes messages.
-//   - Hubs, the goroutines that serve the subscribers of an event or a waiting room, queue frames with send.
-//
-// The reader and the writer are not permanent goroutines. At most one goroutine at a time does each job, and an idle websocket has neither.
-//
-// Lock order: take the mutex conn.following before conn.mu. The reader holds conn.following while it waits for the engine, so hubs must not
-// wait for that mutex.
+// The queue of outgoing frames is bounded in bytes. When it is full, the connection drops what can be sent again later: first
+// heat, then seat frames. If that does not help, it closes the websocket.
 type conn struct {
 	// These fields are set before the reader and the writer start, and never change.
 	server *Server
 	ws     *websocket.Conn
-	socket *socket         // the network connection below ws
+	socket *socket
 	sink   sink            // takes the frames instead of ws if a gateway relays this client; otherwise nil
-	slot   *limits.Grant   // the connection's unit of the server's limit on websockets
+	slot   *limits.Grant   // of the server's limit on websockets
 	binary bool            // the client gets seats in binary frames
 	life   context.Context // ends when the connection does
-	cancel func()          // ends life
-	opened []string        // the holder header of the opening HTTP request; API calls act for that buyer
-	base   string          // the path below which that request reached Usher
+	cancel func()
+	opened []string // the holder header of the opening HTTP request; API calls act for that buyer
+	base   string   // the path below which that request reached Usher
 	reach  Reach
 
-	// recognise authenticates a token that the client sends.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)
 
 	// following guards the subscriptions.
@@ -51,33 +41,31 @@ type conn struct {
 	seatSubs  []*seatSub              // the subscriptions to seats; a change needs both following and mu, a read either lock
 	indexedAs string                  // the holder under which Server.watchers lists the connection
 
-	// Only the reader uses the next two groups of fields. The first group describes the client.
+	// Only the reader uses the next two groups of fields.
 	uncount   func()                        // removes the websocket from the number that its caller has open
 	ctx       context.Context               // life, with the current caller
-	viewers   map[string]serving.HeatViewer // by event, the engine's handle for the seats that the client is looking at
-	malformed int                           // how many malformed frames the client has sent
-	pace      *rate.Limiter                 // limits the rate of requests other than API calls
+	viewers   map[string]serving.HeatViewer // by event
+	malformed int
+	pace      *rate.Limiter // limits the rate of requests other than API calls
 
-	// The second group is the state of reading frames.
 	readBy         time.Time        // the read deadline
 	limited        io.LimitedReader // reused by readFrame, to save an allocation
 	memory         *limits.Grant    // the budget for a long frame, while it is read and handled
-	inFrame        bool             // the rest of a frame is being read
-	onBodyDeadline bool             // the read deadline is request.BodyTimeout, for the rest of that frame
-	begun          bool             // the first frame has arrived
-	linger         time.Duration    // how long the reader waits for a frame before it gives up its goroutine
+	inFrame        bool
+	onBodyDeadline bool // the read deadline is request.BodyTimeout, for the rest of that frame
+	begun          bool
+	linger         time.Duration // how long the reader waits for a frame before it gives up its goroutine
 
-	// mu guards all remaining fields. They begin with the state of the writer.
+	// mu guards all remaining fields.
 	mu          sync.Mutex
 	writer      writerState
-	flushAgain  bool          // the writer was woken while it was busy
-	opening     bool          // the first responses are held back, to share one write; only the reader sets it
-	pingDue     bool          // the next flush must send a ping
-	readerEnded bool          // the reader has handled its last frame
+	flushAgain  bool // the writer was woken while it was busy
+	opening     bool // the first responses are held back, to share one write; only the reader sets it
+	pingDue     bool
+	readerEnded bool
 	farewell    chan struct{} // closed when the reader ends; nil unless the writer waits for that
-	ping        *time.Timer   // fires when the next ping is due
+	ping        *time.Timer
 
-	// These fields hold what waits to be sent.
 	queue         []frame
 	bytes         int         // the size of the queue and of the frames being written; at most QueueBytes, or one larger frame
 	needSnapshots []*seatSub  // subscriptions that lost frames, and get a snapshot when the queue is empty
@@ -86,13 +74,11 @@ type conn struct {
 	calls         *connCalls  // the client's API calls; nil before the first call, and only the reader sets it
 }
 
-// closeFrame is what the client is told when the server closes its websocket.
 type closeFrame struct {
 	code   int
 	reason string
 }
 
-// newConn returns a connection whose reader and writer have not started.
 func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *conn {
 	c := &conn{
 		server:  l,
@@ -122,7 +108,6 @@ func (c *conn) send(f frame) {
 		return
 	}
 
-	// If the queue is full, drop the frames about heat. If it is still full, drop those about seats.
 	if c.full(f) {
 		c.dropHeatFrames()
 	}
@@ -132,9 +117,9 @@ func (c *conn) send(f frame) {
 	c.enqueue(f)
 }
 
-// admitFrame reports whether one of the subscription's frames may be queued. The caller holds conn.mu.
+// admitFrame requires conn.mu.
 func (s *sub) admitFrame(f frame) bool {
-	if f.fresh { // the frame makes up for those that were dropped
+	if f.fresh {
 		s.needsSnapshot = false
 	}
 	if s.unsubscribed {
@@ -146,7 +131,7 @@ func (s *sub) admitFrame(f frame) bool {
 	return !isUseless
 }
 
-// enqueue appends a frame to the queue, and wakes the writer unless the frame is meant to wait. The caller holds mu.
+// enqueue requires mu.
 func (c *conn) enqueue(f frame) {
 	c.server.metrics.frames[f.label].Inc()
 	if c.sink != nil {
@@ -163,19 +148,19 @@ func (c *conn) enqueue(f frame) {
 	case f.deferred:
 		// The frame's hub wakes the writer later.
 	case c.waitsForOpening(f):
-		// The first responses of a new websocket share one write, which the reader starts.
+		// The reader starts the write when the opening ends.
 	default:
 		c.wakeWriter()
 	}
 }
 
-// full reports whether a frame does not fit into the queue. An empty queue takes a frame of any size. The caller holds mu.
+// full requires mu. An empty queue takes a frame of any size.
 func (c *conn) full(f frame) bool {
 	return c.bytes > 0 && c.bytes+f.size > c.server.limits.QueueBytes
 }
 
-// dropSeatFrames makes room in a full queue by dropping all seat frames. Their subscriptions get a fresh snapshot once the
-// client has read the rest. It reports whether the frame next may be queued now. The caller holds mu.
+// dropSeatFrames reports whether next may be queued now. Subscriptions that lose frames get a snapshot once the client has read
+// the rest. The caller holds mu.
 func (c *conn) dropSeatFrames(next frame) bool {
 	const reason = "the client reads too slowly"
 
@@ -188,11 +173,10 @@ func (c *conn) dropSeatFrames(next frame) bool {
 	}
 	c.fullSince = now
 
-	// The writer asks for the snapshots when it has emptied the queue.
 	c.dropFrames(func(queued frame) bool { return queued.seats }, c.markNeedsSnapshot)
 	c.wakeWriter()
 
-	// A snapshot replaces the next frame too, if that is about seats. Any other frame must fit now.
+	// The snapshot replaces this frame too.
 	if next.seats {
 		c.server.metrics.dropped.Inc()
 		c.markNeedsSnapshot(next.sub)
@@ -205,7 +189,7 @@ func (c *conn) dropSeatFrames(next frame) bool {
 	return true
 }
 
-// dropFrames removes the queued frames that shouldDrop selects, and calls lost with the subscription of each. The caller holds mu.
+// dropFrames requires mu.
 func (c *conn) dropFrames(shouldDrop func(frame) bool, lost func(*sub)) {
 	kept := c.queue[:0]
 	for _, queued := range c.queue {
@@ -221,14 +205,13 @@ func (c *conn) dropFrames(shouldDrop func(frame) bool, lost func(*sub)) {
 	c.queue = kept
 }
 
-// markNeedsSnapshot records that a subscription to seats has lost a frame. The caller holds mu.
+// markNeedsSnapshot requires mu.
 func (c *conn) markNeedsSnapshot(lost *sub) {
 	if lost.needsSnapshot || lost.unsubscribed {
 		return
 	}
 	lost.needsSnapshot = true
 
-	// A frame points only to the embedded sub. Find the seatSub around it, which knows the hub to ask.
 	for _, s := range c.seatSubs {
 		if &s.sub == lost {
 			c.needSnapshots = append(c.needSnapshots, s)
@@ -237,22 +220,20 @@ func (c *conn) markNeedsSnapshot(lost *sub) {
 	}
 }
 
-// stopFrames makes send drop all further frames of a subscription.
 func (c *conn) stopFrames(s *sub) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s.unsubscribed = true
 }
 
-// close ends the connection with a close code. Only the first call counts.
+// close ends the connection. Only the first call counts.
 func (c *conn) close(code int, reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.end(code, reason)
 }
 
-// end discards all that is queued, and wakes the writer to send the close frame. It does nothing if the connection is
-// already ending. The caller holds mu.
+// end is close for a caller who holds mu.
 func (c *conn) end(code int, reason string) {
 	if c.ending != nil {
 		return
@@ -272,7 +253,6 @@ func (c *conn) end(code int, reason string) {
 	c.wakeWriter()
 }
 
-// ended reports whether the connection is ending or has ended.
 func (c *conn) ended() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -10,19 +10,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A client can tell the server its focus: the seats or the section of an event that it is looking at. The engine counts the
-// focus toward the event's heat, a measure of how contested the seats are. A viewer is the engine's handle for one client's
-// focus in one event. Only the connection's reader runs this code.
-
-// focus sets what the client looks at in an event. A connection has one focus for each event. The response is queued after all frames about
-// the old focus, so the client knows that later frames are about the new one.
+// focus sets what the client looks at in an event, which counts toward the event's heat. The response is queued after all frames
+// about the old focus. Only the reader calls it.
 func (c *conn) focus(req clientFrame) error {
-	// A gateway, a server that mirrors a node, may have forwarded the subscription to that node. It then forwards the focus too.
 	if forwarded, ok := c.subs[req.key()].(*tunnelSub); ok {
 		return forwarded.Send(req.text)
 	}
 
-	// Tell the engine, and keep the viewer only while the client looks at something.
+	// Keep the viewer only while the client looks at something.
 	ctx := c.withAskTimeout(c.ctx)
 	viewer, err := c.viewer(ctx, req.eventID)
 	if err != nil {
@@ -43,8 +38,7 @@ func (c *conn) focus(req clientFrame) error {
 		c.unfocus(req.eventID)
 	}
 
-	// If the client follows the heat, the event's hub, the goroutine that sends the heat, gets the new focus and responds. That
-	// keeps the response behind the frames about the old focus.
+	// The hub responds, which keeps the response behind its frames about the old focus.
 	if s, ok := c.subs[req.key()].(*seatSub); ok && s.heat != nil {
 		s.hub.post(op{verb: look, sub: s, focus: focus, hasFocus: req.hasFocus(), id: req.id})
 	} else {
@@ -53,7 +47,7 @@ func (c *conn) focus(req clientFrame) error {
 	return nil
 }
 
-// readFocus reads the arguments of a "focus" request. A request with neither seats nor a section ends the focus.
+// readFocus takes a request with neither seats nor a section as the end of the focus.
 func (req *clientFrame) readFocus(body *request.Fields) {
 	req.eventID = body.Text("event_id")
 	req.sight = &heat.Sight{Section: body.OptionalText("section")}
@@ -66,13 +60,11 @@ func (req *clientFrame) readFocus(body *request.Fields) {
 			body.Refuse("section", "cannot be used with seat_ids")
 		}
 	}
-	_ = body.Done() // the frame's Done returns this error too
+	_ = body.Done()
 }
 
-// hasFocus reports whether the client looks at anything.
 func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req.sight.Section != "" }
 
-// viewer returns the connection's viewer of an event, or a new one that looks at nothing yet.
 func (c *conn) viewer(ctx context.Context, eventID string) (serving.HeatViewer, error) {
 	if viewer := c.viewers[eventID]; viewer != nil {
 		return viewer, nil
@@ -83,7 +75,6 @@ func (c *conn) viewer(ctx context.Context, eventID string) (serving.HeatViewer, 
 	return c.server.backend.HeatViewer(ctx, eventID)
 }
 
-// unfocus ends the connection's focus on an event, if there is one.
 func (c *conn) unfocus(eventID string) {
 	viewer := c.viewers[eventID]
 	if viewer == nil {

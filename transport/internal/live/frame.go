@@ -8,29 +8,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// A frame is a websocket message that waits in a connection's queue. Its payload is encoded once, and may be shared by many
-// connections. Its flags tell the queue when to write it, and whether it may be dropped.
-
 // frame is a message in the queue of one websocket.
 type frame struct {
 	message *message
-	size    int    // the payload's length in bytes
-	label   string // the kind of frame, for the metrics
-	sub     *sub   // the subscription that the frame belongs to; nil for responses, which are never dropped
+	size    int // the payload's length in bytes
+	label   string
+	sub     *sub // nil for responses, which are never dropped
 
-	// What happens when the queue is full.
-	seats bool // a snapshot or delta of a seat map, which may be dropped and replaced by a new snapshot
-	fresh bool // the frame is complete in itself, and makes up for the frames that were dropped before
-	heat  bool // the frame says how contested seats are, and is dropped first
+	seats bool // a snapshot or delta, which a new snapshot may replace
+	fresh bool // makes up for the frames that were dropped before
+	heat  bool // dropped first when the queue is full
 
-	// When the frame is written.
 	urgent   bool // it does not wait for broadcasts to other websockets
 	deferred bool // it does not wake the writer, so conn.flushDeferred must follow
 }
 
-// message is the content of a frame. It is encoded once, and shared by all queues.
+// message is encoded once, and shared by all queues.
 type message struct {
-	kind int // websocket.TextMessage or websocket.BinaryMessage
+	kind int
 	data []byte
 }
 
@@ -53,7 +48,7 @@ func makeFrame(kind int, label string, payload []byte) frame {
 	return frame{message: &message{kind, append([]byte(nil), payload...)}, size: len(payload), label: label}
 }
 
-// payload returns what the frame was made of. data is shared, and must not be changed.
+// payload returns shared data, which must not be changed.
 func (f frame) payload() (data []byte, binary bool) {
 	return f.message.data, f.message.kind == websocket.BinaryMessage
 }
@@ -66,7 +61,6 @@ func beginFrame(to []byte, id *uint64) []byte {
 	return append(response.AppendUint(to, `{"id":`, *id), ',')
 }
 
-// jsonFrame makes a text frame of v's JSON.
 func jsonFrame(label string, v any) frame {
 	payload, err := json.Marshal(v)
 	if err != nil { // unreachable: v has only strings, numbers and times

@@ -11,47 +11,38 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// Heat is how contested an event's seats are. A seat map shows it as an overlay. A subscriber who asks for heat gets all of it
-// once, and then its changes in rounds, about one a second. A client can also name a focus, the seats or the section that it is
-// looking at, and then gets a "look": how contested exactly that focus is.
-//
-// The methods of heatFeed run on the event's hub, the goroutine that serves its subscribers. The hub works in ticks, which are
-// much more frequent than rounds. A gateway is a server that gets the heat, with a delay, from a node: its upstream.
+// Heat is how contested an event's seats are. A subscriber gets all of it once, and then its changes in rounds, about one a
+// second. A client with a focus (the seats or section that it looks at) also gets a "look": the heat of exactly that focus.
 
-// heatFeed serves the subscriptions to seats that have asked for heat. A subscription that is upToDate gets only the changes. If its
-// connection has had to drop a frame about heat, conn.sendHeat returns false. The subscription is then no longer upToDate, and gets all
-// of the heat again.
+// heatFeed serves the subscriptions that have asked for heat, on the hub's goroutine. A subscription that has lost a frame gets
+// all of the heat again.
 type heatFeed struct {
 	subs    map[*seatSub]struct{}
-	waiting map[*seatSub]struct{} // the members of subs that have joined, or have a new focus, and have not been served yet
+	waiting map[*seatSub]struct{} // new, or with a new focus, and not served yet
 
 	// These fields are set while there are subscriptions.
-	frames  serving.HeatFrames // reads the heat and its changes
+	frames  serving.HeatFrames
 	ticker  *time.Ticker
 	viewers int // how many clients look at the event, as last sent
 
-	// asOf is set only on a gateway, and is the time of the last round's data. That data says nothing about a focus that was set
-	// later, so such a focus waits for the next round.
+	// asOf is the time of the last round's data, and is set only on a gateway. A focus that was set later waits for the next round.
 	asOf time.Time
 
-	due bool // a round is due
+	due bool
 }
 
-// heatFollow records what a subscription to seats has been sent of the heat. Once the subscription is posted to a hub,
-// only the hub's goroutine uses it.
+// heatFollow records what a subscription has been sent. Once it is posted to a hub, only the hub's goroutine uses it.
 type heatFollow struct {
 	focus    heat.Focus
-	hasFocus bool      // the client looks at something
+	hasFocus bool
 	focusAt  time.Time // when the hub learned of focus
 
-	upToDate   bool      // the client was sent all of the heat and each change since
-	lookSent   bool      // the client has the look for its current focus
-	look       heat.Look // the last look that was sent
+	upToDate   bool // the client was sent all of the heat and each change since
+	lookSent   bool // the client has the look for its current focus
+	look       heat.Look
 	lookSentAt time.Time
 }
 
-// sendUpdates is called in each tick of the hub. New subscribers get all of the heat, and subscribers with a new focus get its look.
-// When a round is due, all subscribers get what has changed.
 func (f *heatFeed) sendUpdates(h *hub) error {
 	switch {
 	case len(f.subs) == 0:
@@ -67,7 +58,7 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 		}
 	}
 
-	// On a gateway, a round is due whenever newer heat has arrived from the upstream, so that it does not wait for the ticker.
+	// On a gateway, a round is due whenever newer heat has arrived.
 	if delayed, ok := f.frames.(backend.DelayedHeat); ok {
 		asOf := delayed.AsOf()
 		f.due = asOf.After(f.asOf)
@@ -79,7 +70,6 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 	return f.serveWaiting(h)
 }
 
-// sendToAll is one round: it sends all subscribers what has changed.
 func (f *heatFeed) sendToAll(h *hub) error {
 	everybody := slices.Collect(maps.Keys(f.subs))
 	looks, viewers, err := f.readLooks(everybody)
@@ -88,11 +78,9 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	}
 	change := f.frames.Next()
 
-	// On a crowded server, subscribers take turns at being written to. A change of the heat then causes no write of its own,
-	// but stays in the queue until the subscriber's next turn.
+	// On a crowded server, a change of the heat causes no write of its own, but waits for the subscriber's turn.
 	deferred := h.server.Crowded()
 
-	// Send the change to the subscribers who have the heat before it, and the whole heat to the others.
 	changed := len(change.Seats)+len(change.Sections) > 0 || viewers != f.viewers
 	if changed {
 		shared := textFrame("heat", appendHeatChange(nil, h.eventID, change, viewers))
@@ -102,8 +90,7 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	f.viewers = viewers
 	f.sendWholeHeat(h, everybody)
 
-	// Send the looks. Deferred frames are written only in a subscriber's turn. So if there are any, increment h.turns.round, which makes
-	// all subscribers due for a turn even if no seat has changed.
+	// Deferred frames are written only in a turn. A new round makes all subscribers due for one, even if no seat has changed.
 	looks.deferred = deferred
 	sentLooks := looks.send(h.eventID)
 	if deferred && (changed || sentLooks) {
@@ -115,8 +102,7 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	return nil
 }
 
-// serveWaiting serves the subscriptions in waiting between two rounds. A subscription that was sent a look less than
-// Timing.Heat ago waits for the next round.
+// serveWaiting runs between two rounds.
 func (f *heatFeed) serveWaiting(h *hub) error {
 	if len(f.waiting) == 0 {
 		return nil
@@ -137,7 +123,7 @@ func (f *heatFeed) serveWaiting(h *hub) error {
 // heatEvery is the minimum interval between two frames about an event's heat, and between two about a client's focus.
 const heatEvery = time.Second
 
-// C returns the channel that ticks when a round is due. It is nil while nobody follows the heat.
+// C ticks when a round is due. It is nil while nobody follows the heat.
 func (f *heatFeed) C() <-chan time.Time {
 	if f.ticker == nil {
 		return nil
@@ -145,7 +131,6 @@ func (f *heatFeed) C() <-chan time.Time {
 	return f.ticker.C
 }
 
-// handleOp notes that a subscription has joined, has left or has a new focus. It ignores subscriptions without heat.
 func (f *heatFeed) handleOp(s *seatSub, o op) {
 	if s.heat == nil {
 		return
@@ -175,7 +160,6 @@ func (f *heatFeed) handleOp(s *seatSub, o op) {
 	}
 }
 
-// sendChange sends a change to the subscriptions that have everything before it.
 func (f *heatFeed) sendChange(subs []*seatSub, change frame) {
 	for _, s := range subs {
 		if s.heat.upToDate {
@@ -184,9 +168,8 @@ func (f *heatFeed) sendChange(subs []*seatSub, change frame) {
 	}
 }
 
-// sendWholeHeat sends all of the heat to the subscriptions that are not up to date.
 func (f *heatFeed) sendWholeHeat(h *hub, subs []*seatSub) {
-	var all frame // made when the first follower needs it
+	var all frame
 	for _, s := range subs {
 		if s.heat.upToDate {
 			continue
@@ -199,7 +182,6 @@ func (f *heatFeed) sendWholeHeat(h *hub, subs []*seatSub) {
 	}
 }
 
-// readLooks reads the look of each subscription that has a focus. It also returns how many clients look at the event.
 func (f *heatFeed) readLooks(subs []*seatSub) (looks lookBatch, viewers int, err error) {
 	var foci []heat.Focus
 	for _, s := range subs {
@@ -213,15 +195,14 @@ func (f *heatFeed) readLooks(subs []*seatSub) (looks lookBatch, viewers int, err
 	return looks, viewers, err
 }
 
-// lookBatch holds the looks that have been read for some subscriptions. heat[i] belongs to subs[i].
+// lookBatch has the look of subs[i] in heat[i].
 type lookBatch struct {
 	subs     []*seatSub
 	heat     []heat.Look
 	deferred bool // updates of a look wait for the subscriber's turn
 }
 
-// send sends each subscription its look, unless the client has it already. Equal looks share a frame. It reports whether it
-// sent any look.
+// send reports whether it sent any look.
 func (b lookBatch) send(eventID string) bool {
 	now := time.Now()
 	frames := map[heat.Look]frame{}
@@ -243,7 +224,6 @@ func (b lookBatch) send(eventID string) bool {
 	return len(frames) > 0
 }
 
-// start begins to read the event's heat, for the first follower.
 func (f *heatFeed) start(h *hub) error {
 	frames, err := h.server.backend.HeatFrames(h.ctx, h.eventID)
 	if err != nil {
@@ -258,7 +238,7 @@ func (f *heatFeed) start(h *hub) error {
 	return nil
 }
 
-// restart begins anew with the chart that the event has now: all followers get all of the heat again.
+// restart sends all of the heat again, for the chart that the event has now.
 func (f *heatFeed) restart() {
 	subs := f.subs
 	f.stop()
@@ -290,8 +270,6 @@ type (
 	}
 )
 
-// heatOf returns the heat record for a new subscription, or nil if the client did not ask for heat. The connection may
-// already have a focus on the event.
 func (c *conn) heatOf(req clientFrame) *heatFollow {
 	if !req.heat {
 		return nil

@@ -1,11 +1,7 @@
 package live
 
-// Heat frames, which show how contested an event's seats are, matter less than anything else in a connection's queue. They may
-// fill only half of the queue, and are dropped first when it is full.
-
-// sendHeat queues a heat frame, unless that would fill more than half of the queue. It returns false if the subscription has missed
-// a heat frame, now or before. The subscription then needs the whole heat, in a frame that is marked as fresh. The event's hub
-// calls it.
+// sendHeat queues a heat frame. Heat matters least, and may fill only half of the queue. sendHeat returns false if the
+// subscription has missed a heat frame, now or before, and so needs the whole heat in a fresh frame.
 func (c *conn) sendHeat(s *sub, f frame) bool {
 	f.sub = s
 	f.heat = true
@@ -28,7 +24,7 @@ func (c *conn) sendHeat(s *sub, f frame) bool {
 	return true
 }
 
-// dropHeatFrames drops all heat frames from a full queue. The caller holds mu.
+// dropHeatFrames requires mu.
 func (c *conn) dropHeatFrames() {
 	c.dropFrames(func(queued frame) bool { return queued.heat }, func(s *sub) { s.missedHeat = true })
 }

@@ -14,10 +14,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// A holder is a buyer, as the shop identifies them. A page follows its holder to learn when the holder's holds, bookings or
-// waiting list entries in an event change. The event's hub, the goroutine that serves its subscribers, polls for these changes.
-
-// holderSub is a subscription to what one holder has in one event.
+// holderSub follows one holder's holds, bookings and waiting list entries in one event.
 type holderSub struct {
 	sub
 	hub      *hub
@@ -26,8 +23,7 @@ type holderSub struct {
 
 func (s *holderSub) detach() { s.hub.release(s) }
 
-// subscribeHolder starts a subscription to a holder. The hub's next poll responds to it. The connection's reader calls it, and
-// holds c.following.
+// subscribeHolder leaves the response to the hub's next poll. The caller holds c.following.
 func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 	holderID, err := c.followableHolder(ctx, req)
 	if err == nil {
@@ -39,7 +35,7 @@ func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 		return err
 	}
 	if c.server.Tunnels != nil {
-		return c.followUpstream(ctx, req) // this server is a gateway, which knows no holders, so a node must serve the subscription
+		return c.followUpstream(ctx, req)
 	}
 	eventHub, err := c.server.attachAtCurrentVersion(ctx, req.eventID)
 	if err != nil {
@@ -47,35 +43,32 @@ func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 	}
 	s := &holderSub{sub: c.newSub(req), hub: eventHub, holderID: holderID}
 	c.add(req.key(), s)
-	c.watchIfTokenless() // ends the subscription if a client without a token loses its access
+	c.watchIfTokenless()
 	eventHub.post(op{verb: join, sub: s})
 	return nil
 }
 
-// A hub works in short rounds called ticks, and polls its holders every ticksPerHolderPoll ticks. After a slow poll it pauses for
-// holderPollShare times the poll's duration, to bound the cost of polling, but for no longer than maxHolderPause.
+// After a slow poll of holders, a hub pauses for holderPollShare times its duration, to bound the cost of polling.
 const (
 	ticksPerHolderPoll = 5
 	holderPollShare    = 50
 	maxHolderPause     = time.Second
 )
 
-// followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
+// followableHolder returns the holder's canonical ID, if the client may list its holds and bookings.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
-	// API calls over websockets may be turned off so that a proxy in front of the server can decide which lists a client may read. That
-	// proxy cannot see subscriptions. A subscription to a holder would bypass it, and so is refused too. The same goes for an
-	// application that does not serve the lists.
+	// Calls may be turned off so that a proxy can decide which lists a client may read, and an application may not serve the
+	// lists. A subscription to a holder would bypass both.
 	behindProxy := c.server.calls == nil || !c.reach.hasListsOf(ctx, req.eventID, req.holderID)
 	if behindProxy {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
 	}
 
-	// The token in a link to renew a season ticket may see only that renewal, but the frame lists everything that the holder has.
+	// A renewal link may see only its renewal, but the frame lists everything that the holder has.
 	if scope.Of(ctx).IsRenewalLink() {
 		return "", problem.BadField("subscribe.topic", "is not available for a renewal link: list its holds and bookings instead")
 	}
 
-	// The caller must be allowed to read this holder's lists in this event.
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return "", err
 	}
@@ -84,10 +77,8 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	return holder, cmp.Or(err, scope.CheckHolder(caller.Identity, holder), scope.CheckEvents(caller.Identity, req.eventID))
 }
 
-// holderFeed serves an event's holderSubs. Only the hub's goroutine uses it.
-//
-// It polls on a timer, because the event's change signal is not enough. A booking can cover several events, such as the nights of a stay.
-// If it is changed through another of those events, this event signals nothing.
+// holderFeed serves an event's holderSubs, on the hub's goroutine. It polls, because a booking over several events can be changed
+// through another of them, and this event then signals nothing.
 type holderFeed struct {
 	watcher *engine.HolderWatcher   // nil without subscriptions
 	subs    map[string][]*holderSub // by holder
@@ -95,7 +86,6 @@ type holderFeed struct {
 	due     bool                    // the next tick must poll
 }
 
-// C returns the channel that receives a value when a poll is due. It is nil before the first poll.
 func (f *holderFeed) C() <-chan time.Time {
 	if f.timer == nil {
 		return nil
@@ -103,7 +93,7 @@ func (f *holderFeed) C() <-chan time.Time {
 	return f.timer.C
 }
 
-// add registers a subscription, to which the next poll responds. The holder's other followers get the same frame, which does no harm.
+// add leaves the response to the next poll. The holder's other followers get the same frame, which does no harm.
 func (f *holderFeed) add(h *hub, s *holderSub) {
 	if f.watcher == nil {
 		*f = holderFeed{watcher: h.server.backend.Engine.WatchHolders(h.eventID), subs: map[string][]*holderSub{}, due: true}
@@ -131,7 +121,7 @@ func (f *holderFeed) all() (all []*holderSub) {
 	return all
 }
 
-// sendUpdates polls if a poll is due, and sends a frame for each holder who has changed. A poll that fails stays due.
+// sendUpdates leaves a poll that fails due.
 func (f *holderFeed) sendUpdates(h *hub) error {
 	if !f.due {
 		return nil
@@ -153,8 +143,7 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	return err
 }
 
-// holderFrame returns a frame that lists only IDs and revisions. The client reads what has changed with API calls,
-// which check its permissions.
+// holderFrame lists only IDs and revisions. The client reads the changes with API calls, which check its permissions.
 func holderFrame(id uint64, eventID string, holdings *engine.Holdings) frame {
 	text := response.AppendString(beginFrame(make([]byte, 0, 512), &id), `"holder":{"event_id":`, eventID)
 	text = response.AppendString(text, `,"holder_id":`, holdings.HolderID)
@@ -167,7 +156,6 @@ func holderFrame(id uint64, eventID string, holdings *engine.Holdings) frame {
 	return textFrame("holder", append(text, "}}"...))
 }
 
-// appendRevisions appends prefix, which opens a JSON object, then each item's ID and revision, and the closing brace.
 func appendRevisions(to []byte, prefix string, items []engine.Holding) []byte {
 	to = append(to, prefix...)
 	comma := ""

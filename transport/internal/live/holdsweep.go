@@ -8,21 +8,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file keeps the subscribers to holds and to waiting list entries up to date. The engine signals that an event has
-// changed, but not which holds have. So after each change the event's hub, the goroutine that serves its subscribers,
-// sweeps: it reads all followed holds and entries again, a bounded number in each tick.
-
-// holdSweep tracks which of an event's followed holds and entries must be read again. Only the hub's goroutine uses it.
+// holdSweep reads all followed holds and waiting list entries again after each change, a bounded number in each tick, because the
+// engine does not signal which have changed. Only the hub's goroutine uses it.
 type holdSweep struct {
 	subs  []sweptSub
-	next  int // the index in subs of the subscription to refresh next; it wraps around
-	dirty int // how many subscriptions have not been refreshed since the last change; at most len(subs)
+	next  int // index in subs; wraps around
+	dirty int // how many have not been refreshed since the last change
 }
 
 // sweptSub is a holdSub or an entrySub.
 type sweptSub interface {
 	subscription
-	// refresh reads the hold or the entry, and sends it to the client if it has changed.
 	refresh(ctx context.Context, b *backend.Backend) error
 }
 
@@ -31,8 +27,7 @@ const (
 	holdTimeout  = time.Second // for each read
 )
 
-// sweep refreshes up to holdsPerTick dirty subscriptions, and calls wakeHub if more are left. After an error, the next call
-// starts with the subscription that failed.
+// sweep resumes with the subscription that failed, after an error.
 func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, wakeHub func()) error {
 	for range min(w.dirty, holdsPerTick) {
 		if w.next >= len(w.subs) {
@@ -56,7 +51,6 @@ func refreshWithTimeout(ctx context.Context, b *backend.Backend, s sweptSub) err
 	return s.refresh(ctx, b)
 }
 
-// markAll marks all subscriptions as dirty, because any hold or entry may have changed.
 func (w *holdSweep) markAll() { w.dirty = len(w.subs) }
 
 func (w *holdSweep) add(s sweptSub) {
@@ -70,7 +64,6 @@ func (w *holdSweep) remove(s sweptSub) {
 		return
 	}
 
-	// Fill the gap with the last subscription.
 	last := len(w.subs) - 1
 	w.subs[index] = w.subs[last]
 	w.subs[last] = nil

@@ -11,46 +11,38 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// A hub is the goroutine that serves all subscribers of one event, so that each change is read once however many browsers
-// watch. It works in ticks: something wakes it, it sends all that is due, and it pauses. Other goroutines never touch its
-// state. They post requests (op) to its inbox.
-
-// hub serves the subscriptions to one event, or to the combined seat map of several events that are sold together, such
-// as the nights of a hotel stay.
-//
-// A follower is a subscription to seats that has had its first seat map. Under load, followers are not all served in each tick, so each has
-// its own version: the last one that it was sent. turns.backlog keeps the changes that bring any follower from its version to the hub's.
+// hub serves the subscriptions to one event, or to the combined map of a span or package. Other goroutines never touch its state,
+// but post requests to its inbox.
 type hub struct {
 	server  *Server
 	eventID string // the event's ID, or the name of the combined map
 	seats   seatSource
-	nights  *nightsMap      // the combined map; nil for a single event
-	watcher serving.Watcher // signals when the event changes; only the hub's goroutine replaces it
+	nights  *nightsMap      // nil for a single event
+	watcher serving.Watcher // only the hub's goroutine replaces it
 	ctx     context.Context
-	stop    context.CancelFunc // ends ctx, and with it the goroutine
-	refs    int                // how many subscriptions use the hub; guarded by Server.mu
+	stop    context.CancelFunc
+	refs    int // guarded by Server.mu
 
-	inbox[op] // the hub also wakes itself through the inbox, for work that a tick has left over
+	inbox[op]
 
-	// The seats. Only the hub's goroutine uses the fields from here on.
-	epoch     string                // versions are comparable only within one epoch; a restore from a backup changes it
+	// Only the hub's goroutine uses the fields from here on.
+	epoch     string
 	version   uint64                // up to which the hub has read the seat changes
-	areas     []engine.AreaFree     // the free places of all standing areas at version; nil while unknown
+	areas     []engine.AreaFree     // at version; nil while unknown
 	items     []engine.AreaCount    // the areas of the last snapshot, only for their IDs, which stay the same within an epoch
-	turns     turns                 // the followers, which take turns at getting deltas (changes of seats) under load
+	turns     turns                 // the followers
 	deltas    map[uint64]*broadcast // cached deltas that end at version, by the version at which they begin
-	newcomers []*seatSub            // not followers yet: they need a snapshot, or the changes since their version
+	newcomers []*seatSub
 
-	// Everything else that clients can follow.
-	holds    holdSweep    // single holds and waiting list entries
-	holders  holderFeed   // what a holder has in the event
-	settings settingsFeed // prices, date and cancellation
-	heat     heatFeed     // how contested the seats are
-	stale    staleFeed    // whether this server has lost its leader or upstream
+	holds    holdSweep
+	holders  holderFeed
+	settings settingsFeed
+	heat     heatFeed
+	stale    staleFeed
 }
 
-// run is the hub's goroutine. It ends with the last subscription, or when the engine closes. Ticks begin at least
-// Limits.Tick apart, and all changes in between share a frame.
+// run ends with the last subscription, or when the engine closes. Ticks begin at least Limits.Tick apart, and all changes in
+// between share a frame.
 func (h *hub) run() {
 	defer h.stop()
 	defer func() { h.watcher.Close() }()
@@ -58,7 +50,6 @@ func (h *hub) run() {
 	h.stale = newStaleFeed(h.server.Timing.Stale)
 	defer h.stale.ticker.Stop()
 	for {
-		// Sleep until there is work, and note which work is due.
 		select {
 		case <-h.ctx.Done():
 			return
@@ -78,13 +69,11 @@ func (h *hub) run() {
 		case <-h.woken:
 		}
 
-		// Do the work.
 		start := time.Now()
 		pause := h.server.limits.Tick
 		err := h.tick()
 		h.server.metrics.tick.Observe(time.Since(start).Seconds())
 
-		// The hub ends if the engine or the event is gone. After other errors it tries again.
 		switch {
 		case errors.Is(err, engine.ErrClosed), errors.Is(err, engine.ErrOtherCluster):
 			h.closeAll(reasonClosing)
@@ -107,19 +96,17 @@ func (h *hub) run() {
 	}
 }
 
-// tick handles the requests in the inbox, and then sends each kind of subscriber what is due. It stops at the first error.
 func (h *hub) tick() error {
 	if h.nights != nil {
 		return h.tickNights()
 	}
 	h.handleOps()
 
-	// Warn the subscribers if this server has lost its leader. That comes first, because the other reads may then fail.
+	// The warning of a lost leader comes first, because the other reads may then fail.
 	if err := h.stale.check(h); err != nil {
 		return err
 	}
 
-	// If the event is unpublished, end the subscriptions of clients who may not see it. Then send the seat changes.
 	if err := h.dropOutsiders(); err != nil {
 		return err
 	}
@@ -127,7 +114,6 @@ func (h *hub) tick() error {
 		return err
 	}
 
-	// Serve the other kinds of subscription.
 	if err := h.holds.sweep(h.ctx, h.server.backend, h.wake); err != nil {
 		return err
 	}
@@ -140,16 +126,13 @@ func (h *hub) tick() error {
 	return h.heat.sendUpdates(h)
 }
 
-// reasonClosing is the close reason when the engine has ended.
 const reasonClosing = "the engine is closing"
 
-// reasonDeleted is the close reason when an event that the client follows was deleted.
 const reasonDeleted = "the event was deleted"
 
 // errEpochMoved means that the event was restored while the hub read it. The hub then reads it again.
 var errEpochMoved = errors.New("live: the event has another epoch now")
 
-// seatSource is where a hub reads seats: the backend, or a nightsMap.
 type seatSource interface {
 	SeatVersion(ctx context.Context, eventID string) (engine.Cursor, error)
 	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
@@ -162,30 +145,27 @@ type op struct {
 	verb verb
 	sub  subscription
 
-	priority priority // the argument of prioritize
+	priority priority
 
 	// The arguments of look.
 	focus    heat.Focus
-	hasFocus bool   // the client looks at something
+	hasFocus bool
 	id       uint64 // the id of the client's request, to which the hub responds
 }
 
-// verb says what an op asks of the hub.
 type verb uint8
 
 const (
-	join       verb = iota // the subscription begins
-	rejoin                 // the subscription lost frames and needs a snapshot
-	leave                  // the subscription has ended
-	look                   // the client looks at other seats now
-	prioritize             // the client needs deltas more or less urgently now
-	hurry                  // the client has changed seats, and must see the result without waiting for its turn
+	join   verb = iota
+	rejoin      // the subscription lost frames and needs a snapshot
+	leave
+	look
+	prioritize
+	hurry // the client has changed seats, and must see the result without waiting for its turn
 )
 
-// hubRetry is the backoff after an error of the engine.
 const hubRetry = time.Second
 
-// newHub returns the hub of an event whose version is cursor. It does not start the goroutine.
 func newHub(l *Server, eventID string, cursor engine.Cursor, watcher serving.Watcher) *hub {
 	h := &hub{
 		server:  l,
@@ -203,7 +183,7 @@ func newHub(l *Server, eventID string, cursor engine.Cursor, watcher serving.Wat
 	return h
 }
 
-// closeAll closes the websockets of all subscribers, because this hub will send nothing more. Their clients reconnect.
+// closeAll makes all subscribers reconnect, because this hub will send nothing more.
 func (h *hub) closeAll(reason string) {
 	// Let later subscribers start a new hub, and take in the subscriptions that are still in the inbox.
 	h.server.mu.Lock()
@@ -218,7 +198,6 @@ func (h *hub) closeAll(reason string) {
 	closeConns(h.turns.all(), reason)
 }
 
-// closeConns closes the websockets of subscriptions, with the code that tells their clients to reconnect.
 func closeConns[S subscription](subs []S, reason string) {
 	for _, s := range subs {
 		s.common().conn.close(CloseRestart, reason)
@@ -231,7 +210,6 @@ func (h *hub) handleOps() {
 	}
 }
 
-// handleOp gives a request to the component that serves its kind of subscription.
 func (h *hub) handleOp(o op) {
 	joins := o.verb == join
 	switch s := o.sub.(type) {
@@ -279,7 +257,6 @@ func (h *hub) handleSeatOp(s *seatSub, o op) {
 	}
 }
 
-// leave removes a subscription to seats, whether it is a follower or a newcomer.
 func (h *hub) leave(s *seatSub) {
 	if h.turns.remove(s) {
 		return

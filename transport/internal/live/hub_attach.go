@@ -6,15 +6,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file starts and stops hubs. A hub is the goroutine that serves all subscribers of one event. Each subscription holds
-// a reference to its hub: the first reference starts the goroutine, and releasing the last one stops it. Server.mu guards
-// the map of hubs and their reference counts.
-
-// attach returns an event's hub with a new reference, which hub.release gives back. It starts the hub if necessary. cursor is
-// a version that the event has reached.
-//
-// Only a connection's reader may call attach. Server.running counts the reader, so the hub's goroutine can safely be added
-// to that WaitGroup.
+// attach returns an event's hub with a new reference, which hub.release gives back. cursor is a version that the event has
+// reached. Only a connection's reader may call it: Server.running counts the reader, so the hub can safely be added to that
+// WaitGroup.
 func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
 	if h := l.shareHub(eventID, nil); h != nil {
 		return h, nil
@@ -28,7 +22,6 @@ func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
 	return l.shareHub(eventID, newHub(l, eventID, cursor, watcher)), nil
 }
 
-// attachAtCurrentVersion reads an event's version as the caller in ctx, and then attaches to the event's hub.
 func (l *Server) attachAtCurrentVersion(ctx context.Context, eventID string) (*hub, error) {
 	cursor, err := l.backend.SeatVersion(ctx, eventID)
 	if err != nil {
@@ -37,8 +30,8 @@ func (l *Server) attachAtCurrentVersion(ctx context.Context, eventID string) (*h
 	return l.attach(eventID, cursor)
 }
 
-// shareHub takes a reference to the event's running hub, and discards candidate. If no hub runs, it starts candidate instead.
-// With a nil candidate it starts nothing, and returns nil if no hub runs.
+// shareHub takes a reference to the event's running hub and discards candidate, or else starts candidate. It returns nil if there
+// is neither.
 func (l *Server) shareHub(eventID string, candidate *hub) *hub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -60,8 +53,7 @@ func (l *Server) shareHub(eventID string, candidate *hub) *hub {
 	return candidate
 }
 
-// release tells the hub that a subscription has ended, and gives back the subscription's reference. The last release stops
-// the hub. Any goroutine may call it.
+// release ends a subscription and gives back its reference. Any goroutine may call it.
 func (h *hub) release(s subscription) {
 	h.post(op{verb: leave, sub: s})
 
@@ -74,7 +66,7 @@ func (h *hub) release(s subscription) {
 	}
 }
 
-// forget removes a hub from the map, so that the next subscriber starts a new hub. The caller holds l.mu.
+// forget makes the next subscriber start a new hub. The caller holds l.mu.
 func (l *Server) forget(h *hub) {
 	if l.events[h.eventID] == h {
 		delete(l.events, h.eventID)

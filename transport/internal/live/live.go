@@ -18,14 +18,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file defines the Server, its limits and its shutdown. A hub is the goroutine that serves all subscribers of one event or
-// one waiting room. A gateway is a Server that mirrors a node, its upstream, instead of having an engine.
-
 // Server owns all websockets, and the hubs of the events and waiting rooms that they follow. Its methods are safe for concurrent
 // use. Set Timing, Tunnels and Intercept before the first websocket opens.
 type Server struct {
 	backend *backend.Backend // the engine, or a gateway's mirrors
-	calls   *calls.Server    // serves API calls that arrive over websockets; nil if there are none
+	calls   *calls.Server    // nil if calls are turned off
 	callers Callers
 	limits  Limits
 	log     *slog.Logger
@@ -35,29 +32,29 @@ type Server struct {
 	// Intercept is asked about each subscription and focus. It may be nil.
 	Intercept dispatch.Interceptor
 
-	// All websockets share these components. Each has its own synchronization.
-	slots       *slots        // decides who may open a websocket
-	writers     writers       // the goroutines that write for all websockets
-	poller      poller        // waits for input on idle sockets
-	tokens      tokenWatch    // notices when tokens expire
-	frames      frameBudget   // divides Limits.Frames among the events
-	nightsReads *rate.Limiter // limits the reads of the seat maps of spans and packages
-	watchers    watchers      // finds a holder's websockets
-	timeouts    timeouts      // lets requests share a deadline
+	// Each of these has its own synchronization.
+	slots       *slots
+	writers     writers
+	poller      poller
+	tokens      tokenWatch
+	frames      frameBudget
+	nightsReads *rate.Limiter
+	watchers    watchers
+	timeouts    timeouts
 
-	ctx     context.Context // Close ends it
+	ctx     context.Context
 	cancel  context.CancelFunc
-	running sync.WaitGroup // a reader and a writer for each conn, and the goroutines of writers, calls and hubs
+	running sync.WaitGroup // readers, writers, calls and hubs
 
 	// mu guards these fields, and the reference counts of all hubs.
 	mu     sync.Mutex
 	closed bool
 	conns  map[*conn]struct{}
-	events map[string]*hub                         // the hubs that have subscribers, by event
-	rooms  map[serving.Line[engine.Place]]*roomHub // the hubs that have subscribers, by waiting room
+	events map[string]*hub // by event
+	rooms  map[serving.Line[engine.Place]]*roomHub
 }
 
-// New returns a Server, and starts no goroutine. callServer serves the clients' API calls. The only errors are those of registry.
+// New returns only the errors of registry.
 func New(source *backend.Backend, callServer *calls.Server, callers Callers, limits Limits, log *slog.Logger, registry prometheus.Registerer) (*Server, error) {
 	collectors, err := newMetrics(registry)
 	if err != nil {
@@ -81,11 +78,9 @@ func New(source *backend.Backend, callServer *calls.Server, callers Callers, lim
 	return l, nil
 }
 
-// Close closes all websockets, tells their clients to reconnect, and returns when all goroutines have ended. Calls in
-// flight are completed first. Calls that take longer than Limits.Drain are cut off, and their responses say
-// whether they had an effect.
+// Close tells all clients to reconnect, and returns when all goroutines have ended. Calls in flight are cut off after
+// Limits.Drain, and their responses say whether they had an effect.
 func (l *Server) Close() {
-	// Refuse new websockets, and let each open one end once its calls have their responses.
 	l.mu.Lock()
 	l.closed = true
 	for c := range l.conns {
@@ -93,12 +88,10 @@ func (l *Server) Close() {
 	}
 	l.mu.Unlock()
 
-	// Wait for the connections and hubs. Cancelling the context ends the calls that take too long.
 	cutOff := time.AfterFunc(l.limits.Drain, l.cancel)
 	l.running.Wait()
 	cutOff.Stop()
 
-	// Stop the goroutines that served all connections.
 	l.poller.Close()
 	l.cancel()
 	l.tokens.running.Wait()

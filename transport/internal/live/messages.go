@@ -8,15 +8,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file defines the JSON of the small text frames: responses, errors, warnings about tokens, holds and waiting list entries.
-// A frame has an id only if it refers to the client's request with that id.
-
 type (
 	okMessage struct {
 		ID uint64 `json:"id"`
 		OK bool   `json:"ok"`
 	}
-	// recognisedMessage is the response to a client that has sent its token.
 	recognisedMessage struct {
 		ID     uint64 `json:"id"`
 		OK     bool   `json:"ok"`
@@ -35,7 +31,6 @@ type (
 		ID    *uint64   `json:"id,omitempty"` // absent if it could not be read
 		Error ErrorBody `json:"error"`
 	}
-	// ErrorBody holds the code and the detail of an API error.
 	ErrorBody struct {
 		Code    string `json:"code"`
 		Message string `json:"message"`
@@ -51,14 +46,13 @@ type (
 		Version uint64 `json:"version"`
 	}
 	holdMessage struct {
-		ID   *uint64  `json:"id,omitempty"` // only in the first frame, which responds to the client's request
+		ID   *uint64  `json:"id,omitempty"` // only in the first frame
 		Hold HoldBody `json:"hold"`
 	}
 	waitlistMessage struct {
-		ID    *uint64              `json:"id,omitempty"` // only in the first frame, which responds to the client's request
+		ID    *uint64              `json:"id,omitempty"` // only in the first frame
 		Entry engine.WaitlistEntry `json:"waitlist"`
 	}
-	// HoldBody is what a subscriber to a hold is told.
 	HoldBody struct {
 		HoldID     string            `json:"hold_id"`
 		Status     engine.HoldStatus `json:"status"`
@@ -70,7 +64,6 @@ type (
 	}
 )
 
-// errorFrame returns the frame that rejects a request or ends a subscription. id is nil if the request's id could not be read.
 func errorFrame(id *uint64, err error) frame {
 	return jsonFrame("error", errorMessage{id, errorBody(err)})
 }
@@ -80,14 +73,12 @@ func errorBody(err error) ErrorBody {
 	return ErrorBody{details.Code, details.Detail}
 }
 
-// problem turns an error that a gateway has received from its upstream node back into a Go error.
 func (e *ErrorBody) problem() error {
 	return &problem.Problem{Code: e.Code, Detail: e.Message, Cause: problem.Sentinel(e.Code)}
 }
 
 func authFrame(a AuthBody) frame { return jsonFrame("auth", authMessage{a}) }
 
-// holdFrame returns a frame with a hold's state. id is nil unless the frame responds to the subscription.
 func holdFrame(id *uint64, hold engine.Hold) frame {
 	return jsonFrame("hold", holdMessage{id, HoldBody{
 		HoldID:     hold.HoldID,
@@ -99,10 +90,8 @@ func holdFrame(id *uint64, hold engine.Hold) frame {
 	}})
 }
 
-// okFrame returns the response to a request that has succeeded and has no result.
 func okFrame(id uint64) frame { return jsonFrame("ok", okMessage{ID: id, OK: true}) }
 
-// recoveredFrame returns the response to a subscription that resumes from the client's own version of the seat map.
 func recoveredFrame(id uint64, eventID, epoch string, version uint64) frame {
 	return jsonFrame("recovered", recoveredMessage{id, RecoveredBody{eventID, epoch, version}})
 }

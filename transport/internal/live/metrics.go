@@ -2,10 +2,7 @@ package live
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// This file defines the package's Prometheus metrics. A hub is the goroutine that serves the subscribers of one event or waiting room,
-// and a tick is one round of its work. The Help texts say what each metric counts.
-
-// metrics describes websockets and the hubs behind them. No label has a value for each event, seat or holder.
+// metrics has no label with a value for each event, seat or holder.
 type metrics struct {
 	connections   prometheus.Gauge
 	subscriptions *prometheus.GaugeVec
@@ -21,7 +18,6 @@ type metrics struct {
 	throttled     prometheus.Counter
 }
 
-// newMetrics creates the metrics, and registers them unless registry is nil.
 func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
 		connections: prometheus.NewGauge(prometheus.GaugeOpts{
@@ -64,7 +60,7 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 		}),
 	}
 
-	// Create the counter for each kind of frame in advance. A frame's label must be one of these.
+	// A frame's label must be one of these.
 	frames := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "usher_live_frames_total", Help: "Frames put into the queues of websockets, by kind.",
 	}, []string{"type"})
@@ -85,5 +81,5 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 	return m, nil
 }
 
-// tickBuckets are the bounds of the histograms of tick durations, in seconds.
+// tickBuckets are in seconds.
 var tickBuckets = []float64{.00005, .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25}

@@ -12,21 +12,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A span (consecutive events, such as a hotel stay) or a package (chosen nights of a series) is sold with the same seat on every
-// night. Its seat map combines the maps of its nights. Such a map has a hub, the goroutine that serves its subscribers, just as an
-// event has, and the same frames. They carry the map's name instead of an event's ID.
-//
-// This file starts subscriptions to combined maps, on the connection's reader. nightshub.go has the hub's side.
-//
-// A gateway is a server that mirrors a node, its upstream. Server.Tunnels, which forwards subscriptions there, is nil on a node.
+// The seat map of a span or a package combines the maps of its nights. Such a combined map has a hub and frames as an event has,
+// under the map's name instead of an event's ID.
 
-// subscribeNights starts a subscription to a combined map. The client always gets a snapshot, whatever version it has. The caller
-// holds c.following.
+// subscribeNights always sends a snapshot, whatever version the client has. The caller holds c.following.
 func (c *conn) subscribeNights(ctx context.Context, req clientFrame) error {
 	server := c.server
 
-	// A node checks that the caller may see the map. A gateway, which mirrors a node, cannot: it follows the map as a visitor, a caller
-	// without credentials.
+	// A gateway cannot check the caller, and follows the map as a visitor.
 	if server.Tunnels == nil {
 		if _, err := server.nightsVersion(ctx, req.nights); err != nil {
 			return err
@@ -37,7 +30,7 @@ func (c *conn) subscribeNights(ctx context.Context, req clientFrame) error {
 		return err
 	}
 
-	// If the gateway's upstream refuses the map to visitors, it may still serve this caller, so forward the caller's own subscription.
+	// The upstream may still serve this caller a map that it refuses to visitors.
 	mapHub, err := server.attachNights(ctx, req.nights)
 	if err != nil && server.maySeeMoreUpstream(ctx) && isRefusal(err) {
 		return c.subscribeUpstream(ctx, req)
@@ -53,15 +46,13 @@ func (c *conn) subscribeNights(ctx context.Context, req clientFrame) error {
 	return nil
 }
 
-// attachNights returns the hub of a combined map with a new reference, which hub.release gives back. It starts the hub if necessary.
+// attachNights is attach for a combined map.
 func (l *Server) attachNights(ctx context.Context, subject *nights) (*hub, error) {
 	if h := l.shareHub(subject.name(), nil); h != nil {
 		return h, nil
 	}
 
-	// The server limits the open maps by a pool of slots. The first subscriber pays for the map from their share of that pool.
-	//
-	// The feed supplies the map's current state to all subscribers, so it is opened without this subscriber's identity.
+	// The first subscriber pays for the map. The feed serves all subscribers, so it is opened without this one's identity.
 	slots, err := takeMapSlot(ctx, l.limits.Budget.SpanMaps)
 	if err != nil {
 		return nil, err
@@ -83,7 +74,6 @@ func (l *Server) attachNights(ctx context.Context, subject *nights) (*hub, error
 		return nil, err
 	}
 
-	// The combined map stands in for the engine: it signals the changes to the hub, and supplies the seats.
 	h := newHub(l, subject.name(), engine.Cursor{}, combined)
 	h.seats = combined
 	h.nights = combined
@@ -105,8 +95,8 @@ func (n *nights) name() string {
 	return n.EventID + "/packages/" + n.Package
 }
 
-// A series has thousands of spans, and one sale changes many of their maps. So each map takes slots of limits.Budget.SpanMaps, from
-// the share of the caller who follows it first. Later followers share the map, and take no slots.
+// A series has thousands of spans, and one sale changes many of their maps. So each map takes slots of limits.Budget.SpanMaps,
+// from the share of the caller who follows it first.
 const (
 	seatsPerSlot         = 4096 // a larger map takes more slots, and counts as that many reads
 	nightsReadsPerSecond = 4000 // for a whole server; beyond this, maps take turns
@@ -115,25 +105,21 @@ const (
 	minSlotTime = 8 * time.Second
 )
 
-// slotsOf returns how many slots a map with the given number of seats takes.
 func slotsOf(seats int) int { return 1 + seats/seatsPerSlot }
 
-// mapSlots is one map's share of the budget.
 type mapSlots struct {
 	grant *limits.Grant
 	taken time.Time
 }
 
-// takeMapSlot takes the first slot of a map for the caller in ctx.
 func takeMapSlot(ctx context.Context, pool *limits.Pool) (mapSlots, error) {
 	grant, err := pool.Take(limits.PartyOf(engine.CallerFrom(ctx)), 1)
 	return mapSlots{grant, time.Now()}, err
 }
 
-// release gives the slots back, but no earlier than minSlotTime after they were taken.
 func (s mapSlots) release() { time.AfterFunc(minSlotTime-time.Since(s.taken), s.grant.Release) }
 
-// readNights reads the fields that make a request about a span or a package. It then replaces req.eventID with the map's name.
+// readNights replaces req.eventID with the map's name, if the request is about a span or a package.
 func (req *clientFrame) readNights(subject *request.Fields) {
 	n := nights{EventID: req.eventID, Through: subject.OptionalText("through"), Package: subject.OptionalText("package")}
 	if n.Through == "" && n.Package == "" {
@@ -157,7 +143,6 @@ func (l *Server) nightsVersion(ctx context.Context, subject *nights) (*engine.Se
 	return l.backend.Engine.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: subject.EventID, Through: subject.Through, VersionOnly: true})
 }
 
-// maySeeMoreUpstream reports whether this is a gateway, whose upstream may show the caller in ctx what it refuses to visitors.
 func (l *Server) maySeeMoreUpstream(ctx context.Context) bool {
 	identity := engine.CallerFrom(ctx).Identity
 	isVisitor := identity != nil && identity.Role == access.Nobody
@@ -179,7 +164,6 @@ type nightsFeed interface {
 	Poll(ctx context.Context) (*engine.SeatMap, error)
 }
 
-// openFeed connects a map to the engine or, on a gateway, to the upstream.
 func (l *Server) openFeed(ctx context.Context, combined *nightsMap) (err error) {
 	subject := combined.subject
 	if l.Tunnels != nil {

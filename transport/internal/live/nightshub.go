@@ -9,15 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file is one tick of the hub of a combined seat map. Such a map shows which seats are free on all of several events, its
-// nights: a span of consecutive events, or a package of chosen ones. The hub is the goroutine that serves the map's subscribers. The
-// engine keeps no history of such a map, so the hub reads the whole map in each tick, and nightsMap finds the changes by comparing
-// two reads.
-//
-// The map's versions are comparable only within one epoch. A gateway is a server that gets the map from a node, its upstream, as a
-// visitor: a caller without credentials. The subscribers in h.newcomers wait for their first map, and h.turns holds those that have it.
-
-// tickNights reads the map, and sends its changes. If the map is gone, it ends all subscriptions, and the last of them ends the hub.
+// tickNights ends all subscriptions if the map is gone, and the last of them ends the hub.
 func (h *hub) tickNights() error {
 	// All combined maps of the server share a rate of reads, in which a large map counts several times.
 	cost := min(slotsOf(h.nights.current.Seats), nightsReadsBurst)
@@ -31,8 +23,6 @@ func (h *hub) tickNights() error {
 		return nil
 	}
 
-	// The map is gone if a gateway has lost its upstream node, or after a refusal, which another read would only repeat. After any
-	// other error, the hub tries again.
 	upstreamLost := errors.Is(err, errUpstreamLost)
 	mapIsGone := upstreamLost || isRefusal(err)
 	if !mapIsGone {
@@ -53,9 +43,7 @@ func (h *hub) tickNights() error {
 	return nil
 }
 
-// advanceNights reads the current map, and then sends its changes as the hub of a single event does.
 func (h *hub) advanceNights() error {
-	// First warn the subscribers if this server has lost its leader or upstream, and the map may be out of date.
 	if err := h.stale.check(h); err != nil {
 		return err
 	}
@@ -70,9 +58,8 @@ func (h *hub) advanceNights() error {
 	return h.advance()
 }
 
-// dropOutsidersOfNights ends the subscriptions of the callers who may not see the map, because one of its nights is unpublished.
-// Unpublishing a night always gives the map a new epoch. So once the map has been found to be public, it need not be checked again in that
-// epoch. A gateway checks nothing, since it gets only what visitors may see.
+// dropOutsidersOfNights ends the subscriptions of callers who may not see an unpublished night. Unpublishing always gives the map
+// a new epoch, so a public map is checked once in each. A gateway gets only what visitors may see.
 func (h *hub) dropOutsidersOfNights(epoch string) error {
 	if h.server.Tunnels != nil || epoch == h.nights.publicEpoch {
 		return nil
@@ -91,7 +78,6 @@ func (h *hub) dropOutsidersOfNights(epoch string) error {
 		return nil
 	}
 
-	// Otherwise check each subscriber.
 	for _, s := range slices.Concat(h.newcomers, h.turns.all()) {
 		ctx, _ := h.server.callers.Now(s.caller) // after an error, ctx carries a caller without a key
 		seatMap, err := readAs(engine.CallerFrom(ctx))
@@ -107,11 +93,11 @@ func (h *hub) dropOutsidersOfNights(epoch string) error {
 	return nil
 }
 
-// dropFromNights ends a subscription with an error. On a gateway, a client with credentials first tries to continue upstream.
+// dropFromNights ends a subscription, unless a gateway can continue it upstream.
 func (h *hub) dropFromNights(s *seatSub, why error) {
 	h.leave(s)
 
-	// The hub must not wait for c.following, which the connection's reader may hold while it waits for the engine.
+	// The hub must not wait for c.following.
 	go func() {
 		c := s.conn
 		c.following.Lock()

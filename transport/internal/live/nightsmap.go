@@ -7,27 +7,23 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A span or a package is sold with the same seat on several nights, and its seat map combines their maps. The engine can read such a
-// map, but keeps no history of it. nightsMap supplies the history that a hub needs to send deltas, by comparing each read with the
-// one before. The hub, the goroutine that serves the map's subscribers, can then treat the map like a single event.
-
-// nightsMap is the seatSource and the watcher of a combined map's hub. Only that hub's goroutine uses it. The hub sends its changes
-// after each call of set, so one delta of history is enough.
+// nightsMap is the seatSource and the watcher of a combined map's hub, and only that goroutine uses it. The engine keeps no
+// history of such a map, so nightsMap compares each read with the one before. The hub sends its changes after each call of set,
+// so one delta is enough.
 type nightsMap struct {
-	subject     *nights                                              // which span or package this is
-	feed        nightsFeed                                           // reads the map
-	slots       mapSlots                                             // the map's share of the server's budget
-	stale       func(context.Context, string) (time.Duration, error) // tells for how long an event, given by its ID, has been stale
-	publicEpoch string                                               // the last epoch in which visitors were found to be allowed to see the map
+	subject     *nights
+	feed        nightsFeed
+	slots       mapSlots
+	stale       func(context.Context, string) (time.Duration, error)
+	publicEpoch string // the last epoch in which visitors were found to be allowed to see the map
 
 	current engine.SeatMap // the last read that changed anything, with the map's name as EventID
 	last    engine.Delta   // the changes that led to current
 }
 
-// set makes a newer read the current map, and records the delta that leads to it. If no seat or area differs, the map keeps its
-// version, so that sales which do not affect it cause no frames.
+// set keeps the map's version if no seat or area differs, so that sales which do not affect it cause no frames.
 func (n *nightsMap) set(read *engine.SeatMap) {
-	// Versions are comparable only within an epoch. In a new epoch all subscribers get a snapshot, and need no delta.
+	// In a new epoch all subscribers get a snapshot, and need no delta.
 	if read.Epoch == n.current.Epoch {
 		if read.Version == n.current.Version {
 			return
@@ -46,7 +42,6 @@ func (n *nightsMap) set(read *engine.SeatMap) {
 func difference(from, to *engine.SeatMap) engine.Delta {
 	delta := engine.Delta{From: from.Version, To: to.Version}
 
-	// Compare the packed statuses a byte at a time, and single seats only where a byte differs.
 	for i := range to.Packed {
 		if from.Packed[i] == to.Packed[i] {
 			continue
@@ -67,7 +62,6 @@ func difference(from, to *engine.SeatMap) engine.Delta {
 	return delta
 }
 
-// SeatVersion returns the current map's version. Like the next methods, it ignores the event ID, since there is only one map.
 func (n *nightsMap) SeatVersion(context.Context, string) (engine.Cursor, error) {
 	return engine.Cursor{Epoch: n.current.Epoch, Version: n.current.Version}, nil
 }
@@ -76,7 +70,7 @@ func (n *nightsMap) SeatMap(context.Context, string, uint64) (*engine.SeatMap, e
 	return &n.current, nil
 }
 
-// Changes returns a delta for each version in since. Each version must be the current one, or the one before it.
+// Changes requires each version to be the current one, or the one before it.
 func (n *nightsMap) Changes(_ context.Context, _ string, since ...uint64) (engine.Changes, error) {
 	changes := engine.Changes{Epoch: n.current.Epoch, Version: n.current.Version}
 	for _, version := range since {
@@ -89,14 +83,13 @@ func (n *nightsMap) Changes(_ context.Context, _ string, since ...uint64) (engin
 	return changes, nil
 }
 
-// Stale reports for how long this server has been out of contact with the leader, judged by the event that names the map.
+// Stale judges by the event that names the map.
 func (n *nightsMap) Stale(ctx context.Context, _ string) (time.Duration, error) {
 	return n.stale(ctx, n.subject.EventID)
 }
 
 func (n *nightsMap) Signal() <-chan struct{} { return n.feed.Signal() }
 
-// Close stops the feed, and gives back the map's share of the budget.
 func (n *nightsMap) Close() {
 	n.feed.Close()
 	n.slots.release()

@@ -12,31 +12,25 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// A gateway is a server that mirrors the seats of a node, its upstream. Its mirrors do not know which events make up a span or a
-// package, so it cannot combine their seat maps itself. Instead it subscribes to the combined map upstream, once for all its clients
-// and as a visitor, and keeps a copy that it updates from the JSON frames.
-//
-// A span or a package is a set of events that is sold with the same seat in each. A visitor is a caller without credentials. The hub
-// is the goroutine that serves the map's subscribers on the gateway.
-
-// upstreamFeed is a gateway's nightsFeed. The tunnel to the upstream calls receive and ended, and the map's hub calls the exported
-// methods, from different goroutines.
+// upstreamFeed is a gateway's nightsFeed. Its mirrors do not know which events make up a span or a package, so it subscribes to
+// the combined map upstream, as a visitor. The tunnel calls receive and ended, and the hub the exported methods, from different
+// goroutines.
 type upstreamFeed struct {
 	tunnel Tunnel
-	signal chan struct{} // wakes the hub when the fields below have changed; its capacity is 1
+	signal chan struct{} // wakes the hub when the fields below have changed
 
-	mu         sync.Mutex     // guards the fields below
+	mu         sync.Mutex
 	seats      engine.SeatMap // the copy of the map; its Epoch is empty until the first snapshot
 	staleSince time.Time      // zero unless the upstream has no leader
 	err        error          // why the subscription has ended; nil while it lasts
 }
 
-// openUpstreamFeed subscribes upstream, and returns once the feed has a map. ctx must carry no caller.
+// openUpstreamFeed returns once the feed has a map. ctx must carry no caller.
 func openUpstreamFeed(ctx context.Context, tunnels Tunnels, subject *nights) (_ *upstreamFeed, err error) {
 	f := &upstreamFeed{signal: make(chan struct{}, 1)}
 	const (
 		requestID = 1
-		binary    = false // the feed reads JSON frames
+		binary    = false
 		toHolder  = false
 	)
 	f.tunnel, err = tunnels.OpenTunnel(ctx, subscribeFrame(requestID, subject), binary, toHolder, f.receive, f.ended)
@@ -58,7 +52,6 @@ func openUpstreamFeed(ctx context.Context, tunnels Tunnels, subject *nights) (_ 
 	return f, nil
 }
 
-// receive applies a frame from the upstream to the copy, and wakes the hub.
 func (f *upstreamFeed) receive(from TunnelFrame) {
 	var frame upstreamFrame
 	if err := json.Unmarshal(from.Payload, &frame); err != nil {
@@ -94,13 +87,12 @@ func (f *upstreamFeed) receive(from TunnelFrame) {
 // errUpstreamLost means that a gateway no longer follows a map. Its subscribers reconnect, as when a node stops.
 var errUpstreamLost = &problem.Problem{Kind: problem.Overloaded, Detail: reasonUpstream}
 
-// subscribeFrame returns the request with which a client subscribes to a combined map.
 func subscribeFrame(id uint64, subject *nights) []byte {
-	text, _ := json.Marshal(map[string]any{"id": id, "subscribe": subject}) // strings and numbers cannot fail
+	text, _ := json.Marshal(map[string]any{"id": id, "subscribe": subject})
 	return text
 }
 
-// upstreamFrame holds the fields of the upstream's JSON frames that a feed reads. A frame sets at most one of them.
+// upstreamFrame has at most one field set.
 type upstreamFrame struct {
 	Snapshot *struct {
 		Epoch   string
@@ -118,17 +110,15 @@ type upstreamFrame struct {
 	Error *ErrorBody
 }
 
-// apply brings the copy to a version. seats lists pairs of a seat's index and its status, and areas pairs of an area's index and its
-// free places. It returns errUpstreamLost if they do not fit the map. The caller holds f.mu.
+// apply brings the copy to a version, from pairs of an index and a seat's status or an area's free places. The caller holds f.mu.
 func (f *upstreamFeed) apply(version uint64, seats, areas [][2]uint32) error {
-	// Check everything before changing anything.
 	seatMap := &f.seats
 	hasRightSize := len(seatMap.Packed) == (seatMap.Seats+seatsPerByte-1)/seatsPerByte
 	if !hasRightSize || hasIndexBeyond(seats, seatMap.Seats) || hasIndexBeyond(areas, len(seatMap.Areas)) {
 		return errUpstreamLost
 	}
 
-	// Replace each seat's two bits. The first seat of a byte is in its lowest bits.
+	// The first seat of a byte is in its lowest bits.
 	for _, pair := range seats {
 		seat := pair[0]
 		status := byte(pair[1] & statusMask)
@@ -143,12 +133,10 @@ func (f *upstreamFeed) apply(version uint64, seats, areas [][2]uint32) error {
 	return nil
 }
 
-// hasIndexBeyond reports whether the index in any pair is count or more.
 func hasIndexBeyond(pairs [][2]uint32, count int) bool {
 	return slices.ContainsFunc(pairs, func(pair [2]uint32) bool { return int(pair[0]) >= count })
 }
 
-// ended records that the subscription is over, and wakes the hub.
 func (f *upstreamFeed) ended(why error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -171,7 +159,6 @@ func (f *upstreamFeed) wake() {
 	}
 }
 
-// Poll returns a copy of the current map, and the error that has ended the subscription, if any.
 func (f *upstreamFeed) Poll(context.Context) (*engine.SeatMap, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -181,7 +168,6 @@ func (f *upstreamFeed) Poll(context.Context) (*engine.SeatMap, error) {
 	return &seatMap, f.err
 }
 
-// Stale returns for how long the upstream has had no leader, or 0 if it has one.
 func (f *upstreamFeed) Stale(context.Context, string) (time.Duration, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -2,13 +2,11 @@ package live
 
 import "github.com/usherhq/usher/transport/internal/request"
 
-// A page sends several requests as soon as its websocket opens. To save system calls, it may batch them in one frame, and the server
-// holds back the responses until it has no further request to handle, so that they share one write. That period is the connection's
-// "opening". Except for waitsForOpening, this code runs on the connection's reader, the goroutine that handles the client's frames.
+// A page sends several requests as soon as its websocket opens, possibly batched in one frame. During this "opening" the reader
+// holds back the responses until it has no further request to handle, so that they share one write.
 
 // handleBatch handles the requests in a batch as if each were a frame. The batch itself gets a response only if it is malformed.
 func (c *conn) handleBatch(body *request.Fields) {
-	// Check the batch as a whole. An error carries the batch's id, if that can be read.
 	id := new(uint64(body.Integer("id", 0, request.MaxExact)))
 	if body.Failed() != nil {
 		id = nil
@@ -23,7 +21,7 @@ func (c *conn) handleBatch(body *request.Fields) {
 		return
 	}
 
-	// Each request counts against the rate limit. The reader counts the frame itself, which pays for the first request.
+	// The reader has counted the frame against the rate limit, which pays for the first request.
 	for i, text := range requests {
 		if i > 0 && !c.awaitRateLimit() {
 			return
@@ -41,7 +39,6 @@ func (c *conn) handleBatch(body *request.Fields) {
 	c.endOpening()
 }
 
-// beginOpening starts to hold back responses. The reader calls it before it handles the first frame.
 func (c *conn) beginOpening() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -49,7 +46,7 @@ func (c *conn) beginOpening() {
 	c.opening = true
 }
 
-// waitsForOpening reports whether a queued frame is one of the first responses, which share one write. The caller holds mu.
+// waitsForOpening requires mu.
 func (c *conn) waitsForOpening(f frame) bool {
 	if !c.opening {
 		return false
@@ -59,9 +56,9 @@ func (c *conn) waitsForOpening(f frame) bool {
 	return isResponse && queueIsShort
 }
 
-// endOpening sends the first responses. Only the reader calls it, when it has no further request to handle.
+// endOpening sends the first responses. Only the reader calls it.
 func (c *conn) endOpening() {
-	if !c.opening { // only the reader writes this field, so the reader can read it without the lock
+	if !c.opening { // only the reader writes this field, so no lock is needed
 		return
 	}
 	c.mu.Lock()
@@ -73,13 +70,11 @@ func (c *conn) endOpening() {
 }
 
 const (
-	// maxBatch bounds the requests in one frame.
 	maxBatch = 64
 	// openingResponses is how many of a new websocket's responses may wait for one another.
 	openingResponses = 8
 )
 
-// rejectMalformed responds to a frame that is not a valid request. After MaxMalformed such frames it closes the websocket.
 func (c *conn) rejectMalformed(id *uint64, err error) {
 	c.send(errorFrame(id, err))
 	c.malformed++
@@ -88,8 +83,7 @@ func (c *conn) rejectMalformed(id *uint64, err error) {
 	}
 }
 
-// awaitRateLimit counts a request against the rate limit, and waits if the client is too fast. Before it waits, it sends the
-// responses that were held back. It returns false if the connection has ended.
+// awaitRateLimit returns false if the connection has ended.
 func (c *conn) awaitRateLimit() bool {
 	if c.pace.Allow() {
 		return true

@@ -1,13 +1,10 @@
 package live
 
-// This file lets the tests of other packages see inside a Server: what waits to be sent, and how many hubs are running.
-
-// Queue describes the frames that wait for one websocket.
 type Queue struct {
-	Frames int  // frames that are not being sent yet
-	Bytes  int  // the size of those frames and of the frames being sent
+	Frames int  // not being sent yet
+	Bytes  int  // including the frames being sent
 	Missed bool // frames were dropped; a snapshot will replace them
-	Ending bool // the websocket is being closed
+	Ending bool
 }
 
 // Queues returns the queue of each websocket, for tests.

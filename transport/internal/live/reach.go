@@ -14,7 +14,6 @@ type Reach struct {
 	Mount    *calls.Mount // the way that calls must take
 }
 
-// refuse returns an error if a request other than a call is out of reach.
 func (r Reach) refuse(req *clientFrame) error {
 	if r.MapsOnly && (req.token != "" || req.subject().isPrivate()) {
 		return &problem.Problem{Kind: problem.Forbidden, Detail: "this websocket serves only the seats, counts and settings of published events"}

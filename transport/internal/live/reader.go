@@ -15,20 +15,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file is the reader of a websocket: it reads the client's frames, and gives them to conn.handle. To save memory, an idle
-// websocket has no goroutine. The reader "parks" its socket, which means that it registers the socket with the Server's epoll
-// poller and returns. When input arrives, the poller calls conn.read on another goroutine. At most one goroutine at a time is a
-// connection's reader, so the reader's fields of conn need no lock.
+// To save memory, an idle websocket has no goroutine. Its reader "parks" the socket with the poller and returns, and the poller
+// calls conn.read again when input arrives. At most one goroutine at a time is the reader, so the reader's fields of conn need no
+// lock.
 
-// read handles frames until the socket is parked or the websocket ends. If it ends, read also ends all subscriptions and calls,
-// and wakes the writer, which closes the socket.
 func (c *conn) read() {
 	growStack(0)
 	if parked := c.readFrames(); parked {
 		return
 	}
 
-	// The websocket has ended. Clean up, and tell the writer.
 	defer c.server.running.Done()
 	c.finish()
 	c.mu.Lock()
@@ -40,10 +36,8 @@ func (c *conn) read() {
 	c.wakeWriter()
 }
 
-// readFrames handles frames until the websocket has ended, or the socket is parked.
 func (c *conn) readFrames() (parked bool) {
 	for {
-		// Wait for the next frame, and read it.
 		if parked, err := c.awaitFrame(); parked || err != nil {
 			return parked
 		}
@@ -54,10 +48,9 @@ func (c *conn) readFrames() (parked bool) {
 		}
 		c.linger = linger
 		if !c.begun {
-			c.beginOpening() // holds back the first responses, so that they share one write
+			c.beginOpening()
 		}
 
-		// Handle the frame, and give back its memory.
 		isRequest := c.takeMessage(kind, frame.Bytes())
 		c.releaseFrame()
 		if frame.Cap() <= maxPooledFrame {
@@ -65,15 +58,14 @@ func (c *conn) readFrames() (parked bool) {
 		}
 
 		if !isRequest {
-			c.endOpening() // sends the websocket's first responses, if they were still held back to share one write
+			c.endOpening()
 		} else if !c.awaitRateLimit() {
 			return false
 		}
 	}
 }
 
-// takeMessage handles a message of any kind. It reports whether it was a request that counts against the rate limit, such as a
-// subscription. API calls do not count, because they have their own limits.
+// takeMessage reports whether the message counts against the rate limit. API calls have their own limits.
 func (c *conn) takeMessage(kind int, data []byte) (isRequest bool) {
 	if c.ended() {
 		return false // the reader only waits for the client to acknowledge the close frame
@@ -86,13 +78,12 @@ func (c *conn) takeMessage(kind int, data []byte) (isRequest bool) {
 	return !isCall
 }
 
-// awaitFrame waits until a frame other than a pong begins. If none begins within c.linger, it parks the socket and returns true.
-// The calling goroutine is then no longer the reader.
+// awaitFrame waits until a frame other than a pong begins. If it parks the socket instead, the calling goroutine is no longer the
+// reader.
 func (c *conn) awaitFrame() (parked bool, err error) {
 	poller := &c.server.poller
 	mayPark := poller.Takes(c.socket)
 	for {
-		// Wait for input. If the socket could be parked, wait only briefly, and restore the real deadline afterwards.
 		lingers := mayPark && !c.socket.HasInput() && time.Until(c.readBy) > c.linger
 		if lingers {
 			_ = c.socket.SetReadDeadline(time.Now().Add(c.linger))
@@ -107,9 +98,9 @@ func (c *conn) awaitFrame() (parked bool, err error) {
 		case pong:
 			c.linger = 0 // a client that only responds to a ping is idle, so park at once
 			c.extendRead()
-		case !lingeredInVain: // a frame has begun, or the read has failed
+		case !lingeredInVain:
 			return false, err
-		case !c.socket.HasInput(): // not even the first byte of a frame has arrived
+		case !c.socket.HasInput():
 			// A read calls beforeWait before it blocks, but not if its deadline had already passed. So call it here too.
 			c.beforeWait()
 			c.linger = linger
@@ -127,7 +118,7 @@ const (
 	firstLinger = 250 * time.Millisecond // the first frame comes a round trip after the handshake
 )
 
-// startReader starts the reader. The caller must have added it to Server.running.
+// startReader requires the reader to be counted in Server.running.
 func (c *conn) startReader() {
 	c.ws.SetReadLimit(maxClientFrame)
 	c.ws.SetPongHandler(func(string) error {
@@ -152,9 +143,8 @@ func growStack(i int) byte {
 	return room[i]
 }
 
-// finish ends all subscriptions and calls. The reader calls it once, after its last request.
+// finish is called once by the reader, after its last request.
 func (c *conn) finish() {
-	// unfocusAll stops counting the client as a viewer of seats, and uncount removes the websocket from its caller's limit.
 	defer c.unfocusAll()
 	defer c.server.tokens.forget(c)
 	c.releaseFrame()
@@ -163,12 +153,10 @@ func (c *conn) finish() {
 	c.unsubscribeAll()
 }
 
-// frameBuffers pools the buffers for clients' frames, up to a size of maxPooledFrame bytes.
 var frameBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 const maxPooledFrame = 64 << 10
 
-// readMessage reads the client's next message into a buffer from frameBuffers. kind is a message type of package websocket.
 func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 	kind, r, err := c.ws.NextReader()
 	if err != nil {
@@ -180,7 +168,6 @@ func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 	err = c.readFrame(frame, r)
 	c.inFrame = false
 
-	// If the frame arrived in pieces, beforeWait has changed the deadline. Restore it.
 	if c.onBodyDeadline {
 		c.onBodyDeadline = false
 		c.extendRead()
@@ -192,8 +179,7 @@ func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 // parsing copies it twice.
 const frameFactor = 4
 
-// readFrame reads a frame from r in steps that double in size. The first step is free, and each further step takes its memory from
-// the caller's budget.
+// readFrame reads in steps that double in size, and charges all but the first to the caller's budget.
 func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
 	for step := limits.SmallBody; ; step = frame.Len() {
 		c.limited = io.LimitedReader{R: r, N: int64(step)}
@@ -204,8 +190,7 @@ func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
 			return nil
 		}
 
-		// Pay for the next step. If the budget is exhausted, close the websocket: an error response would need the id, which
-		// is in the unread frame.
+		// An exhausted budget closes the websocket: an error response would need the id, which is in the unread frame.
 		if c.memory == nil {
 			c.memory = c.server.limits.Budget.Requests.Open(partyOf(c.ctx))
 		}
@@ -218,14 +203,12 @@ func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
 	}
 }
 
-// releaseFrame gives back the budget that the last frame took, if it took any.
 func (c *conn) releaseFrame() {
 	c.memory.Release()
 	c.memory = nil
 }
 
-// beforeWait is called before a read blocks. It submits the claims and sends the responses that were held back for batching. If a
-// frame is half read, its rest must arrive within the timeout of an HTTP body.
+// beforeWait is called before a read blocks, and releases what was held back for batching.
 func (c *conn) beforeWait() {
 	c.decideClaims()
 	c.endOpening()
@@ -235,14 +218,13 @@ func (c *conn) beforeWait() {
 	}
 }
 
-// extendRead moves the read deadline to Timing.Pong from now.
 func (c *conn) extendRead() {
 	c.readBy = time.Now().Add(c.server.Timing.Pong)
 	_ = c.ws.SetReadDeadline(c.readBy)
 }
 
-// awaitCloseRead gives the client time to read the close frame that the websocket library sent because a frame was too large. Closing
-// a socket with unread input resets the connection, and the close frame would be lost.
+// awaitCloseRead gives the client time to read the library's close frame for an oversized message. Closing a socket with unread
+// input resets it, and the frame would be lost.
 func (c *conn) awaitCloseRead(err error) {
 	if !errors.Is(err, websocket.ErrReadLimit) {
 		return
@@ -256,5 +238,5 @@ func (c *conn) awaitCloseRead(err error) {
 const (
 	framesPerSecond = 20
 	framesAtOnce    = 100 // in a burst; more than the default Limits.Subscriptions
-	MaxMalformed    = 16  // malformed frames after which the websocket is closed
+	MaxMalformed    = 16
 )

@@ -7,11 +7,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway is a server that mirrors only a node's public data. It forwards its clients' other subscriptions, such as those to
-// holds, to that node. This file is the node's end: each such client gets a connection without a websocket, whose frames go
-// back to the gateway.
-
-// Remote is a gateway's client, as the node sees it. One goroutine calls its exported methods, and acts as the connection's reader.
+// Remote is the node's end of a [Tunnel]: a connection without a websocket, for a gateway's client. One goroutine calls its
+// exported methods, and acts as the reader.
 type Remote struct {
 	conn *conn
 	send func(TunnelFrame)
@@ -35,27 +32,24 @@ func (l *Server) Attach(caller engine.Caller, binary bool, send func(TunnelFrame
 	return r, nil
 }
 
-// Handle handles a request of the client. The request must not be an API call.
+// Handle handles a request, which must not be an API call.
 func (r *Remote) Handle(frame []byte) {
 	body := request.ReadObject(frame)
 	r.conn.handleRequest(body, frame)
 	body.Free()
 }
 
-// Become replaces the caller, and ends the subscriptions that the new caller may not have.
 func (r *Remote) Become(caller engine.Caller) {
 	r.conn.following.Lock()
 	defer r.conn.following.Unlock()
 	r.conn.become(caller)
 }
 
-// Close ends the subscriptions.
 func (r *Remote) Close() {
 	defer r.conn.server.running.Done()
 	r.conn.finish()
 }
 
-// frame and end implement sink.
 func (r *Remote) frame(f frame) {
 	payload, binary := f.payload()
 	r.send(TunnelFrame{f.label, payload, binary})

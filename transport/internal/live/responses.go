@@ -10,17 +10,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// This file sends the responses to the API calls that a client makes over its websocket. They have a queue of their own, apart from
-// the frames of subscriptions, and are never dropped while the connection lasts. The goroutine that completes a call queues its
-// response, and the connection's writer sends it. conn.mu guards the queue.
+// Responses to API calls have a queue of their own, guarded by conn.mu, and are never dropped while the connection lasts.
 
-// completeCall ends a call in flight, and queues its response. ctx carries the call's caller. Any goroutine may call it.
+// completeCall may be called by any goroutine.
 func (c *conn) completeCall(ctx context.Context, id uint64, frame calls.Frame) {
 	reply := c.charge(ctx, frame)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	// The call no longer takes room.
 	state := c.calls
 	state.inFlightBytes -= state.inFlight[id]
 	delete(state.inFlight, id)
@@ -32,14 +29,12 @@ func (c *conn) completeCall(ctx context.Context, id uint64, frame calls.Frame) {
 	state.closed = state.closing != nil && len(state.inFlight) == 0
 }
 
-// queuedResponse is a response that waits to be sent.
 type queuedResponse struct {
 	calls.Frame
-	unread *limits.Grant // the response's share of the server's memory budget; nil for a small response
+	unread *limits.Grant // nil for a small response
 }
 
-// charge counts a large response against the memory budget of the caller in ctx. If the budget later drops the response, because
-// the client does not read it, the connection is cut off.
+// charge counts a large response against the caller's budget. If the budget later drops the response, the connection is cut off.
 func (c *conn) charge(ctx context.Context, frame calls.Frame) queuedResponse {
 	counted := frame.Counted()
 	if counted == nil {
@@ -49,7 +44,7 @@ func (c *conn) charge(ctx context.Context, frame calls.Frame) queuedResponse {
 	return queuedResponse{frame, c.server.limits.Budget.Responses.Unread(partyOf(ctx), cutOff, counted)}
 }
 
-// queueResponse queues a response and wakes the writer, unless the connection sends no more responses. The caller holds c.mu.
+// queueResponse requires c.mu.
 func (c *conn) queueResponse(reply queuedResponse) {
 	if c.ending != nil || c.calls.closed {
 		reply.unread.Release()
@@ -61,8 +56,7 @@ func (c *conn) queueResponse(reply queuedResponse) {
 	c.wakeWriter()
 }
 
-// writeResponses adds the queued responses to a batch, each as a frame of its own. It returns their number and their bytes, for
-// responsesSent. Only the writer calls it.
+// writeResponses returns the arguments for responsesSent. Only the writer calls either.
 func (c *conn) writeResponses(batch *writeBatch) (count, size int) {
 	c.mu.Lock()
 	var responses []queuedResponse
@@ -87,13 +81,11 @@ func (c *conn) writeResponses(batch *writeBatch) (count, size int) {
 }
 
 func (c *conn) writeResponse(batch *writeBatch, f calls.Frame) {
-	// A long response gets enough time for a slow client to read it.
 	if f.Len() > SocketBufferSize {
 		const slowBytesPerSecond = 64 << 10
 		batch.SetTimeout(c.server.Timing.Write + time.Duration(f.Len()/slowBytesPerSecond)*time.Second)
 	}
 
-	// A separate body is written from where it is, between the beginning of the frame's JSON and its end.
 	if f.Body == nil {
 		batch.Add(websocket.TextMessage, f.Text)
 	} else {
@@ -101,15 +93,12 @@ func (c *conn) writeResponse(batch *writeBatch, f calls.Frame) {
 	}
 }
 
-// releaseResponses gives back the budget of responses that will not be sent.
 func releaseResponses(responses []queuedResponse) {
 	for _, reply := range responses {
 		reply.unread.Release()
 	}
 }
 
-// responsesSent records that count responses of size bytes have been written. It wakes whatever has waited for the client to read
-// them, and completes a pending closeAfterCalls. Only the writer calls it.
 func (c *conn) responsesSent(count, size int) {
 	if count == 0 {
 		return
@@ -128,8 +117,7 @@ func (c *conn) responsesSent(count, size int) {
 	c.endIfCallsDone()
 }
 
-// backlog lets a call wait while its client has too much to read ([dispatch.Request.Backlog]). It returns nil if there is no need
-// to wait, and otherwise a channel that is closed when the client has caught up.
+// backlog implements [dispatch.Request.Backlog]. It returns nil, or a channel that is closed when the client has caught up.
 func (c *conn) backlog() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -156,7 +144,7 @@ func (c *conn) closeAfterCalls(code int, reason string) {
 	c.endIfCallsDone()
 }
 
-// endIfCallsDone ends the connection if it was only waiting for calls that have now completed. The caller holds mu.
+// endIfCallsDone requires mu.
 func (c *conn) endIfCallsDone() {
 	state := c.calls
 	if state.closed && state.unsent == 0 {

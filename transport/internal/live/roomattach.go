@@ -9,14 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// The subscribers of one waiting room's queue (a serving.Line) share
-// a roomHub, the goroutine that polls that queue. Each subscription holds a reference to the hub: the first reference starts
-// it, and releasing the last one stops it. Server.mu guards the map of hubs and their reference counts.
-//
-// Backend.Line finds a ticket's queue and the ticket's number in it, and Line.Place reads a ticket's status.
-
-// subscribeTicket starts a subscription to a queue ticket, and replaces an earlier one. The ticket is its holder's secret:
-// anyone who knows it gets its admission token. The connection's reader calls it, and holds c.following.
+// subscribeTicket treats the ticket as its holder's secret: anyone who knows it gets its admission token. The caller holds c.following.
 func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
@@ -30,9 +23,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 
-	// A ticket's stamp is a number that changes with its details, such as its request for seats. The hub compares stamps to find
-	// such changes. Read the stamp before the status, so that a change in between is sent. If it cannot be read, the worst result is
-	// that the status is sent twice.
+	// Read the stamp before the status, so that a change in between is sent. If the stamp cannot be read, the status is at worst
+	// sent twice.
 	var stamp uint64
 	_ = line.View(func(view serving.LineView) { stamp = view.Stamp(number) })
 	status, err := line.Place(engine.WithConsistency(ctx, engine.Local), number)
@@ -47,8 +39,6 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 
-	// Replace the earlier subscription. Some details, such as a pause, are the same for all tickets. ticketSub.first records them as this
-	// response shows them, so that the hub can tell whether they have changed since.
 	c.unsubscribe(req.key())
 	s := &ticketSub{
 		sub:    c.newSub(req),
@@ -61,21 +51,18 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	}
 	s.noteSent(status)
 	c.add(req.key(), s)
-	// A trusted client without a token can lose its access, and the subscription must then end.
 	c.watchIfTokenless()
 
 	// Respond before the hub learns of the subscription, so that later changes follow the response.
 	c.send(queueFrame(&s.id, status, noMilestone))
 
-	// A ticket that has ended cannot change any more, so the hub need not follow it.
 	if !ended(status.State) {
 		s.hub.post(roomOp{sub: s})
 	}
 	return nil
 }
 
-// attachRoom returns a queue's hub with a new reference, which ticketSub.detach gives back. It starts the hub if necessary.
-// Only a connection's reader may call it: Server.running counts the reader, so the hub can safely be added to that WaitGroup.
+// attachRoom is attach for a waiting room's line. ticketSub.detach gives the reference back.
 func (l *Server) attachRoom(line serving.Line[engine.Place]) *roomHub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -90,7 +77,6 @@ func (l *Server) attachRoom(line serving.Line[engine.Place]) *roomHub {
 	return h
 }
 
-// detach removes the subscription from its hub, and gives back its reference. The last reference stops the hub.
 func (s *ticketSub) detach() {
 	h := s.hub
 	h.post(roomOp{sub: s, leave: true})
@@ -105,7 +91,7 @@ func (s *ticketSub) detach() {
 	}
 }
 
-// forgetRoom removes a hub from the map, so that the next subscriber starts a new hub. The caller holds l.mu.
+// forgetRoom requires l.mu.
 func (l *Server) forgetRoom(h *roomHub) {
 	if l.rooms[h.line] == h {
 		delete(l.rooms, h.line)
@@ -113,10 +99,9 @@ func (l *Server) forgetRoom(h *roomHub) {
 	}
 }
 
-// mirroredLine is a serving.Line[engine.Place] on a gateway, a server that only mirrors a node. It holds only the tickets that somebody
-// follows, and numbers them itself: each call of Backend.Line returns a new number, which must be released.
+// mirroredLine is a gateway's serving.Line. It holds only the followed tickets, and numbers them itself: each call of
+// Backend.Line returns a new number, which must be released.
 type mirroredLine interface {
-	// Release stops mirroring the ticket with this number.
 	Release(number uint32)
 	// Number translates the mirror's number of a ticket to its number on the nodes.
 	Number(number uint32) uint32
@@ -127,14 +112,13 @@ type mirroredLine interface {
 	Admissions() <-chan struct{}
 }
 
-// releaseTicket gives back a ticket number that Backend.Line returned. It does nothing on a node.
 func releaseTicket(line serving.Line[engine.Place], number uint32) {
 	if mirror, ok := line.(mirroredLine); ok {
 		mirror.Release(number)
 	}
 }
 
-// peekTicket returns a queue ticket's status, and its number in its waiting room, without following the ticket.
+// peekTicket returns a queue ticket's status and number, without following it.
 func (l *Server) peekTicket(ctx context.Context, ticket string) (engine.Place, uint32, error) {
 	line, number, err := l.backend.Line(ctx, ticket)
 	if err != nil {

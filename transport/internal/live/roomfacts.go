@@ -7,43 +7,35 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Some fields of a queue ticket's status are the same for everybody who queues for an event, such as whether the waiting room
-// is paused. This file calls them facts. The waiting room's hub reads them from one ticket, and tells all followers, the
-// subscriptions to tickets, when they change. Before the draw, tickets are in the lobby and have no position, so their
-// followers all share one frame. All code here runs on the hub's goroutine.
-//
-// The hub is the goroutine that polls the waiting room. Several events can share one waiting room, so the hub keeps the facts for each
-// event. An engine.Place is a ticket's status.
+// Facts are the fields of a ticket's status that are the same for all who queue for an event, such as a pause. The hub reads them
+// from one ticket of each event, since events can share a waiting room. Before the draw, tickets are in the lobby and have no
+// position, so their followers share one frame.
 
-// roomFacts is the hub's record of one event's facts, and of what the lobby has been told.
 type roomFacts struct {
 	commonFacts
-	revision    uint64    // starts at 1, and counts the changes of commonFacts other than its message
-	lobbyBehind bool      // somebody in the lobby may not have the current facts
-	inLobby     int       // the number of people in the lobby as last sent, or neverSent
-	lobbySentAt time.Time // when the lobby was last sent a frame
+	revision    uint64 // starts at 1, and counts the changes of commonFacts other than its message
+	lobbyBehind bool   // somebody in the lobby may not have the current facts
+	inLobby     int    // as last sent, or neverSent
+	lobbySentAt time.Time
 }
 
-// neverSent differs from every real size of a lobby.
 const neverSent = -1
 
 // commonFacts holds the facts that are sent to everybody at once when they change.
 type commonFacts struct {
 	phase       string
 	paused      bool
-	reason      string // why the waiting room is paused
+	reason      string
 	nothingLeft bool
 	saleOver    bool
-	message     string // the operator's announcement
+	message     string
 }
 
-// readFacts reads the facts of each event from one follower's ticket. It sends changed facts to the followers in the lobby.
-// The followers who have a position get them from the next sweep, the hub's check of all tickets.
+// readFacts sends changed facts to the lobby. Followers with a position get them from the next sweep.
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
 		if mirror, ok := h.line.(mirroredLine); ok && mirror.Ahead(s.number) {
-			// On a gateway, this ticket may have been fetched more recently than the others. Facts read from it would be too new: the
-			// frames of the other tickets would not show them yet. So wait for a later poll.
+			// The frames of the other tickets would not show this ticket's newer facts yet.
 			continue
 		}
 		status, err := h.line.Place(h.ctx, s.number)
@@ -61,10 +53,9 @@ func (h *roomHub) readFacts() error {
 	return nil
 }
 
-// oneOfEachEvent returns one follower of each event, from whose ticket the facts can be read. It forgets the facts of events
-// without such a follower.
+// oneOfEachEvent also forgets the facts of events without a suitable follower.
 func (h *roomHub) oneOfEachEvent() map[string]*ticketSub {
-	// A ticket in the lobby is preferred, because the lobby's frame is made from it. Otherwise a waiting ticket will do.
+	// A ticket in the lobby is preferred, because the lobby's frame is made from it.
 	samples := make(map[string]*ticketSub, len(h.facts))
 	for _, s := range h.subs {
 		sample := samples[s.eventID]
@@ -84,7 +75,6 @@ func (h *roomHub) oneOfEachEvent() map[string]*ticketSub {
 	return samples
 }
 
-// noteFacts records the facts in a ticket's status, and broadcasts the facts that have changed.
 func (h *roomHub) noteFacts(eventID string, status engine.Place) {
 	current := commonFactsOf(status)
 	facts := h.facts[eventID]
@@ -105,16 +95,14 @@ func (h *roomHub) noteFacts(eventID string, status engine.Place) {
 		facts.commonFacts = current
 		facts.lobbyBehind = true
 		facts.revision++
-		h.dirty = len(h.subs) // the sweep checks every follower again
+		h.dirty = len(h.subs)
 	}
 	if status.State == engine.QueueLobby {
 		h.sendToLobby(eventID, facts, status)
 	}
 }
 
-// sendToLobby sends everyone in an event's lobby one frame. It does so at once if the facts have changed. If only the
-// number of people in the lobby has changed, it waits until Timing.Crowd has passed since the last frame, or longer with many
-// followers.
+// sendToLobby sends changed facts at once, but a changed number of people only at intervals.
 func (h *roomHub) sendToLobby(eventID string, facts *roomFacts, status engine.Place) {
 	interval := max(h.server.Timing.Crowd, time.Duration(len(h.subs))*crowdPerFollower)
 	countIsDue := status.InLobby != facts.inLobby && time.Since(facts.lobbySentAt) >= interval
@@ -142,26 +130,23 @@ func commonFactsOf(status engine.Place) commonFacts {
 	}
 }
 
-// compareFacts compares the facts in a new follower's first frame with those that the other followers have. The waiting
-// room may have changed since that frame was made, or before the hub's first poll.
+// compareFacts checks a new follower's first frame, since which the waiting room may have changed.
 func (h *roomHub) compareFacts(s *ticketSub) {
 	facts := h.facts[s.eventID]
 	switch {
 	case s.state == engine.QueueAdmitted: // these facts matter only to buyers who still queue
-	case facts == nil: // this is the event's first follower
+	case facts == nil:
 		facts = newRoomFacts(s.first)
 		s.factsRevision = facts.revision
 		h.facts[s.eventID] = facts
-	case facts.commonFacts == s.first: // the follower is up to date
+	case facts.commonFacts == s.first:
 		s.factsRevision = facts.revision
 	case s.state == engine.QueueLobby:
-		// The follower has other facts, so the lobby needs a new frame. A follower with a position needs no such step: its
-		// factsRevision stays 0, which makes the sweep send it a frame.
+		// A follower with a position needs no case: its factsRevision stays 0, which makes the sweep send it a frame.
 		facts.lobbyBehind = true
 	}
 }
 
-// factsRevision returns roomFacts.revision of the follower's event, 0 if its facts have not been read yet.
 func (h *roomHub) factsRevision(s *ticketSub) uint64 {
 	if facts := h.facts[s.eventID]; facts != nil {
 		return facts.revision
@@ -169,7 +154,6 @@ func (h *roomHub) factsRevision(s *ticketSub) uint64 {
 	return 0
 }
 
-// sendToAll sends one frame to all followers of an event whose ticket is in the given state.
 func (h *roomHub) sendToAll(eventID string, state engine.QueueState, f frame) {
 	for _, s := range h.subs {
 		if s.state == state && s.eventID == eventID {

@@ -9,38 +9,35 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// A roomHub is the goroutine that serves all subscribers to the queue tickets of one waiting room. It polls the waiting room
-// several times a second; each poll is a tick. After a change it must check every follower's ticket, which in a large crowd
-// takes several ticks. A follower is a subscription to one ticket. It is dirty if it has not been checked since the last
-// change, and checking the dirty followers is called a sweep. A gateway is a server that mirrors a node's waiting room.
-
-// roomHub sends the followers of one waiting room the updates of their tickets. An update can be delayed, but is never lost. Until it is
-// sent, either its follower stays dirty, or h.deferred is set, which makes a later tick check all followers again.
+// roomHub polls one waiting room for its followers, the subscriptions to its tickets. A follower is dirty if it has not been
+// checked since the last change, and checking the dirty ones is a sweep, which can take several ticks.
+//
+// An update can be delayed, but is never lost. Until it is sent, either its follower stays dirty, or h.deferred makes a later
+// tick check all followers again.
 type roomHub struct {
 	server *Server
-	line   serving.Line[engine.Place] // the waiting room's queue
+	line   serving.Line[engine.Place]
 	ctx    context.Context
-	stop   context.CancelFunc // ends ctx, and with it the goroutine
-	refs   int                // how many subscriptions use the hub; guarded by Server.mu
+	stop   context.CancelFunc
+	refs   int // guarded by Server.mu
 
-	admissions <-chan struct{} // on a gateway, signals that followed tickets have been admitted; nil on a node
+	admissions <-chan struct{} // nil on a node; see mirroredLine
 
-	inbox[roomOp] // followers that join or leave; the hub empties it before it sends anything, and ignores its wake-ups
+	inbox[roomOp] // emptied before anything is sent; its wake-ups are ignored
 
-	// Only the hub's goroutine uses the remaining fields. A sweep works through the dirty followers, in a ring.
-	subs     []*ticketSub          // the followers whose ticket may still change
-	next     int                   // the index in subs of the first dirty follower; the others follow it, and wrap around
-	dirty    int                   // how many followers are dirty; at most len(subs)
-	deferred bool                  // some follower has an update that is not due yet
-	tick     uint64                // counts the polls
+	// Only the hub's goroutine uses the remaining fields.
+	subs     []*ticketSub
+	next     int  // the first dirty follower in subs; the others follow it, and wrap around
+	dirty    int  // at most len(subs)
+	deferred bool // some follower has an update that is not due yet
+	tick     uint64
 	version  uint64                // the waiting room's version when the hub last reacted to a change
-	facts    map[string]*roomFacts // what all tickets of an event share, by event; kept while somebody follows the event
-	statuses []ticketStatus        // the result of checkNext, which reuses the array
+	facts    map[string]*roomFacts // by event, while somebody follows it
+	statuses []ticketStatus        // the result of checkNext
 
 	admissionsLeft bool // the next sweep must search for admitted followers, even without a signal
 }
 
-// run is the hub's goroutine. It ends with the last follower, or when the engine closes.
 func (h *roomHub) run() {
 	defer h.stop()
 	ticker := time.NewTicker(h.server.Timing.Room)
@@ -60,7 +57,6 @@ func (h *roomHub) run() {
 		case <-ticker.C:
 		}
 
-		// Poll the waiting room. After an error, back off and try again.
 		h.handleOps()
 		err := h.advance()
 		if errors.Is(err, engine.ErrClosed) {
@@ -78,7 +74,6 @@ func (h *roomHub) run() {
 }
 
 const (
-	// roomEvery is the polling interval of a waiting room.
 	roomEvery = 250 * time.Millisecond
 	// crowdEvery is the minimum interval between two frames about how many people are in a lobby.
 	crowdEvery = 2 * time.Second
@@ -86,10 +81,9 @@ const (
 	crowdPerFollower = 2 * time.Millisecond
 )
 
-// roomOp adds a follower to the hub or removes one.
 type roomOp struct {
 	sub   *ticketSub
-	leave bool // if false, the follower joins
+	leave bool
 }
 
 func newRoomHub(l *Server, line serving.Line[engine.Place]) *roomHub {
@@ -102,7 +96,6 @@ func newRoomHub(l *Server, line serving.Line[engine.Place]) *roomHub {
 	return h
 }
 
-// closeAll closes the websockets of all followers, because this hub will send nothing more.
 func (h *roomHub) closeAll(reason string) {
 	h.server.mu.Lock()
 	h.server.forgetRoom(h)
@@ -111,7 +104,6 @@ func (h *roomHub) closeAll(reason string) {
 	closeConns(h.subs, reason)
 }
 
-// handleOps adds and removes the followers that are in the inbox.
 func (h *roomHub) handleOps() {
 	for _, o := range h.take() {
 		if o.leave {
@@ -122,25 +114,22 @@ func (h *roomHub) handleOps() {
 	}
 }
 
-// add adds a follower. It is dirty, because its ticket may have changed since its first frame.
+// add marks the follower as dirty, because its ticket may have changed since its first frame.
 func (h *roomHub) add(s *ticketSub) {
 	s.index = len(h.subs)
 	s.tick = h.tick
-	// Check whether the follower's first frame still agrees with what all tickets share, such as a pause.
 	h.compareFacts(s)
 
-	// The follower's admission may have been signalled before it joined. If more followers are dirty than one tick can serve, the
-	// sweep would reach it late, so ask for a search for admitted followers.
+	// The follower's admission may have been signalled before it joined, and a long sweep would reach it late.
 	if h.dirty > statusReadsPerTick {
 		h.admissionsLeft = true
 	}
 
-	// The dirty followers must be one range of subs, which begins at h.next. If there are none, the range begins with the new follower.
+	// The dirty followers must stay one range of subs, which begins at h.next.
 	if h.dirty == 0 {
 		h.next = len(h.subs)
 	}
 
-	// The new follower goes to the end. It can extend the range only if the range ends there. Otherwise all followers become dirty.
 	extendsRange := h.next+h.dirty == len(h.subs)
 	h.subs = append(h.subs, s)
 	if extendsRange {
@@ -150,13 +139,11 @@ func (h *roomHub) add(s *ticketSub) {
 	}
 }
 
-// remove removes a follower, if the hub has it.
 func (h *roomHub) remove(s *ticketSub) {
 	if s.index == notInHub {
 		return
 	}
 
-	// Fill the gap with the last follower.
 	last := len(h.subs) - 1
 	moved := h.subs[last]
 	moved.index = s.index

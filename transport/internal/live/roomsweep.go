@@ -8,14 +8,6 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 )
 
-// This file is one tick of a waiting room's hub, and runs on the hub's goroutine. When the waiting room changes, all
-// followers (subscriptions to queue tickets) become dirty, and the hub sweeps over them. It checks each ticket's state and
-// position, which is cheap. Only if a frame is due does it read the ticket's whole status, which is not.
-//
-// The hub is the goroutine that serves the followers. A ticket is admitted when its buyer's turn has come. A gateway is a server
-// that mirrors a node's waiting room, and h.admissions signals the admissions that its mirror has seen.
-
-// advance is one tick: it polls the waiting room and sends what has changed.
 func (h *roomHub) advance() error {
 	start := time.Now()
 	defer func() { h.server.metrics.roomTick.Observe(time.Since(start).Seconds()) }()
@@ -24,7 +16,6 @@ func (h *roomHub) advance() error {
 		return nil
 	}
 
-	// Find out whether the waiting room has changed.
 	version := h.version
 	if err := h.line.View(func(view serving.LineView) { version = view.Version() }); err != nil {
 		return err
@@ -43,8 +34,7 @@ func (h *roomHub) advance() error {
 		h.deferred = false
 	}
 
-	// Read what all tickets share. Some of it changes without a new version, for example that nothing is left to sell, so
-	// it is also read once a second.
+	// Some facts, such as that nothing is left to sell, change without a new version.
 	if changed || h.tick%everySecond == 0 {
 		if err := h.readFacts(); err != nil {
 			return err
@@ -55,7 +45,7 @@ func (h *roomHub) advance() error {
 }
 
 // sweep updates as many dirty followers as one tick allows. unmarkedChange says that the waiting room has changed without the
-// followers being marked as dirty, so that any of them may have been admitted.
+// followers being marked as dirty.
 func (h *roomHub) sweep(unmarkedChange bool) error {
 	readsLeft := statusReadsPerTick
 
@@ -67,7 +57,6 @@ func (h *roomHub) sweep(unmarkedChange bool) error {
 		}
 	}
 
-	// Check the dirty followers in batches. A signal of admissions is served between two batches.
 	for checked := 0; h.dirty > 0 && checked < checksPerTick && readsLeft > 0; {
 		select {
 		case <-h.admissions:
@@ -94,40 +83,37 @@ func (h *roomHub) sweep(unmarkedChange bool) error {
 	return nil
 }
 
-// mustSearchAdmissions reports whether a sweep must first search for newly admitted buyers, who must not wait until it reaches them.
+// mustSearchAdmissions reports whether the sweep would miss newly admitted buyers, or reach them late.
 func (h *roomHub) mustSearchAdmissions(unmarkedChange bool) bool {
 	if h.admissionsLeft {
-		return true // an earlier search was not completed, or a new follower has asked for one
+		return true
 	}
 	if h.admissions != nil {
 		return false // a gateway is signalled each admission
 	}
 
-	// The sweep would miss an admitted follower who is not marked as dirty, or who is beyond what one tick can read.
 	return unmarkedChange || h.dirty > statusReadsPerTick
 }
 
 const (
-	checksPerTick      = 20_000 // tickets that are checked in one tick
-	checksAtOnce       = 1_000  // tickets that are checked while the waiting room is locked
-	statusReadsPerTick = 4_096  // whole statuses that are read in one tick, each for one client
+	checksPerTick      = 20_000 // tickets
+	checksAtOnce       = 1_000  // tickets, while the waiting room is locked
+	statusReadsPerTick = 4_096  // whole statuses, which are expensive to read
 
 	// manyFollowers is the number of followers above which the hub reacts to a change only in every other tick.
 	manyFollowers = 2_000
 )
 
-// ticketStatus is the result of the cheap check of a follower's ticket.
+// ticketStatus is the result of the cheap check of a ticket.
 type ticketStatus struct {
 	sub      *ticketSub
 	state    engine.QueueState
 	position int
-	stamp    uint64 // a new serving.LineView.Stamp calls for a frame, even if the state and the position are the same
+	stamp    uint64 // a new stamp calls for a frame, even at the same state and position
 }
 
-// sendAdmissions tells the newly admitted followers, ahead of the sweep, and returns how many it has told. If it cannot tell all
-// of them, it sets admissionsLeft.
+// sendAdmissions tells the newly admitted followers ahead of the sweep. If it cannot tell all, it sets admissionsLeft.
 func (h *roomHub) sendAdmissions() (sent int, err error) {
-	// Collect the tickets that are admitted, and whose buyers have not begun to shop.
 	notStarted := map[uint32]bool{}
 	err = h.line.View(func(view serving.LineView) {
 		view.Admitted(func(number uint32, _ int64, started bool) {
@@ -137,7 +123,7 @@ func (h *roomHub) sendAdmissions() (sent int, err error) {
 		})
 	})
 
-	// Find their followers. The loop runs backwards, because update may replace a follower with the last one.
+	// The loop runs backwards, because update may replace a follower with the last one.
 	if len(notStarted) > 0 {
 		for i := len(h.subs) - 1; i >= 0 && sent < statusReadsPerTick && err == nil; i-- {
 			s := h.subs[i]
@@ -151,7 +137,6 @@ func (h *roomHub) sendAdmissions() (sent int, err error) {
 	return sent, err
 }
 
-// checkNext checks the tickets of the next count dirty followers, all at one moment, and leaves the results in h.statuses.
 func (h *roomHub) checkNext(count int) error {
 	h.statuses = h.statuses[:0]
 	err := h.line.View(func(view serving.LineView) {
@@ -171,10 +156,7 @@ func (h *roomHub) checkNext(count int) error {
 	return err
 }
 
-// update sends a checked follower what is new. It reports whether it had to read the ticket's whole status.
 func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
-	// Decide from the cheap check whether a frame is due. factsRevision counts the changes that concern all tickets, such as a pause. If
-	// compare returns `later`, there is news but its frame must wait, since positions far from the front are sent less often.
 	s := check.sub
 	action := s.compare(check.state, check.position, h.factsRevision(s), h.version, h.tick)
 	if check.stamp != s.stamp && check.state != engine.QueueAdmitted {
@@ -188,7 +170,6 @@ func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
 		return false, nil
 	}
 
-	// Read the whole status. A ticket that no longer exists gets a last frame.
 	status, err := h.line.Place(h.ctx, s.number)
 	if errors.Is(err, engine.ErrUnknownTicket) {
 		s.send(goneFrame(s))
@@ -199,7 +180,6 @@ func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
 		return false, err
 	}
 
-	// Record the status as sent, and send it unless the client already has it.
 	unchanged := action == sendIfDifferent && !s.differs(status)
 	milestone := s.noteSent(status)
 	s.factsRevision = h.factsRevision(s)

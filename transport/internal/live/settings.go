@@ -16,25 +16,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file tells pages when an event's settings change: its prices or its date, its cancellation, or the status of a ticket
-// type that has a limit. A revision identifies a state of the settings. A frame carries either the whole event, or only the
-// revision, and the client then reads the event itself. The event's hub, the goroutine that serves its subscribers, sends them.
-//
-// A gateway is a server that mirrors a node, its upstream. It responds to a subscription from its mirror at once, whereas on a node
-// the hub responds.
-
-// settingsSub is a subscription to an event's settings.
+// settingsSub follows an event's prices, date, cancellation and limited ticket types. A frame carries the whole event, or only
+// its revision, and the client then reads the event itself.
 type settingsSub struct {
 	eventSub
-	// firstSent holds the settings with which a gateway has responded. It is nil on a node, where the hub responds. Once the
-	// subscription is posted, only the hub's goroutine uses it.
+	// firstSent is what a gateway has responded with. It is nil on a node, where the hub responds. Once the subscription is
+	// posted, only the hub's goroutine uses it.
 	firstSent *backend.Settings
 }
 
 func (s *settingsSub) detach() { s.hub.release(s) }
 
-// subscribeSettings starts a subscription to the settings of an event whose version is cursor. The connection's reader calls it,
-// and holds c.following.
+// subscribeSettings requires c.following.
 func (c *conn) subscribeSettings(ctx context.Context, req clientFrame, cursor engine.Cursor) error {
 	mirrored, err := c.server.mirroredSettings(ctx, req.eventID)
 	if err != nil {
@@ -61,15 +54,13 @@ const (
 	maxSpread      = 60 // seconds
 )
 
-// The status of a ticket type that has reached its limit can change with every hold that ends. So frames about limited types are at least
-// limitedPause apart, and further apart if this server would otherwise send more than limitedPerSecond of them for one event.
+// The status of a limited ticket type can change with every hold that ends. These bound the frames about it for one event.
 const (
 	limitedPause     = time.Second
 	limitedPerSecond = 10_000
 )
 
-// mirroredSettings returns the settings with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads
-// them once for all newcomers.
+// mirroredSettings returns nil on a node, whose hub reads the settings once for all newcomers.
 func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend.Settings, error) {
 	if l.Tunnels == nil {
 		return nil, nil
@@ -78,17 +69,16 @@ func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend
 	return &settings, err
 }
 
-// settingsFeed serves an event's settingsSubs. Only the hub's goroutine uses it. Between ticks, every subscription in subs has been
-// sent the current revision. It has also been sent the current status of the limited ticket types, unless limitedUnsent is set.
+// settingsFeed serves an event's settingsSubs, on the hub's goroutine. Between ticks, all of subs have the current revision and,
+// unless limitedUnsent is set, the current limited types.
 type settingsFeed struct {
 	subs     settingsSubs
-	pending  settingsSubs // new subscriptions, which the hub has not served yet
+	pending  settingsSubs
 	revision serving.EventRevision
 	due      bool // the settings may have changed
 
-	limited serving.LimitedTypes // the status of the ticket types that have a limit
-	// limitedUnsent says that limited has changed since the last frame. It stays set if the status changes back, because new
-	// subscribers may have been sent the status in between.
+	limited serving.LimitedTypes
+	// limitedUnsent stays set if the status changes back, because new subscribers may have been sent the status in between.
 	limitedUnsent bool
 	sendAt        time.Time // the earliest time for the next frame that is only about limited
 }
@@ -112,7 +102,6 @@ func (f *settingsFeed) all() []*settingsSub {
 	return slices.AppendSeq(slices.Collect(maps.Keys(f.subs)), maps.Keys(f.pending))
 }
 
-// sendUpdates reads the settings if anybody may need them, and sends what has changed.
 func (f *settingsFeed) sendUpdates(h *hub) error {
 	mayHaveUpdate := f.due && len(f.subs) > 0
 	if !mayHaveUpdate && len(f.pending) == 0 {
@@ -123,7 +112,7 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 		return err
 	}
 
-	// Note a change of the limited types. Without subscribers, nobody has their old status.
+	// Without subscribers, nobody has the old status.
 	if len(f.subs) == 0 {
 		f.limitedUnsent = false
 	} else if !maps.Equal(current.Limited, f.limited) {
@@ -132,8 +121,7 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	f.due = false
 	f.limited = current.Limited
 
-	// A new revision is sent at once. A change of the limited types alone waits until sendAt. No timer is needed for that,
-	// because the hub's periodic check for staleness makes this feed due again.
+	// Waiting for sendAt needs no timer, because the hub's periodic check for staleness makes this feed due again.
 	switch {
 	case current.Newer(f.revision):
 		f.revision = current.Revision
@@ -152,8 +140,8 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	return nil
 }
 
-// servePending brings the new subscriptions up to date, and moves them to subs. On a node they need their response. On a gateway
-// they have it, and need a frame only if the settings have changed since.
+// servePending responds to new subscriptions on a node. On a gateway they need a frame only if the settings have changed since
+// their response.
 func (f *settingsFeed) servePending(eventID string, current *backend.Settings) {
 	behind := settingsSubs{}
 	for s := range f.pending {
@@ -170,8 +158,7 @@ func (f *settingsFeed) servePending(eventID string, current *backend.Settings) {
 	f.pending = settingsSubs{}
 }
 
-// broadcastSettings sends the whole event in one shared frame. Some subscribers, such as staff, may see more of the event than that frame
-// shows. They get only the revision, and fetch the event themselves.
+// broadcastSettings sends the whole event, or only the revision to those who must read the event themselves.
 func broadcastSettings(subs settingsSubs, eventID string, current *backend.Settings) {
 	if len(subs) == 0 {
 		return
@@ -191,8 +178,7 @@ func broadcastSettings(subs settingsSubs, eventID string, current *backend.Setti
 	broadcastRevision(readers, eventID, current)
 }
 
-// mustReadItself reports whether the shared frame is of no use to a caller. Either the settings lack the event, or the event has
-// private details, which staff and the buyers of a sales channel may see.
+// mustReadItself reports whether the shared frame lacks the event, or private details that the caller may see.
 func mustReadItself(caller *access.Identity, eventID string, current *backend.Settings) bool {
 	if current.Event == nil {
 		return true
@@ -203,7 +189,6 @@ func mustReadItself(caller *access.Identity, eventID string, current *backend.Se
 	return caller.IsStaffOf(eventID) || len(caller.Channels) > 0
 }
 
-// broadcastRevision sends one shared frame without the event.
 func broadcastRevision(subs settingsSubs, eventID string, current *backend.Settings) {
 	short := revisionFrame(nil, eventID, current, len(subs))
 	for s := range subs {
@@ -211,7 +196,7 @@ func broadcastRevision(subs settingsSubs, eventID string, current *backend.Setti
 	}
 }
 
-// revisionFrame makes a frame without the event. readers is how many clients may fetch it, and determines spread_seconds.
+// revisionFrame makes a frame without the event, which up to readers clients will fetch.
 func revisionFrame(id *uint64, eventID string, settings *backend.Settings, readers int) frame {
 	spread := min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
 	text := appendRevision(make([]byte, 0, 256), id, eventID, settings)

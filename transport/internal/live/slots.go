@@ -17,23 +17,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file decides who may open a websocket. Each websocket takes a slot from a pool, of which each caller has a share. A full
-// server keeps the websockets that it has, and tells new clients when to come back. But the pool has a reserve for buyers whose turn
-// in a waiting room has come, or is near. They show their queue ticket in the handshake.
-
-// slots gives out the slots of a pool. Its methods are safe for concurrent use, and their contexts carry the caller.
+// slots decides who may open a websocket. A full server keeps those that it has, and tells new clients when to come back. The
+// pool has a reserve for buyers who show a queue ticket that is admitted or near the front. Its methods are safe for concurrent
+// use.
 type slots struct {
 	pool    *limits.Pool
 	lookup  ticketLookup
-	lookups *rate.Limiter // limits the lookups of all clients together
-	seed    maphash.Seed  // for hashing networks to buckets
+	lookups *rate.Limiter // for all clients together
+	seed    maphash.Seed
 
-	mu       sync.Mutex               // guards the map
-	failures map[uint64]*rate.Limiter // limits the lookups that lead to no slot, by the bucket of the client's network
+	mu       sync.Mutex
+	failures map[uint64]*rate.Limiter // lookups that lead to no slot, by the bucket of the client's network
 }
 
-// Take returns a slot for a client that offers the given subprotocols, or the error to respond with. A ticket is looked up only if
-// the caller's own share is used up, and the error does not say why the ticket was of no use.
+// Take looks up an offered ticket only if the caller's own share is used up. Its error does not say why the ticket was of no use.
 func (s *slots) Take(ctx context.Context, offered []string) (*limits.Grant, error) {
 	party := limits.PartyOf(engine.CallerFrom(ctx))
 	if slot := s.pool.TryTake(party, 1); slot != nil {
@@ -51,13 +48,11 @@ func (s *slots) Take(ctx context.Context, offered []string) (*limits.Grant, erro
 	return slot, err
 }
 
-// takeReserved returns a slot of the reserve if the ticket is admitted or near the front. Otherwise it returns nil.
 func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.Grant) {
 	if ticket == "" || !s.pool.HasRoom(limits.AllTicketsParty(), 1) {
 		return nil
 	}
 
-	// Look up the ticket, if the client's network and the server have lookups left.
 	failures := s.failuresOf(engine.CallerFrom(ctx))
 	failedTooOften := failures != nil && failures.Tokens() < 1
 	if failedTooOften || !s.lookups.Allow() {
@@ -70,7 +65,6 @@ func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.G
 		return nil // an outage is not the client's failure, and must not lock it out afterwards
 	}
 
-	// Take the slot, or count a failure against the network.
 	if err == nil && mayUseReserve(status) {
 		slot = s.pool.TryTake(limits.TicketParty(status.EventID, number), 1)
 	}
@@ -80,7 +74,6 @@ func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.G
 	return slot
 }
 
-// mayUseReserve reports whether a ticket's turn has come, or is near.
 func mayUseReserve(status engine.Place) bool {
 	isNearFront := status.State == engine.QueueWaiting && status.Position != nil && *status.Position <= nearFront
 	return status.State == engine.QueueAdmitted || isNearFront
@@ -108,10 +101,8 @@ const (
 	networkBuckets    = 4096 // networks share this many limiters, by a hash
 )
 
-// ticketLookup verifies a queue ticket, and returns its status and its number in its waiting room.
 type ticketLookup func(ctx context.Context, ticket string) (engine.Place, uint32, error)
 
-// newSlots returns the slots of [limits.Budget.Sockets].
 func newSlots(pool *limits.Pool, lookup ticketLookup) *slots {
 	return &slots{
 		pool: pool, lookup: lookup, lookups: rate.NewLimiter(lookupsPerSecond, lookupsPerSecond),
@@ -119,7 +110,7 @@ func newSlots(pool *limits.Pool, lookup ticketLookup) *slots {
 	}
 }
 
-// Check returns the error with which a client without a ticket would be refused now, or nil. It keeps no slot.
+// Check returns the error that a client without a ticket would get now.
 func (s *slots) Check(ctx context.Context) error {
 	if s.pool.HasRoom(limits.PartyOf(engine.CallerFrom(ctx)), 1) {
 		return nil
@@ -129,7 +120,6 @@ func (s *slots) Check(ctx context.Context) error {
 	return err
 }
 
-// ticketIn returns the first ticket that is offered, or "".
 func ticketIn(offered []string) string {
 	for _, protocol := range offered {
 		if ticket, ok := strings.CutPrefix(protocol, TicketPrefix); ok && len(ticket) <= maxTicket {
@@ -139,7 +129,7 @@ func ticketIn(offered []string) string {
 	return ""
 }
 
-// failuresOf returns the limiter of failed lookups for a caller's network. It returns nil if a proxy hides the network.
+// failuresOf returns nil if a proxy hides the network.
 func (s *slots) failuresOf(caller engine.Caller) *rate.Limiter {
 	network := guest.NetworkOf(caller.Address)
 	if !network.IsValid() {

@@ -14,27 +14,26 @@ import (
 	"github.com/usherhq/usher/transport/internal/observe"
 )
 
-// A socket is the network connection below a websocket, tuned for tens of thousands of mostly idle clients. One system call reads
-// all frames that have arrived, and one sends all frames of a batch. An idle socket has no buffers. On Linux it needs no goroutine
-// either, because it is "parked": one poller waits for the input of all idle sockets.
+// A socket is tuned for tens of thousands of mostly idle clients. One system call reads all frames that have arrived, and one
+// sends a whole batch. An idle socket has no buffers, and on Linux no goroutine.
 //
-// "The library" is gorilla/websocket. It does the handshake, parses incoming frames and writes control frames, and it sees the
-// socket as its net.Conn. Messages bypass the library, and must be written with a [writeBatch].
+// "The library" is gorilla/websocket. It does the handshake, parses incoming frames and writes control frames. Messages bypass
+// it, and must be written with a [writeBatch].
 
-// socket wraps a client's connection. Input goes from the kernel to read, then to input, and from there to the library.
+// socket is the library's net.Conn. Input goes from the kernel to read, then to input, and from there to the library.
 type socket struct {
 	net.Conn
-	raw   syscall.RawConn // the file descriptor, below any TLS; nil unless the connection is a Linux socket
-	plain bool            // nothing such as TLS is between Conn and raw, so the descriptor can be read and written directly
-	id    uint64          // identifies the socket to the poller; guarded by poller.mu, and 0 until the socket is first parked
+	raw   syscall.RawConn // below any TLS; nil unless the connection is a Linux socket
+	plain bool            // nothing such as TLS is between Conn and raw
+	id    uint64          // for the poller; guarded by poller.mu, and 0 until first parked
 
 	mu     sync.Mutex // held while frames are written, so that they do not interleave; guards failed
 	failed error      // set after a close frame or a frame that was cut off, since nothing may follow either
 
 	// Only the connection's reader uses these fields.
 	BeforeWait func()       // called before a read has to wait; may be nil
-	input      bufio.Reader // what the library reads from; it has no buffer while the socket is parked
-	read       *buffer      // the pooled buffer of the last system call; nil once all its bytes have been used
+	input      bufio.Reader // has no buffer while the socket is parked
+	read       *buffer      // pooled; nil once all its bytes have been used
 	unread     []byte       // the bytes in read that have not been used
 
 	deadline time.Time // the deadline of the library's next write; the library serializes its use
@@ -58,18 +57,15 @@ func newSocket(netConn net.Conn) *socket {
 	return s
 }
 
-// makeInput gives the socket its input buffer, when it is created and whenever it is no longer parked.
 func (s *socket) makeInput() { s.input = *bufio.NewReaderSize(s, inputSize) }
 
-// upgradeSocket does the websocket handshake, and returns a websocket whose NetConn is a *socket. It keeps the library from
-// allocating buffers of its own.
+// upgradeSocket returns a websocket whose NetConn is a *socket, and keeps the library from allocating buffers.
 func upgradeSocket(upgrader websocket.Upgrader, w http.ResponseWriter, r *http.Request) (*websocket.Conn, error) {
 	upgrader.ReadBufferSize = 0  // makes the library use the hijacker's reader
 	upgrader.WriteBufferSize = 1 // control frames need no buffer, and 0 would keep net/http's
 	return upgrader.Upgrade(hijacker{w}, r, observe.OnlyID(w))
 }
 
-// hijacker makes the library take over a *socket instead of the HTTP server's connection.
 type hijacker struct{ http.ResponseWriter }
 
 func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
@@ -81,11 +77,10 @@ func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return s, bufio.NewReadWriter(&s.input, buffered.Writer), nil
 }
 
-// HasInput reports whether there are bytes that were received, and that the library has not used.
 func (s *socket) HasInput() bool { return s.input.Buffered() > 0 || s.read != nil }
 
-// SkipPong waits for the next frame, and consumes it if it is an empty pong. The library would consume it too, but then
-// block until a message comes. Call it between messages. After a timeout it can be called again.
+// SkipPong waits for the next frame, and consumes it if it is an empty pong. The library would then block until a message comes.
+// Call it between messages. After a timeout it can be called again.
 func (s *socket) SkipPong() (skipped bool, err error) {
 	const (
 		headerSize     = 2
@@ -109,7 +104,6 @@ func (s *socket) SkipPong() (skipped bool, err error) {
 	return err == nil, err
 }
 
-// Read returns what the last system call left, or else waits for more.
 func (s *socket) Read(to []byte) (int, error) {
 	if s.read == nil {
 		// Without direct access to the descriptor, there is no telling whether the read will wait.
@@ -124,7 +118,6 @@ func (s *socket) Read(to []byte) (int, error) {
 		}
 	}
 
-	// Give the buffer back as soon as it is used up.
 	n := copy(to, s.unread)
 	s.unread = s.unread[n:]
 	if len(s.unread) == 0 {

@@ -9,12 +9,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// This file writes websocket frames to a socket. The connection's writer gathers all that is due in a writeBatch, which usually
-// sends it with one system call. The websocket library writes only the handshake and control frames, through socket.Write, possibly
-// from another goroutine. socket.mu keeps the two from interleaving within a frame.
-
-// writeBatch gathers frames for one socket at a time, and sends them with as few system calls as possible. After an error it
-// drops all frames, and Flush returns the error.
+// writeBatch gathers frames for one socket, and sends them with as few system calls as possible. After an error it drops all
+// frames, and Flush returns the error.
 type writeBatch struct {
 	to       *socket
 	timeout  time.Duration
@@ -23,7 +19,7 @@ type writeBatch struct {
 	err      error
 
 	unsent []byte           // what the kernel has not taken yet of the current write
-	try    func(fd uintptr) // sends what the kernel takes of unsent at once; a field, so that writes do not allocate
+	try    func(fd uintptr) // a field, so that writes do not allocate
 }
 
 // Batch begins a batch, which must be flushed. Its frames together may wait for the client as long as timeout.
@@ -34,10 +30,8 @@ func (s *socket) Batch(timeout time.Duration) *writeBatch {
 	return b
 }
 
-// Add adds a frame whose payload is the concatenation of chunks. kind is a message type of package websocket. Add may block, and does
-// not keep the chunks.
+// Add adds a frame whose payload is the concatenation of chunks. It may block, and does not keep the chunks.
 func (b *writeBatch) Add(kind int, chunks ...[]byte) {
-	// If the frame does not fit behind the gathered frames, send them first.
 	size := 0
 	for _, chunk := range chunks {
 		size += len(chunk)
@@ -46,7 +40,7 @@ func (b *writeBatch) Add(kind int, chunks ...[]byte) {
 		b.send(nil)
 	}
 
-	// Copy the frame into the buffer. If it is larger than the buffer, send it now, and its rest without copying.
+	// The part of a frame that exceeds the buffer is sent without copying.
 	b.gathered = appendFrameHeader(b.gathered, kind, size)
 	for i, chunk := range chunks {
 		fits := min(len(chunk), SocketBufferSize-len(b.gathered))
@@ -58,7 +52,6 @@ func (b *writeBatch) Add(kind int, chunks ...[]byte) {
 	}
 }
 
-// Flush sends what was gathered, and ends the batch.
 func (b *writeBatch) Flush() error {
 	b.send(nil)
 	err := b.err
@@ -69,13 +62,12 @@ func (b *writeBatch) Flush() error {
 }
 
 const (
-	finalBit       = 0x80 // the message has no further fragments
-	maxFrameHeader = 10   // bytes
+	finalBit       = 0x80
+	maxFrameHeader = 10 // bytes
 )
 
-// appendFrameHeader appends the header of a frame with size bytes of payload (RFC 6455, section 5.2).
+// appendFrameHeader follows RFC 6455, section 5.2.
 func appendFrameHeader(to []byte, kind, size int) []byte {
-	// The second byte is the size itself, or one of these markers for a size that follows.
 	const (
 		size16Follows = 126
 		size64Follows = 127
@@ -96,7 +88,6 @@ var batches = sync.Pool{New: func() any {
 	return b
 }}
 
-// SetTimeout gives the rest of the batch a new timeout.
 func (b *writeBatch) SetTimeout(timeout time.Duration) {
 	b.timeout = timeout
 	b.deadline = time.Time{}
@@ -120,9 +111,9 @@ func (b *writeBatch) send(rest []byte, more ...[]byte) {
 	}
 }
 
-// write writes data to the socket, unless the batch has failed. The caller holds the socket's mu.
+// write requires the socket's mu.
 func (b *writeBatch) write(data []byte) {
-	// First offer the data to the kernel without waiting. It nearly always takes everything, which saves the timer of a deadline.
+	// The kernel nearly always takes everything at once, which saves the timer of a deadline.
 	if b.err == nil && len(data) > 0 && b.to.plain {
 		b.unsent = data
 		b.err = b.to.raw.Control(b.try)
@@ -133,14 +124,14 @@ func (b *writeBatch) write(data []byte) {
 		return
 	}
 
-	// The rest has to wait for the client. The batch's timeout starts with the first such write.
+	// The batch's timeout starts with the first write that has to wait.
 	if b.deadline.IsZero() {
 		b.deadline = time.Now().Add(b.timeout)
 	}
 	_, b.err = b.to.writeBy(b.deadline, data)
 }
 
-// writeBy writes with a deadline. After one failure, all later writes fail too. The caller holds s.mu.
+// writeBy fails forever after one failure. The caller holds s.mu.
 func (s *socket) writeBy(deadline time.Time, data []byte) (n int, err error) {
 	if s.failed == nil {
 		s.failed = s.Conn.SetWriteDeadline(deadline)
@@ -151,9 +142,8 @@ func (s *socket) writeBy(deadline time.Time, data []byte) (n int, err error) {
 	return n, s.failed
 }
 
-// Write sends the library's response to the handshake, or one control frame. It may first have to wait while a batch is written, and
-// extends its deadline by that time. Otherwise the pong to a client that pings during a long response would time out, and end the
-// connection.
+// Write sends the library's handshake or control frame, and extends its deadline by the time that it waits for a batch. Otherwise
+// a pong during a long response would time out, and end the connection.
 func (s *socket) Write(data []byte) (int, error) {
 	deadline := s.deadline
 	called := time.Now()
@@ -170,13 +160,12 @@ func (s *socket) Write(data []byte) (int, error) {
 	return n, err
 }
 
-// SetWriteDeadline sets the deadline of the next Write. It does not change the deadline of a batch.
+// SetWriteDeadline applies to Write, and not to a batch.
 func (s *socket) SetWriteDeadline(t time.Time) error {
 	s.deadline = t
 	return nil
 }
 
-// CloseWrite closes the sending side if the connection can do that.
 func (s *socket) CloseWrite() error {
 	if half, ok := s.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()

@@ -8,29 +8,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// Most websockets are idle most of the time, and a goroutine that waits in a read for each would more than double their memory. So
-// the reader of an idle socket "parks" it here and ends. One goroutine waits for all parked sockets with epoll, and resumes a
-// socket's reader when input arrives.
-
-// poller waits for the input of parked sockets. The zero value is ready, and its methods are safe for concurrent use.
+// poller waits for the input of all parked sockets with epoll, since a goroutine for each would more than double their memory.
+// The zero value is ready, and its methods are safe for concurrent use.
 type poller struct {
-	running dispatch.Workers // runs the epoll goroutine and the resumed readers
+	running dispatch.Workers
 
 	// mu guards these fields, and the id of every socket.
 	mu     sync.Mutex
-	events *pollEvents       // the epoll instance; nil until a socket is parked
-	lastID uint64            // the last id given to a socket; file descriptors cannot serve as ids, since they are reused
-	parked map[uint64]parked // by the socket's id
+	events *pollEvents // the epoll instance; nil until a socket is parked
+	lastID uint64      // file descriptors cannot serve as ids, since they are reused
+	parked map[uint64]parked
 }
 
-// parked is a socket that waits for input.
 type parked struct {
 	socket *socket
-	resume func()      // continues to read
+	resume func()
 	timer  *time.Timer // wakes the socket at its read deadline
 }
 
-// Takes reports whether the socket is of a kind that can be parked: one with a file descriptor, on Linux.
 func (p *poller) Takes(s *socket) bool { return s.raw != nil }
 
 // Park calls resume on another goroutine, once: when the socket has input or its peer has gone, at the deadline, or on
@@ -44,7 +39,6 @@ func (p *poller) Park(s *socket, deadline time.Time, resume func()) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	// The first socket starts the poller.
 	if p.events == nil {
 		events, err := newPollEvents()
 		if err != nil {
@@ -55,7 +49,7 @@ func (p *poller) Park(s *socket, deadline time.Time, resume func()) bool {
 		p.running.Go(func() { events.run(p.wake) })
 	}
 
-	// Ask epoll for one event when the socket is readable. A socket keeps its id, and its registration, once it has been parked.
+	// A socket keeps its id and its registration once it has been parked.
 	id := s.id
 	isFirstTime := id == 0
 	if isFirstTime {
@@ -83,7 +77,7 @@ func (p *poller) Wake(s *socket) {
 	p.wake(id)
 }
 
-// wake resumes the socket with the given id. Input, the deadline and Wake may race, and only the first finds the socket parked.
+// wake may be called for input, the deadline and Wake at once. Only the first finds the socket parked.
 func (p *poller) wake(id uint64) {
 	p.mu.Lock()
 	entry, wasParked := p.parked[id]
@@ -96,14 +90,13 @@ func (p *poller) wake(id uint64) {
 	}
 }
 
-// Len returns how many sockets are parked.
 func (p *poller) Len() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.parked)
 }
 
-// Close ends the goroutine. All sockets must have ended.
+// Close requires all sockets to have ended.
 func (p *poller) Close() {
 	p.mu.Lock()
 	events := p.events

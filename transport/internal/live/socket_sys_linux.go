@@ -11,15 +11,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file holds the Linux system calls behind a websocket's socket. They let an idle socket do without a read buffer and without a
-// goroutine, and let most writes do without a timer.
-
-// fill waits until the socket has input, and reads it into a pooled buffer. It holds no buffer while it waits.
+// fill holds no buffer while it waits for input.
 func (s *socket) fill() error {
 	var n int
 	var readErr error
 
-	// raw.Read calls this function. Whenever it returns false, raw.Read waits until the socket is readable and calls it again.
 	waitErr := s.raw.Read(func(fd uintptr) (done bool) {
 		s.read = buffers.Get().(*buffer)
 		for {
@@ -32,7 +28,6 @@ func (s *socket) fill() error {
 			return true
 		}
 
-		// Nothing was read. Either the connection has ended, or there is no input yet.
 		buffers.Put(s.read)
 		s.read = nil
 		if readErr != syscall.EAGAIN {
@@ -55,9 +50,9 @@ func (s *socket) fill() error {
 	return nil
 }
 
-// rawOf returns the file descriptor of a connection, or nil if it must be used through its methods.
+// rawOf returns nil for a connection that must be used through its methods.
 func rawOf(netConn net.Conn) (raw syscall.RawConn) {
-	// Only these two types qualify. The Read method of another syscall.Conn may do more than read the descriptor.
+	// The Read method of another syscall.Conn may do more than read the descriptor.
 	switch netConn.(type) {
 	case *net.TCPConn, *net.UnixConn:
 		raw, _ = netConn.(syscall.Conn).SyscallConn()
@@ -80,7 +75,7 @@ func newPollEvents() (*pollEvents, error) {
 	_ = unix.SetNonblock(fd, true)
 	e := &pollEvents{fd: fd, file: os.NewFile(uintptr(fd), "epoll")}
 
-	// Setting a deadline fails unless Go's poller has accepted the file, so this checks that it has.
+	// Setting a deadline fails unless Go's poller has accepted the file.
 	err = e.file.SetReadDeadline(time.Time{})
 	if err == nil {
 		e.raw, err = e.file.SyscallConn()
@@ -92,19 +87,18 @@ func newPollEvents() (*pollEvents, error) {
 	return e, nil
 }
 
-// arm asks for one event when fd is readable, which it may be already. first says that fd has not been armed before.
+// arm asks for one event when fd is readable.
 func (e *pollEvents) arm(fd uintptr, id uint64, first bool) error {
 	op := unix.EPOLL_CTL_MOD
 	if first {
 		op = unix.EPOLL_CTL_ADD
 	}
 
-	// An event carries 64 bits of user data, which package unix splits into Fd and Pad. They hold the two halves of id.
+	// Package unix splits an event's 64 bits of user data into Fd and Pad.
 	event := unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLONESHOT, Fd: int32(id), Pad: int32(id >> 32)}
 	return unix.EpollCtl(e.fd, op, int(fd), &event)
 }
 
-// run calls readable with the id of each armed socket that becomes readable. It returns after close.
 func (e *pollEvents) run(readable func(id uint64)) {
 	const dontWait = 0 // the timeout of EpollWait; Go's poller does the waiting
 	events := make([]unix.EpollEvent, 128)
@@ -117,7 +111,7 @@ func (e *pollEvents) run(readable func(id uint64)) {
 			}
 			drained := n < len(events) && err != unix.EINTR
 			if drained {
-				return false // raw.Read waits for more events, and calls this function again
+				return false
 			}
 		}
 	})

@@ -8,14 +8,11 @@ import (
 	"syscall"
 )
 
-// On systems other than Linux, a websocket's socket has no access to its file descriptor. It reads and writes through the methods
-// of net.Conn, and keeps a goroutine while it is idle.
-
-// rawOf returns nil, which selects that portable path. Linux does the same with a
-// connection of an unknown type, which is how tests reach this path there.
+// rawOf returns nil, so a socket uses the methods of net.Conn, and keeps a goroutine while it is idle. Tests reach this path on
+// Linux with a connection of an unknown type.
 func rawOf(net.Conn) syscall.RawConn { return nil }
 
-// The remaining declarations are never called without a file descriptor. They exist so that the package compiles.
+// The remaining declarations are never called without a file descriptor.
 
 func (*socket) fill() error                  { return errors.ErrUnsupported }
 func sendWithoutWaiting(uintptr, []byte) int { return 0 }

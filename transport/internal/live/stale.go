@@ -6,23 +6,19 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// An event is stale on a server that has lost contact with the leader or, on a gateway, with its upstream node. The seat map may
-// then be out of date. This file tells the subscribers to the event's seats when that begins, and when it ends.
-
-// staleFeed tracks whether an event is stale. Only the event's hub, the goroutine that serves its subscribers, uses it. Between
-// ticks, every subscriber that has a seat map of a stale event has been told so after its snapshot.
+// staleFeed tells subscribers when this server loses or regains contact with the leader or its upstream. Only the hub's goroutine
+// uses it. Between ticks, every follower of a stale event has been told so after its snapshot.
 type staleFeed struct {
 	ticker *time.Ticker
-	due    bool      // the ticker has fired since the last check
-	since  time.Time // since when the event is stale; zero if it is not
+	due    bool
+	since  time.Time // zero if the event is not stale
 }
 
 func newStaleFeed(every time.Duration) staleFeed {
 	return staleFeed{ticker: time.NewTicker(every), due: true} // due at once, for the first follower
 }
 
-// check asks the engine whether the event is stale, if a check is due, and tells the subscribers of a change. The engine
-// responds from memory, even when the event itself cannot be read.
+// check relies on the engine to respond from memory, even when the event cannot be read.
 func (f *staleFeed) check(h *hub) error {
 	if !f.due {
 		return nil
@@ -48,7 +44,6 @@ func (f *staleFeed) check(h *hub) error {
 	return nil
 }
 
-// sendIfStale warns a subscriber that has just been sent its seat map, if the event is stale.
 func (f *staleFeed) sendIfStale(s *seatSub) {
 	if f.since.IsZero() {
 		return
@@ -70,7 +65,6 @@ type (
 	staleMessage struct {
 		Stale StaleBody `json:"stale"`
 	}
-	// StaleBody says for how many seconds an event has been stale.
 	StaleBody struct {
 		EventID string `json:"event_id"`
 		Seconds uint64 `json:"seconds"`
@@ -78,11 +72,9 @@ type (
 	freshMessage struct {
 		Fresh FreshBody `json:"fresh"`
 	}
-	// FreshBody says that an event is no longer stale.
 	FreshBody struct {
 		EventID string `json:"event_id"`
 	}
 )
 
-// staleEvery is how often a hub checks whether its event is stale: this server has lost its leader or upstream.
 const staleEvery = 2 * time.Second

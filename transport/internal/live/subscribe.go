@@ -9,13 +9,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file carries out a client's requests, and starts its subscriptions. All of it runs on the connection's reader, the
-// one goroutine that handles the client's frames. A subscription gets its frames from a hub, the goroutine that serves all
-// subscribers of one event. On a gateway, a server that only mirrors a node's public data, it may get them from that
-// node, the upstream.
-
-// handle processes one frame from the client: an API call, a batch of requests or a single request. It reports whether the
-// frame was an API call, to which the rate limit of requests does not apply.
 func (c *conn) handle(data []byte) (isCall bool) {
 	body := request.ReadObject(data)
 	if body.Has("call") && c.server.calls != nil && !c.reach.MapsOnly {
@@ -34,7 +27,6 @@ func (c *conn) handle(data []byte) (isCall bool) {
 	return false
 }
 
-// handleRequest parses one request and carries it out. text is the request's JSON, which a gateway may forward.
 func (c *conn) handleRequest(body *request.Fields, text []byte) {
 	req, id, err := parseRequest(body)
 	if err != nil {
@@ -47,7 +39,6 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 		return
 	}
 
-	// If the client's token has expired, the request has only public access.
 	c.refreshCaller()
 
 	// Each case sends its own response if it succeeds.
@@ -75,15 +66,14 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 		return
 	}
 
-	// The client gets every error. Only the server's own failures are logged.
 	if problem.Of(err).Status == problem.Internal.Status {
 		c.server.log.Error("usher: a subscription failed", "key", req.key(), "err", err)
 	}
 	c.send(errorFrame(id, err))
 }
 
-// subscribe starts a subscription to anything but a queue ticket. It replaces an earlier subscription to the same thing,
-// because clients that notice a gap subscribe again. The caller holds c.following.
+// subscribe replaces an earlier subscription to the same thing, because clients that notice a gap subscribe again. The caller
+// holds c.following.
 func (c *conn) subscribe(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
@@ -103,7 +93,6 @@ func (c *conn) subscribe(req clientFrame) error {
 	return c.subscribeEvent(ctx, req)
 }
 
-// subscribeEvent starts a subscription to an event's seats, counts or settings.
 func (c *conn) subscribeEvent(ctx context.Context, req clientFrame) error {
 	// Reading the version also checks that the event exists, and that the caller may see it.
 	cursor, err := c.server.backend.SeatVersion(ctx, req.eventID)
@@ -120,7 +109,7 @@ func (c *conn) subscribeEvent(ctx context.Context, req clientFrame) error {
 		return c.subscribeSettings(ctx, req, cursor)
 	}
 
-	// The hub sends the response, which is a snapshot or the changes since the client's version.
+	// The hub sends the response.
 	eventHub, err := c.server.attach(req.eventID, cursor)
 	if err != nil {
 		return err
@@ -132,22 +121,18 @@ func (c *conn) subscribeEvent(ctx context.Context, req clientFrame) error {
 	return nil
 }
 
-// newSub returns the fields that every subscription takes from its request.
 func (c *conn) newSub(req clientFrame) sub {
 	return sub{conn: c, id: req.id, subject: req.subject()}
 }
 
-// newEventSub returns the fields that subscriptions to seats and to settings share.
 func (c *conn) newEventSub(req clientFrame, eventHub *hub) eventSub {
 	return eventSub{sub: c.newSub(req), hub: eventHub, caller: c.ctx}
 }
 
-// askTimeout bounds how long the engine may take to handle a subscription.
 const askTimeout = 5 * time.Second
 
 var tooManySubscriptions = problem.Kind{Status: 429, Code: "too_many_subscriptions", Title: "Too many subscriptions", Retryable: false}
 
-// checkSubscriptionLimit returns an error if req would be one subscription too many.
 func (c *conn) checkSubscriptionLimit(req clientFrame) error {
 	isNew := c.subs[req.key()] == nil
 	if isNew && len(c.subs) >= c.server.limits.Subscriptions {

@@ -6,18 +6,14 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file decides when a buyer in a waiting room is sent an update of their queue ticket. A ticket is in the lobby until the
-// draw, then waits at a position, and is finally admitted. A new state is sent at once. A new position is sent more often
-// the nearer the ticket is to the front. The clock is the tick of the waiting room's hub, four a second.
-
 // ticketSub is a subscription to a queue ticket. Once it has been posted to its hub, only the hub's goroutine uses index and
 // the fields after it.
 type ticketSub struct {
 	sub
 	hub    *roomHub
 	ticket string
-	number uint32 // the ticket's number in its waiting room
-	index  int    // the subscription's index in the hub's subs, or notInHub
+	number uint32
+	index  int // in the hub's subs, or notInHub
 
 	// What the client was last sent.
 	eventID        string
@@ -26,46 +22,42 @@ type ticketSub struct {
 	guaranteed     uint16 // how many tickets the buyer is guaranteed; at most the highest limit per holder
 	sessionStarted bool
 	expires        time.Time
-	token          string // the admission token
+	token          string
 	holdID         string
-	stamp          uint64 // a number that changes with the ticket's details, such as its request for seats
-	crossedSoFar   int    // how many milestones, such as "next_100", the client has reached
+	stamp          uint64 // changes with the ticket's details, such as its request for seats
+	crossedSoFar   int    // milestones reached
 
-	// How things stood in the hub when the client was last sent a frame. Facts are what all tickets share, such as a pause.
-	tick          uint64      // the hub's tick at the last frame
-	version       uint64      // the waiting room's version at the last frame
-	factsRevision uint64      // the roomFacts.revision that the client has; 0 if it has other facts
-	first         commonFacts // the facts, such as a pause, in the client's first frame
+	// The hub's state at the client's last frame.
+	tick          uint64
+	version       uint64
+	factsRevision uint64 // the roomFacts.revision that the client has; 0 if it has other facts
+	first         commonFacts
 }
 
 // notInHub is the index of a subscription that its hub has not added yet, or has removed.
 const notInHub = -1
 
-// verdict is what the hub must do after it has checked a ticket.
 type verdict uint8
 
 const (
-	nothingNew      verdict = iota // the client has everything
-	later                          // something is new, but not due yet
-	sendIfDifferent                // the buyer is admitted, and the session may have begun or been prolonged, or its hold been replaced
+	nothingNew      verdict = iota
+	later                   // something is new, but not due yet
+	sendIfDifferent         // the buyer is admitted, and the session may have begun or been prolonged, or its hold been replaced
 	sendNow
 )
 
-// compare decides what to do about a ticket whose current state and position are given. factsRevision counts the changes
-// that concern everybody, such as a pause. version is the waiting room's, and tick is the hub's.
 func (s *ticketSub) compare(state engine.QueueState, position int, factsRevision, version, tick uint64) verdict {
 	roomChanged := version != s.version
 	switch {
 	case state != s.state:
 		return sendNow
 	case state == engine.QueueLobby:
-		return nothingNew // everybody in the lobby shares one frame, which roomHub.sendToLobby sends
+		return nothingNew // see roomHub.sendToLobby
 	case state == engine.QueueAdmitted && !roomChanged:
 		return nothingNew
 	case state == engine.QueueAdmitted:
 		return s.whenDue(sendIfDifferent, tick, everySecond)
 
-	// In the remaining cases the ticket is waiting.
 	case s.position == 0 && position > 0: // the ticket was held back without a position, and has now been given one
 		return sendNow
 	case factsRevision != s.factsRevision || milestonesAt(position) > s.crossedSoFar:
@@ -78,7 +70,7 @@ func (s *ticketSub) compare(state engine.QueueState, position int, factsRevision
 	return nothingNew
 }
 
-// The intervals at which a waiting client is sent its new position, in ticks.
+// The intervals at which a waiting client is sent its new position, in ticks of 250 ms.
 const (
 	everyTick           = 1
 	everySecond         = 4
@@ -86,7 +78,6 @@ const (
 	everyFifteenSeconds = 60 // also for changes other than the position, such as the rate and the estimated wait
 )
 
-// ticksBetween returns the interval between two frames for a ticket at the given position.
 func ticksBetween(position int) uint64 {
 	switch {
 	case position <= 100:
@@ -99,14 +90,14 @@ func ticksBetween(position int) uint64 {
 	return everyFifteenSeconds
 }
 
-// milestones are the positions that a client is told of at once, and by name. They are in the order in which it reaches them.
+// milestones are the positions that a client is told of at once, in the order in which it reaches them.
 var milestones = []struct {
 	position int
 	name     string
 }{{1_000, "next_1000"}, {100, "next_100"}, {10, "next_10"}, {1, "next"}}
 
-// whenDue returns action if a period of the given number of ticks has ended since the client's last frame, and otherwise later.
-// Each ticket's periods are shifted by its number, so that the frames of a crowd are not all sent in the same tick.
+// whenDue returns action if a period has ended since the client's last frame. Each ticket's periods are shifted by its number,
+// which spreads a crowd's frames over the ticks.
 func (s *ticketSub) whenDue(action verdict, tick, period uint64) verdict {
 	offset := uint64(s.number) % period
 	inSamePeriod := (tick+offset)/period == (s.tick+offset)/period
@@ -116,7 +107,6 @@ func (s *ticketSub) whenDue(action verdict, tick, period uint64) verdict {
 	return action
 }
 
-// milestonesAt returns how many milestones a position has reached.
 func milestonesAt(position int) int {
 	reached := 0
 	for reached < len(milestones) && position >= 1 && position <= milestones[reached].position {
@@ -125,8 +115,7 @@ func milestonesAt(position int) int {
 	return reached
 }
 
-// noteSent records what the client is being sent. It returns the milestone that the client reaches with it, "" if there
-// is none.
+// noteSent returns the milestone that the client reaches with status, or "".
 func (s *ticketSub) noteSent(status engine.Place) (milestone string) {
 	position := 0
 	if status.Position != nil {
@@ -155,7 +144,6 @@ func (s *ticketSub) noteSent(status engine.Place) (milestone string) {
 	return milestone
 }
 
-// differs reports whether status contains anything that an admitted client has not been sent.
 func (s *ticketSub) differs(status engine.Place) bool {
 	sessionChanged := status.State != s.state || status.SessionStarted != s.sessionStarted || status.AdmissionToken != s.token
 	expiryChanged := status.ExpiresAt != nil && !status.ExpiresAt.Equal(s.expires)

@@ -11,17 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// A websocket stays open longer than its client's token is valid. This file warns clients shortly before their token expires, and
-// ends their private subscriptions, such as those to holds, once it has expired or its key has been revoked. One goroutine checks
-// all tokens once a second, so fifty thousand tokens need no timer each. It checks them in groups, so that most need no check.
-//
-// Callers.Now is the check: it returns an error if the caller in a context is no longer authenticated. The mutex conn.following
-// guards a connection's subscriptions.
-
-// tokenWatch tracks the tokens of a Server's connections.
+// tokenWatch warns clients before their token expires, and ends their private subscriptions once it is invalid. One goroutine
+// checks all tokens, so that they need no timer each.
 type tokenWatch struct {
-	once    sync.Once      // starts the goroutine with the first token
-	running sync.WaitGroup // the goroutine
+	once    sync.Once
+	running sync.WaitGroup
 
 	// mu guards the maps, and the groups and tokens in them.
 	mu     sync.Mutex
@@ -29,9 +23,8 @@ type tokenWatch struct {
 	groups map[tokenKind]*tokenGroup
 }
 
-// tokenGroup holds tokens that are valid under the same conditions, and expire at about the same time; see tokenKind. If the token that
-// expires first is still valid, all are, so one check usually covers the group. The cost of checking thus grows with the number of groups,
-// not of websockets.
+// tokenGroup holds the tokens of one tokenKind. If the token that expires first is still valid, all are, so one check usually
+// covers the group.
 type tokenGroup struct {
 	kind  tokenKind
 	held  map[*conn]*heldToken
@@ -39,7 +32,7 @@ type tokenGroup struct {
 	warn  time.Time  // no token's warning is due earlier; zero if no warning is pending
 }
 
-// tokenKind holds all that decides whether a caller is still authenticated, with the expiry rounded. It is the key of a group.
+// tokenKind holds all that decides whether a caller is still authenticated, with the expiry rounded.
 type tokenKind struct {
 	trusted     bool // the caller has no token, and is trusted only while the server has no keys
 	role        access.Role
@@ -48,15 +41,14 @@ type tokenKind struct {
 	expires     int64  // Unix time, in units of groupSeconds
 }
 
-// heldToken tracks the credentials of one connection: a token, or the full access of a trusted caller without one.
+// heldToken is one connection's token, or the access of a trusted caller without one.
 type heldToken struct {
-	ctx     context.Context // carries the caller
+	ctx     context.Context
 	group   *tokenGroup
 	expires time.Time // zero if the token never expires
 	warn    time.Time // when the client is to be warned; zero if no warning is pending
 }
 
-// watchTokens is the goroutine that checks the tokens. It ends with the Server.
 func (l *Server) watchTokens() {
 	ticker := time.NewTicker(l.Timing.Tokens)
 	defer ticker.Stop()
@@ -70,7 +62,6 @@ func (l *Server) watchTokens() {
 	}
 }
 
-// checkTokens checks all tokens once, and tells the clients whose token has ended or will end soon.
 func (l *Server) checkTokens(now time.Time) {
 	ended := map[*conn]*heldToken{}
 	endingIn := map[*conn]time.Duration{}
@@ -80,7 +71,6 @@ func (l *Server) checkTokens(now time.Time) {
 			continue
 		}
 
-		// Check each token, and work out the group's first expiry and first warning again.
 		group.first = nil
 		group.warn = time.Time{}
 		for c, token := range group.held {
@@ -105,8 +95,7 @@ func (l *Server) checkTokens(now time.Time) {
 	}
 }
 
-// groupIsValid reports whether a single check shows that all tokens of a group are valid, and need no warning yet. The caller holds
-// l.tokens.mu.
+// groupIsValid requires l.tokens.mu.
 func (l *Server) groupIsValid(group *tokenGroup, now time.Time) bool {
 	if group.first == nil || warningIsDue(group.warn, now) {
 		return false
@@ -115,7 +104,7 @@ func (l *Server) groupIsValid(group *tokenGroup, now time.Time) bool {
 	return err == nil
 }
 
-// endToken ends the subscriptions that need an expired token. If the connection's reader holds c.following, the next check does it.
+// endToken leaves the work to the next check if the reader holds c.following.
 func (c *conn) endToken(token *heldToken) {
 	if !c.following.TryLock() {
 		return
@@ -129,7 +118,7 @@ func (c *conn) endToken(token *heldToken) {
 	}
 }
 
-// watchToken starts to track the client's current token instead of its earlier one. The caller holds c.following.
+// watchToken tracks the client's current token instead of its earlier one. The caller holds c.following.
 func (c *conn) watchToken() {
 	w := &c.server.tokens
 	identity := engine.CallerFrom(c.ctx).Identity
@@ -152,7 +141,7 @@ func (c *conn) watchToken() {
 	}
 	w.remove(c)
 
-	// Add the token to the group of its kind. If the group's first expiry is unknown, the next check works it out.
+	// If the group's first expiry is unknown, the next check works it out.
 	kind := kindOf(identity)
 	group := w.groups[kind]
 	if group == nil {
@@ -168,8 +157,7 @@ func (c *conn) watchToken() {
 	w.once.Do(func() { w.running.Go(func() { c.server.watchTokens() }) })
 }
 
-// accessCanEnd reports whether the client has access that it can lose. A client without a token is trusted only until the first
-// key is created, which matters only if it has private subscriptions.
+// accessCanEnd includes a client without a token, who is trusted only until the first key is created, if it has private subscriptions.
 func (c *conn) accessCanEnd(identity *access.Identity) bool {
 	if identity == nil {
 		return c.followsPrivate()
@@ -178,10 +166,8 @@ func (c *conn) accessCanEnd(identity *access.Identity) bool {
 }
 
 const (
-	// tokensEvery is the interval between checks of the tokens.
 	tokensEvery = time.Second
-	// warnBefore is how long before expiry a client is warned about its token. For a short-lived token it is a fifth of
-	// the initial lifetime, so that a client that always gets short tokens does not renew them constantly.
+	// warnBefore is cut to a fifth of a short token's lifetime, so that its client does not renew constantly.
 	warnBefore = time.Minute
 	// groupSeconds is how far apart the tokens of a group may expire.
 	groupSeconds = 10
@@ -198,13 +184,12 @@ func kindOf(identity *access.Identity) tokenKind {
 	return kind
 }
 
-// note updates the group's first expiry and first warning with one token.
 func (g *tokenGroup) note(token *heldToken) {
 	if g.first == nil || token.expires.Before(g.first.expires) {
 		g.first = token
 	}
 	if token.warn.IsZero() {
-		return // the token has no warning pending
+		return
 	}
 	if g.warn.IsZero() || token.warn.Before(g.warn) {
 		g.warn = token.warn
@@ -213,22 +198,20 @@ func (g *tokenGroup) note(token *heldToken) {
 
 func warningIsDue(at, now time.Time) bool { return !at.IsZero() && !now.Before(at) }
 
-// watchIfTokenless is called after a private subscription has begun. A client without a token must be tracked from then on; the
-// others already are. The caller holds c.following.
+// watchIfTokenless must be called after a private subscription has begun, with c.following held.
 func (c *conn) watchIfTokenless() {
 	if engine.CallerFrom(c.ctx).Identity == nil {
 		c.watchToken()
 	}
 }
 
-// forget stops tracking a connection's token.
 func (w *tokenWatch) forget(c *conn) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.remove(c)
 }
 
-// remove takes a connection's token out of its group, and deletes a group that is then empty. The caller holds w.mu.
+// remove requires w.mu.
 func (w *tokenWatch) remove(c *conn) {
 	token := w.held[c]
 	if token == nil {
@@ -243,7 +226,6 @@ func (w *tokenWatch) remove(c *conn) {
 	}
 }
 
-// isCurrent reports whether token is still the connection's token.
 func (w *tokenWatch) isCurrent(c *conn, token *heldToken) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -11,18 +11,14 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// A gateway is a server that mirrors only the public data of a node, its upstream. So it forwards subscriptions to holds,
-// holders, waiting list entries and unpublished events through a tunnel to the upstream, and relays the frames that come back.
-// This file is the gateway's end of a tunnel. The upstream's end is a [Remote].
-//
-// A connection's reader is the goroutine that handles the client's frames, and conn.following is the mutex of its subscriptions.
+// A gateway mirrors only public data. It forwards subscriptions to holds, holders, waiting list entries and unpublished events
+// through a tunnel, whose upstream end is a [Remote].
 
-// tunnelSub is a subscription that the upstream serves. The connection's reader opens it. The tunnel then calls receive and
-// ended from another goroutine, one call at a time.
+// tunnelSub is a subscription that the upstream serves. The tunnel calls receive and ended from another goroutine, one call at a time.
 type tunnelSub struct {
 	sub
 	Tunnel
-	result chan error // receives the outcome of the subscription; nil if the reader does not wait for it
+	result chan error // nil if the reader does not wait for the outcome
 
 	// Only receive and ended use these fields.
 	resultKnown bool // the upstream has accepted or rejected the subscription
@@ -36,14 +32,12 @@ type tunnelSub struct {
 
 func (t *tunnelSub) detach() { t.Close() }
 
-// subscribeUpstream starts a subscription that the upstream serves, and replaces an earlier one to the same thing. The caller
-// holds c.following.
+// subscribeUpstream requires c.following.
 func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
 	t := &tunnelSub{sub: c.newSub(req), silent: req.handedOver}
 
-	// The connection's reader normally waits until the upstream accepts or rejects the subscription, which keeps rejections in the order
-	// of their requests. A subscription to a holder (one buyer's holds and bookings) is answered only when the upstream next polls its
-	// holders. So the reader does not wait for that answer if the event is known to exist.
+	// Waiting for the upstream keeps rejections in the order of their requests. But a subscription to a holder gets its response
+	// only with the upstream's next poll, so the reader does not wait if the event is known to exist.
 	toHolder := req.topic == topicHolder
 	skipsWait := toHolder && c.server.hasHub(req.eventID)
 	if !skipsWait {
@@ -77,7 +71,6 @@ func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err erro
 	return nil
 }
 
-// Tunnels opens subscriptions upstream.
 type Tunnels interface {
 	// OpenTunnel sends a client's frame, as the caller in ctx, or as a visitor if there is none. toHolder says that it subscribes to a
 	// holder. receive and ended are called one at a time, and must neither block nor keep the payload.
@@ -86,41 +79,36 @@ type Tunnels interface {
 
 // Tunnel is one subscription upstream. Its methods do not block.
 type Tunnel interface {
-	// Send sends a further frame of the client.
 	Send(frame []byte) error
-	// Become replaces the caller, whose token has been renewed.
 	Become(engine.Caller)
 	// Close must be called once, also after the tunnel has ended.
 	Close()
 }
 
-// TunnelFrame is a frame for a gateway's client.
 type TunnelFrame struct {
 	Label   string
 	Payload []byte
 	Binary  bool
 }
 
-// reasonUpstream is the close reason when a tunnel ends. The client subscribes again, as when its node stops.
 const reasonUpstream = "the gateway has lost its node"
 
-// mayExistUpstream reports whether an event that this server did not find may still exist upstream. err is the error of that lookup. This
-// can happen only on a gateway: its mirror lacks the unpublished events, which staff may see.
+// mayExistUpstream reports whether a lookup may have failed only because a gateway's mirror lacks unpublished events, which staff
+// may see.
 func (c *conn) mayExistUpstream(ctx context.Context, eventID string, err error) bool {
 	return c.server.Tunnels != nil && errors.Is(err, engine.ErrUnknownEvent) && engine.CallerFrom(ctx).Identity.IsStaffOf(eventID)
 }
 
-// handOver continues a subscription upstream when its event has been unpublished, for staff who may still see the event. why
-// is the error with which the gateway would end the subscription. It returns false if the subscription must end after all.
-// The caller holds c.following.
+// handOver continues a staff subscription upstream when its event has been unpublished. It returns false if the subscription must
+// end after all. The caller holds c.following.
 func (c *conn) handOver(s *eventSub, from resumePoint, why error) bool {
 	eventID := s.hub.eventID
 	if !c.mayExistUpstream(s.caller, eventID, why) {
 		return false
 	}
 
-	// Write the request that the client would send to resume. from.sent is the version of the seat map that the client was last sent, and
-	// has no epoch if there was none. With a version, the client keeps its map and does not notice the handover.
+	// Write the request that the client would send to resume. With a version, the client keeps its map and does not notice the
+	// handover.
 	hasSeatMap := from.sent.Epoch != ""
 	req := clientFrame{id: s.id, eventID: eventID, handedOver: hasSeatMap}
 	fields := map[string]any{"event_id": eventID}
@@ -137,14 +125,13 @@ func (c *conn) handOver(s *eventSub, from resumePoint, why error) bool {
 			fields["since"] = map[string]any{"epoch": from.sent.Epoch, "version": from.sent.Version}
 		}
 	}
-	req.text, _ = json.Marshal(map[string]any{"id": s.id, "subscribe": fields}) // strings and numbers cannot fail
+	req.text, _ = json.Marshal(map[string]any{"id": s.id, "subscribe": fields})
 
 	ctx, cancel := context.WithTimeout(s.caller, askTimeout)
 	defer cancel()
 	return c.subscribeUpstream(ctx, req) == nil
 }
 
-// followUpstream forwards a subscription to a hold, a holder or a waiting list entry, if the caller may follow such things.
 func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 	if err := c.mayFollowHolds(ctx); err != nil {
 		return err
@@ -153,14 +140,12 @@ func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 	return c.subscribeUpstream(ctx, req)
 }
 
-// hasHub reports whether somebody on this server follows the event, which shows that the event exists.
 func (l *Server) hasHub(eventID string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.events[eventID] != nil
 }
 
-// receive relays a frame from the upstream to the client.
 func (t *tunnelSub) receive(from TunnelFrame) {
 	// The gateway watches the client's token itself, and relays only the kinds of frame that it knows.
 	c := t.conn
@@ -168,13 +153,12 @@ func (t *tunnelSub) receive(from TunnelFrame) {
 		return
 	}
 
-	// An error with the subscription's id rejects or ends the subscription.
 	if failure := t.ownError(from); failure != nil {
 		t.end(failure.Error.problem(), upstreamRefused)
 		return
 	}
 
-	// Any other frame shows that the subscription was accepted. Relay it, or keep it until subscribeUpstream lets frames through.
+	// Any frame but the subscription's own error shows that it was accepted.
 	build := textFrame
 	if from.Binary {
 		build = binaryFrame
@@ -193,7 +177,6 @@ func (t *tunnelSub) receive(from TunnelFrame) {
 	}
 }
 
-// ownError decodes a frame that is an error with this subscription's id. It returns nil for any other frame.
 func (t *tunnelSub) ownError(from TunnelFrame) *errorMessage {
 	if from.Label != "error" {
 		return nil
@@ -208,8 +191,7 @@ func (t *tunnelSub) ownError(from TunnelFrame) *errorMessage {
 	return &failure
 }
 
-// reportResult gives the outcome of the subscription to subscribeUpstream. It returns false if the outcome was already known,
-// or if subscribeUpstream does not wait for it.
+// reportResult returns false if the outcome was already known, or if subscribeUpstream does not wait for it.
 func (t *tunnelSub) reportResult(err error) (delivered bool) {
 	delivered = !t.resultKnown && t.result != nil
 	t.resultKnown = true
@@ -219,18 +201,15 @@ func (t *tunnelSub) reportResult(err error) (delivered bool) {
 	return delivered
 }
 
-// ended is called when the tunnel itself breaks.
 func (t *tunnelSub) ended(why error) { t.end(why, tunnelBroke) }
 
-// endCause says why a tunnelSub ends.
 type endCause uint8
 
 const (
-	upstreamRefused endCause = iota // the upstream sent an error
-	tunnelBroke                     // the client should try again
+	upstreamRefused endCause = iota
+	tunnelBroke              // the client should try again
 )
 
-// end ends the subscription, and tells the client.
 func (t *tunnelSub) end(why error, cause endCause) {
 	neverAccepted := !t.resultKnown
 	if t.reportResult(why) {
@@ -243,12 +222,11 @@ func (t *tunnelSub) end(why error, cause endCause) {
 		c.following.Lock()
 		defer c.following.Unlock()
 		switch {
-		case !c.stillHas(&t.sub): // the client has ended or replaced the subscription meanwhile
+		case !c.stillHas(&t.sub):
 		case neverAccepted:
 			c.endWithError(&t.sub, why)
 		case cause == tunnelBroke && t.subject == subjectHolder:
-			// Every buyer's page subscribes to its holder. Closing their websockets would make all pages reconnect at once, so the
-			// websocket stays open, and only this subscription ends.
+			// Every buyer's page subscribes to its holder. Closing their websockets would make all pages reconnect at once.
 			c.endWithError(&t.sub, fmt.Errorf("%w: %s", engine.ErrNoQuorum, reasonUpstream))
 		case cause == tunnelBroke:
 			c.closeAfterCalls(CloseRestart, reasonUpstream)

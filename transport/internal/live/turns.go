@@ -8,18 +8,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file decides which followers of an event's seats get a delta in a tick. A follower is a subscription that has a seat map,
-// and needs only its changes. All code here runs on the event's hub, the goroutine that serves the event's subscribers.
-//
-// A write to a socket costs about the same whatever its size. So when an event has more followers than its share of
-// Limits.Frames can serve in every tick, they take turns. A turn is one write, with all that has changed since the follower's
-// last turn.
-//
-// Followers wait in lanes, one queue for each priority. A lane's debt counts the turns that it has taken, and the event's share of
-// the budget pays the debt off over time. A round begins whenever there is something new for all followers. A prompt follower, whose
-// buyer has just acted, is served without waiting for its turn.
+// A write to a socket costs about the same whatever its size. So when an event has more followers than its share of Limits.Frames
+// can serve in every tick, they take turns. A turn is one write, with all that has changed since the follower's last turn.
 
-// sendTurns serves the prompt followers, and as many others as the budget allows.
 func (h *hub) sendTurns() {
 	turns := &h.turns
 	serverLimits := &h.server.limits
@@ -30,7 +21,6 @@ func (h *hub) sendTurns() {
 	now := time.Now()
 	h.sendPrompt(now)
 
-	// From each lane, take the followers that have waited longest, as far as the event's share of the budget allows.
 	rate := h.server.frames.share(serverLimits.Frames, h.eventID, due, now)
 	turns.pay(rate, serverLimits.Tick, now)
 	for i := range turns.lanes {
@@ -43,14 +33,13 @@ func (h *hub) sendTurns() {
 		}
 	}
 
-	// Serve them, in reverse order every other time, so that nobody is always the last to learn of a change.
+	// The order is reversed every other time, so that nobody is always the last to learn of a change.
 	turns.backwards = !turns.backwards
 	if turns.backwards {
 		slices.Reverse(turns.batch)
 	}
 	for _, s := range turns.batch {
-		// If there was nothing to write, the turn is taken off the lane's debt again. That often happens when a round began because the
-		// heat (how contested the seats are) has changed: most followers then have nothing new to receive.
+		// A turn with nothing to write is free. That is common in a round that began only for the heat.
 		if wrote := h.sendBacklog(s, withBroadcast); !wrote {
 			turns.lanes[s.priority].debt--
 		}
@@ -58,7 +47,7 @@ func (h *hub) sendTurns() {
 	clear(turns.batch)
 	turns.batch = turns.batch[:0]
 
-	// If followers still wait, ask for another tick. Otherwise nobody needs the old changes any more.
+	// Once no follower waits, the old changes can go.
 	if turns.due() > 0 {
 		h.server.metrics.throttled.Inc()
 		h.wake()
@@ -68,15 +57,11 @@ func (h *hub) sendTurns() {
 	}
 }
 
-// sendBacklog brings a follower up to h.version, the newest version of the seats that the hub knows. It reports whether there was
-// anything to send.
-//
-// The turn must take only one write. So the delta is marked as deferred, which queues it without waking the connection's writer.
-// flushDeferred then wakes the writer once, for the delta and for all other frames that have waited for this turn.
+// sendBacklog brings a follower up to h.version, and reports whether there was anything to send. The delta is deferred, so that
+// it shares one write with all frames that have waited for this turn.
 func (h *hub) sendBacklog(s *seatSub, when urgency) bool {
 	behind := s.version != h.version
 	if behind {
-		// Followers with the same version share one encoded delta.
 		delta := h.deltas[s.version]
 		if delta == nil {
 			delta = deltaBroadcast(h.eventID, h.items, h.turns.backlog.delta(s.version, h.version))
@@ -92,12 +77,12 @@ func (h *hub) sendBacklog(s *seatSub, when urgency) bool {
 // turns holds the followers of an event's seats, in the order in which they are served.
 type turns struct {
 	lanes     [priorities]lane
-	prompt    map[*seatSub]prompt // the followers that skip the wait for a while, because their buyers have just acted
-	backlog   backlog             // the changes that some followers have not been sent
-	round     uint64              // grows whenever there is something new for all followers: a delta, or deferred heat
-	paidAt    time.Time           // when the lanes' debts were last reduced
-	backwards bool                // the last tick wrote in reverse order
-	batch     []*seatSub          // the followers to serve in this tick; kept only to reuse the array
+	prompt    map[*seatSub]prompt
+	backlog   backlog
+	round     uint64     // grows whenever there is something new for all followers: a delta, or deferred heat
+	paidAt    time.Time  // when the lanes' debts were last reduced
+	backwards bool       // the last tick wrote in reverse order
+	batch     []*seatSub // kept only to reuse the array
 }
 
 // lowSlowdown is how many times less often a follower with low priority gets a turn, while both priorities are throttled.
@@ -110,20 +95,17 @@ type lane struct {
 	debt  float64   // turns that the rate has not paid for yet; 0 <= debt <= queue.Len() after each tick
 }
 
-// canAffordTurn reports whether the bucket has room for one more turn.
 func (l *lane) canAffordTurn() bool { return l.debt+1 <= float64(l.queue.Len()) }
 
-// follower is embedded in seatSub, and holds the fields that say where it stands in the turns.
 type follower struct {
 	inLane   *list.Element // nil until the client has its first seat map
-	version  uint64        // the version up to which the client has been sent the seats
-	round    uint64        // turns.round at its last turn
+	version  uint64
+	round    uint64 // turns.round at its last turn
 	priority priority
 }
 
 func (f *follower) isFollower() bool { return f.inLane != nil }
 
-// first returns the follower that has waited longest, or nil.
 func (l *lane) first() *seatSub {
 	if e := l.queue.Front(); e != nil {
 		return e.Value.(*seatSub)
@@ -147,14 +129,13 @@ func (t *turns) all() []*seatSub {
 	return all
 }
 
-// add makes a subscription a follower. Its client must be up to date: version is the hub's newest version of the seats.
+// add makes a follower of a subscription whose client is up to date with version.
 func (t *turns) add(s *seatSub, version uint64) {
 	s.inLane = t.lanes[s.priority].queue.PushBack(s)
 	s.version = version
 	s.round = t.round
 }
 
-// remove takes a subscription out of the turns, and reports whether it was a follower.
 func (t *turns) remove(s *seatSub) bool {
 	delete(t.prompt, s)
 	if !s.isFollower() {
@@ -165,9 +146,9 @@ func (t *turns) remove(s *seatSub) bool {
 	return true
 }
 
-// recordDelta adds the hub's next delta to the backlog, and starts a new round. hubVersion is the version before the delta.
+// recordDelta starts a new round. hubVersion is the version before the delta.
 func (t *turns) recordDelta(delta engine.Delta, hubVersion uint64) {
-	// The backlog can forget the changes that all followers have. The front of each lane has the lane's oldest version.
+	// The front of each lane has the lane's oldest version.
 	oldest := hubVersion
 	for i := range t.lanes {
 		if s := t.lanes[i].first(); s != nil {
@@ -179,7 +160,6 @@ func (t *turns) recordDelta(delta engine.Delta, hubVersion uint64) {
 	t.countDelta()
 }
 
-// due returns how many followers are in lanes that have something to send.
 func (t *turns) due() (n int) {
 	for i := range t.lanes {
 		if l := &t.lanes[i]; l.isBehind(t.round) {
@@ -189,11 +169,9 @@ func (t *turns) due() (n int) {
 	return n
 }
 
-// pay divides the event's rate, in turns a second, between the lanes, and reduces their debts by the turns that they have earned
-// since the last call.
+// pay divides the event's rate, in turns a second, between the lanes, and reduces their debts.
 func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
-	// A follower of normal priority gets lowSlowdown times as many turns as a follower of low priority, but at most one in each
-	// tick. The low lane gets the rest of the rate.
+	// A normal follower gets at most one turn in each tick, and the low lane the rest of the rate.
 	normalCount := float64(t.lanes[normal].queue.Len())
 	lowCount := float64(t.lanes[low].queue.Len())
 	weightedCount := normalCount + lowCount/lowSlowdown

@@ -15,10 +15,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file turns an HTTP request into a running websocket, on the request's goroutine. A websocket counts against two limits:
-// the number that its caller may have, and the number that the server may have in all. A slot is the right to one of the server's
-// websockets. Every path that fails gives back what it has taken.
-
 // Open upgrades a request to a websocket if allow accepts its origin. The request's context carries the caller. Open returns as
 // soon as the websocket runs, so that net/http can free the request's buffers.
 func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.Request) bool, reach Reach) error {
@@ -32,7 +28,6 @@ func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.R
 		return &problem.Problem{Kind: problem.UpgradeRequired, Detail: "connect with a websocket, subprotocol " + ProtocolJSON + " or " + ProtocolBin}
 	}
 
-	// Check the handshake.
 	if err := request.NoQuery(r); err != nil {
 		return err
 	}
@@ -46,8 +41,7 @@ func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.R
 	return l.upgrade(w, r, protocol, reach)
 }
 
-// chooseProtocol returns the first subprotocol that the client offers and Usher supports, "" if the client offers none.
-// It returns an error if Usher supports none of the offered subprotocols.
+// chooseProtocol returns "" if the client offers no subprotocol.
 func chooseProtocol(r *http.Request) (string, error) {
 	offered := websocket.Subprotocols(r)
 	for _, protocol := range offered {
@@ -61,10 +55,8 @@ func chooseProtocol(r *http.Request) (string, error) {
 	return "", nil
 }
 
-// upgrade completes the handshake and starts the websocket. It returns the error for the HTTP response, or nil if there is nobody
-// left to tell.
+// upgrade returns the error for the HTTP response, or nil if there is nobody left to tell.
 func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string, reach Reach) error {
-	// Count the websocket against its caller's limit and the server's.
 	uncount, err := l.callers.Count(engine.CallerFrom(r.Context()))
 	if err != nil {
 		return err
@@ -75,7 +67,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 		return err
 	}
 
-	// Do the handshake. The library's error is captured, so that the API can respond in its own format.
+	// The library's error is captured, so that the API can respond in its own format.
 	var refused error
 	upgrader := websocket.Upgrader{
 		HandshakeTimeout: frameTimeout,
@@ -97,8 +89,6 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 		return refused
 	}
 
-	// Give the connection what it needs of the request. c.life is a context that lasts as long as the connection. The caller goes
-	// into a derived context, c.ctx, which is replaced if the client later authenticates as somebody else.
 	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context()))
 	c.opened = calls.Inherited(r.Header)
@@ -112,7 +102,6 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	return nil
 }
 
-// handshakeProblem turns the library's rejection of a handshake into an API error.
 func handshakeProblem(status int, reason error) error {
 	if status >= http.StatusInternalServerError {
 		return reason
@@ -120,7 +109,6 @@ func handshakeProblem(status int, reason error) error {
 	return &problem.Problem{Kind: problem.BadRequest, Detail: reason.Error()}
 }
 
-// reserveSocket takes a slot for the websocket that r opens.
 func (l *Server) reserveSocket(r *http.Request) (*limits.Grant, error) {
 	l.mu.Lock()
 	closed := l.closed
@@ -131,8 +119,6 @@ func (l *Server) reserveSocket(r *http.Request) (*limits.Grant, error) {
 	return l.slots.Take(r.Context(), websocket.Subprotocols(r))
 }
 
-// start runs a new websocket that reserveSocket has counted. If the Server has been closed meanwhile, start closes the
-// websocket.
 func (l *Server) start(c *conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -152,7 +138,6 @@ func (l *Server) start(c *conn) {
 	c.startReader()
 }
 
-// releaseSocket forgets a websocket that has ended, and frees its slot. The connection's writer calls it.
 func (l *Server) releaseSocket(c *conn) {
 	c.slot.Release()
 	l.mu.Lock()

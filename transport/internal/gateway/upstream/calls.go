@@ -36,7 +36,7 @@ const (
 	maxAttempts = 4
 )
 
-// A lost upstream is reported with the code no_quorum, after which clients retry.
+// A lost upstream is reported with the code no_quorum, after which clients retry. After errBroken, the request's outcome is unknown.
 var (
 	errNoUpstream = &problem.Problem{Kind: problem.Of(engine.ErrNoQuorum).Kind, Cause: engine.ErrNoQuorum, Detail: "the gateway cannot reach any node"}
 	errBroken     = &problem.Problem{Kind: errNoUpstream.Kind, Cause: engine.ErrNoQuorum, Partial: true, Detail: "the gateway lost its connection to the node before the response came"}
