@@ -9,53 +9,45 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores a room's current admissions. An admission is the permission to claim seats that a queue ticket gets at its turn.
-// Its first use begins a shopping session, and both stages have a deadline. The records are kept in pages that are copied on write,
-// because a snapshot may share them: each method that writes takes gen, the current generation. Those methods also return the change
-// to the room's digest, which is the sum of the hashes of all records.
-
-// activeTable holds a record for each admission that has not ended. The order of the records has no meaning.
+// activeTable holds a record for each current admission, in no order. Its pages are copied on write, because snapshots share
+// them: gen is the current generation. put and remove return the record's hash, and change the difference, for the room's digest.
 type activeTable struct {
 	pages []*activePage
 
-	// Snapshots leave out these indexes. A DenseMap returns 0 for a missing key, and deletes a key that is set to 0.
-	byTicket  table.DenseMap // maps a ticket to 1 + the number of its record
-	byHold    table.DenseMap // maps a holdRef.key to the ticket whose session has the hold
-	free      []uint32       // the numbers of unused records
-	deadlines deadlines      // a min-heap; an entry is outdated if its admission has ended or has a new deadline
+	// Snapshots leave out these indexes. In a DenseMap, 0 means absent.
+	byTicket  table.DenseMap // ticket to 1 + the number of its record
+	byHold    table.DenseMap // holdRef.key to ticket
+	free      []uint32
+	deadlines deadlines
 }
 
-// admissionRecord is the state of a queue ticket that is admitted or in its shopping session.
 type admissionRecord struct {
 	ticket   uint32
 	deadline int64     // when the session must have begun or, once it has, when it ends; in unix ms
-	holds    []holdRef // the session's holds, copied for each change, because snapshots share the list
-	offer    Offer     // the result of the ticket's request for seats, if it had one
+	holds    []holdRef // copied for each change, because snapshots share the list
+	offer    Offer     // the result of the ticket's request, if any
 	activeExtras
 }
 
-// activeExtras holds the fields of an admission that exist only from cluster version OptionsVersion on. Snapshots and digests leave
-// them out while they are zero. The first two serve external shops, which report a browser's activity by Visit commands.
+// activeExtras exist from OptionsVersion on. Snapshots and digests leave them out while they are zero.
 type activeExtras struct {
-	session uint64  // identifies the one browser that may use the admission; 0 if any may
-	lastEnd int64   // the latest deadline that a Visit can set, in unix ms; 0 if the session has no idle timeout
-	promise promise // the places that a room with a guarantee keeps for the buyer
+	session uint64 // identifies the one browser that may use the admission; 0 if any may
+	lastEnd int64  // the latest deadline that a Visit can set, in unix ms; 0 if the session has no idle timeout
+	promise promise
 }
 
-// Fields implements fields.Value.
 func (x *activeExtras) Fields(f *fields.Fields) {
 	f.U64(&x.session)
 	f.I64(&x.lastEnd)
 	x.promise.list(f)
 }
 
-// holdRef names a hold of a session.
 type holdRef struct{ event, hold uint32 }
 
 func (h holdRef) key() uint64 { return uint64(h.event)<<32 | uint64(h.hold) }
 
 type activePage struct {
-	gen  uint64                        // the generation in which the page was made
+	gen  uint64
 	recs [activeInPage]admissionRecord // a record whose ticket is 0 is unused
 }
 
@@ -63,12 +55,12 @@ const (
 	activeShift  = 8
 	activeInPage = 1 << activeShift
 
-	// maxHolds is how many holds a session tracks. A booking normally ends a session that has no other active hold. If a session has had
-	// more holds than it can track, an untracked one may still be active, so a booking does not end that session.
+	// maxHolds is how many holds a session tracks. A booking does not end a session that has had more, since an untracked hold
+	// may still be active.
 	maxHolds = 64
 )
 
-// get returns a ticket's record for reading, or nil if the ticket has no admission.
+// get returns nil if the ticket has no admission.
 func (t *activeTable) get(ticket uint32) *admissionRecord {
 	at, ok := t.find(ticket)
 	if !ok {
@@ -77,13 +69,12 @@ func (t *activeTable) get(ticket uint32) *admissionRecord {
 	return &t.pages[at>>activeShift].recs[at&(activeInPage-1)]
 }
 
-// find returns the number of a ticket's record. It returns false if the ticket has no admission.
 func (t *activeTable) find(ticket uint32) (at uint32, ok bool) {
 	numberPlusOne := t.byTicket.Get(uint64(ticket))
 	return numberPlusOne - 1, numberPlusOne != 0
 }
 
-// forWrite returns record number at. It first copies the page if a snapshot may be reading it.
+// forWrite copies the record's page if a snapshot may be reading it.
 func (t *activeTable) forWrite(gen uint64, at uint32) *admissionRecord {
 	page := t.pages[at>>activeShift]
 	if page.gen != gen {
@@ -95,9 +86,8 @@ func (t *activeTable) forWrite(gen uint64, at uint32) *admissionRecord {
 	return &page.recs[at&(activeInPage-1)]
 }
 
-// put adds a record for a ticket, and returns the record's hash.
 func (t *activeTable) put(gen uint64, ticket uint32, deadline int64) uint64 {
-	// If no record is unused, add a page. Its records are listed backwards, so that the lowest is taken first.
+	// List a new page's records backwards, so that the lowest is taken first.
 	if len(t.free) == 0 {
 		first := uint32(len(t.pages)) << activeShift
 		t.pages = append(t.pages, &activePage{gen: gen})
@@ -115,7 +105,7 @@ func (t *activeTable) put(gen uint64, ticket uint32, deadline int64) uint64 {
 	return record.sum()
 }
 
-// change calls write with the record of a ticket, which must have one, and returns the change of the record's hash.
+// change, like remove, requires that the ticket has a record.
 func (t *activeTable) change(gen uint64, ticket uint32, write func(*admissionRecord)) uint64 {
 	at, _ := t.find(ticket)
 	record := t.forWrite(gen, at)
@@ -124,7 +114,6 @@ func (t *activeTable) change(gen uint64, ticket uint32, write func(*admissionRec
 	return record.sum() - before
 }
 
-// remove removes the record of a ticket, which must have one, and returns the record's hash.
 func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 	at, _ := t.find(ticket)
 	record := t.forWrite(gen, at)
@@ -139,7 +128,7 @@ func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 	return sum
 }
 
-// dropOutdatedDeadlines does so once they are most of the heap. Otherwise a buyer who has left would cost memory for a whole session.
+// dropOutdatedDeadlines keeps a buyer who has left from costing memory for a whole session.
 func (t *activeTable) dropOutdatedDeadlines() {
 	records := len(t.pages)*activeInPage - len(t.free)
 	if len(t.deadlines) <= 4*records+1024 {
@@ -154,7 +143,7 @@ func (t *activeTable) isOutdated(d deadline) bool {
 	return record == nil || record.deadline != d.at
 }
 
-// sum returns the record's hash. Optional fields contribute only if they are set, so older records keep their hashes.
+// sum hashes optional fields only if they are set, so that older records keep their hashes.
 func (a *admissionRecord) sum() uint64 {
 	h := frame.Mix(uint64(a.ticket)^frame.K2, uint64(a.deadline))
 	for _, hold := range a.holds {
@@ -170,11 +159,10 @@ func (a *admissionRecord) sum() uint64 {
 	return h
 }
 
-// dueBy reports whether the earliest entry of the heap has passed at now. The entry may be outdated, so no admission need be overdue.
+// dueBy may report true for an outdated entry.
 func (t *activeTable) dueBy(now int64) bool { return len(t.deadlines) > 0 && t.deadlines[0].at <= now }
 
-// firstOverdue returns the record with the earliest deadline if that has passed at now, and otherwise nil. It drops the outdated
-// deadlines that come before that record's.
+// firstOverdue returns nil if no admission is overdue. It drops outdated deadlines on the way.
 func (t *activeTable) firstOverdue(now int64) *admissionRecord {
 	for ; t.dueBy(now); t.deadlines.popFirst() {
 		if first := t.deadlines[0]; !t.isOutdated(first) {

@@ -9,14 +9,11 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file moves finished waiting rooms out of memory. When all events of a room have been evicted to the archive, the room follows
-// them, and only a summary stays. A read parses the room from the archive, and the first command that changes it brings it back into
-// memory. So no result or digest depends on what is archived, and each replica can evict on its own.
+// A room follows its events to the archive, and only a summary stays in memory. A read parses the room from the archive, and a
+// command that changes it brings it back. So no result or digest depends on what is archived, and each replica can evict on its
+// own.
 //
 // An eviction has three steps, so that the slow one does not block commands: EvictableRooms, Eviction.Store, and Evict.
-//
-// A command is anything that changes the rooms, and runs while nothing else uses them. A room's digest is a hash of its whole state.
-// Its block is its encoded form in the archive, a sequence of checksummed frames as in a snapshot.
 
 // EvictableRooms returns up to limit rooms that can follow their events to the archive. archived reports whether an event is there,
 // which implies that its sale is over. Like a command, the call needs exclusive access to the rooms.
@@ -27,7 +24,7 @@ func (rs *Rooms) EvictableRooms(archived func(event uint32) bool, limit int) (li
 		}
 	}
 	if len(list) > 0 {
-		// The evictions share pages with the rooms. In a new generation, commands copy such a page before they change it.
+		// The evictions share pages with the rooms, so commands must copy them.
 		rs.gen++
 	}
 	return list
@@ -39,7 +36,7 @@ func (r *Room) evictable(archived func(event uint32) bool) bool {
 		return false
 	}
 
-	// A room stays while it holds e-mail addresses of buyers, because the job that removes them does not read the archive.
+	// The job that removes e-mail addresses does not read the archive.
 	return r.LastContact() == 0
 }
 
@@ -49,8 +46,8 @@ func allArchived(events []uint32, archived func(event uint32) bool) bool {
 
 // Eviction is a room that may be archived, as it was when EvictableRooms returned it.
 type Eviction struct {
-	was  frozenRoom   // the room at that moment
-	into archivedRoom // what will replace the room in memory
+	was  frozenRoom
+	into archivedRoom
 }
 
 func (r *Room) newEviction() Eviction { return Eviction{was: r.freeze(), into: r.summary()} }
@@ -67,7 +64,7 @@ func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (evict
 	for _, eviction := range list {
 		r := rs.list[eviction.was.no]
 		if r == nil || eviction.into.stored == nil {
-			continue // the room is archived already, or was not stored
+			continue
 		}
 		unchanged := r.digestOfAll() == eviction.into.digest
 		if unchanged && r.evictable(archived) {
@@ -80,7 +77,7 @@ func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (evict
 	return evicted
 }
 
-// evictNow evicts a room in one step. The room stays in memory if the archive fails.
+// evictNow leaves the room in memory if the archive fails.
 func (rs *Rooms) evictNow(r *Room, to frame.Archive) {
 	if eviction := r.newEviction(); eviction.Store(to) == nil {
 		rs.Evict([]Eviction{eviction}, func(uint32) bool { return true })
@@ -90,18 +87,17 @@ func (rs *Rooms) evictNow(r *Room, to frame.Archive) {
 // archivedRoom is the summary that stays in memory of an archived room. It never changes.
 type archivedRoom struct {
 	roomKeys
-	stored frame.Stored // the room's block: its snapshot frames, in the archive
+	stored frame.Stored // the room's snapshot frames
 	digest uint64
 	left   Left
-	eras   uint32 // the length of the room's list of eras, to which each restore from a backup adds one
+	eras   uint32 // len(Room.eras)
 }
 
-// roomKeys holds the values by which a room is found.
 type roomKeys struct {
 	id        string
 	events    []uint32
-	ofChannel bool   // whether the room serves a sales channel
-	generalNo uint32 // if so, the number of the general room for the same events
+	ofChannel bool
+	generalNo uint32 // only if ofChannel
 }
 
 func (r *Room) keys() roomKeys {
@@ -114,7 +110,6 @@ type Left struct {
 	Waiting, Invitations uint32
 }
 
-// summary returns what stays in memory when the room is archived, without its block.
 func (r *Room) summary() archivedRoom {
 	return archivedRoom{
 		roomKeys: r.keys(),
@@ -124,7 +119,6 @@ func (r *Room) summary() archivedRoom {
 	}
 }
 
-// Fields encodes or decodes the summary for a snapshot, without the block.
 func (a *archivedRoom) Fields(f *fields.Fields) {
 	f.Text(&a.id, MaxID)
 	f.U32s(&a.events, MaxNights)
@@ -145,7 +139,7 @@ func (rs *Rooms) Archived(no uint32) (Left, bool) {
 	return Left{}, false
 }
 
-// roomForWrite returns room no, which must exist, for a command to change. It brings an archived room back into memory.
+// roomForWrite brings room no, which must exist, back into memory if it is archived.
 func (rs *Rooms) roomForWrite(no uint32) *Room {
 	if rs.list[no] == nil {
 		rs.list[no] = rs.load(no)
@@ -162,7 +156,7 @@ func (rs *Rooms) Reload(event uint32) {
 	}
 }
 
-// load returns archived room no for reading. The room stays archived.
+// load parses an archived room for reading. The room stays archived.
 func (rs *Rooms) load(no uint32) *Room {
 	a := rs.archived[no]
 	return frame.Parsed(a.stored, a.id, rs.parser(no, a))
@@ -176,7 +170,7 @@ func (rs *Rooms) Loader(no uint32) frame.Loader {
 	return nil
 }
 
-// parser returns a function that parses the block of archived room no, and verifies its digest. That function does not read rs.
+// parser returns a function that does not read rs.
 func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) {
 	return func(data []byte) (*Room, error) {
 		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
@@ -184,8 +178,7 @@ func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) 
 		if f.Read() != frameRoom {
 			f.Fail("it does not begin with a room")
 		}
-		// Reading into an empty Rooms gives the pages generation 0. That is older than any real generation, so a command copies
-		// each page before it changes it.
+		// An empty Rooms gives the pages generation 0, so a command copies each page before it changes it.
 		r, _ := new(Rooms).read(f, no)
 		if f.Err == nil && r.digestOfAll() != a.digest {
 			f.Fail("the digest is %016x, recomputed %016x", a.digest, r.digestOfAll())
@@ -198,7 +191,7 @@ func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) 
 	}
 }
 
-// inMemory returns the rooms that are not archived. Nothing is ever due in the others.
+// inMemory skips the archived rooms, in which nothing is ever due.
 func (rs *Rooms) inMemory() iter.Seq[*Room] {
 	return func(yield func(*Room) bool) {
 		for _, r := range rs.list {

@@ -5,20 +5,18 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores the automatic pace of a room with Config.Auto. The pace is the number of admissions per minute that the room aims
-// at. The leader computes it from measurements in its own memory. The log carries only the result, so that every replica can show it,
-// and the next leader can continue from it.
+// The leader computes an automatic pace from measurements in its own memory. The log carries only the result, so that every
+// replica can show it, and the next leader can continue from it.
 
 // AdjustPace is the command that stores the leader's decision. Errors: ErrUnknownRoom; ErrBadRequest, also if the room's pace is not
 // automatic, or is no longer From.
 type AdjustPace struct {
 	Room uint32
 	From uint32 // the pace that the leader has read, so that it does not undo an operator's change
-	To   uint32 // the new pace
+	To   uint32
 	Pacing
 }
 
-// apply stores the new pace together with its explanation.
 func (c *AdjustPace) apply(rs *Rooms, now int64) Result {
 	r, err := rs.room(c.Room)
 	if err != nil {
@@ -57,7 +55,6 @@ type Pacing struct {
 	Reports    Reports
 }
 
-// list encodes or decodes the fields for a snapshot.
 func (p *Pacing) list(f *fields.Fields) {
 	fields.Enum(f, &p.Bottleneck, SlowShop)
 	fields.Enum(f, &p.Reports, ReportsStopped)
@@ -87,7 +84,6 @@ const (
 // admission cannot be taken back.
 const StartPace = 600
 
-// restartPace sets the pace of a room that is new, or whose Config.Auto has changed.
 func (r *Room) restartPace() {
 	r.pacing = Pacing{}
 	r.pace = r.cfg.NewPerMinute
@@ -103,7 +99,6 @@ func (r *Room) HasAutoPace() bool { return r.cfg.Auto }
 // AdmittedBetween counts the admissions between two times of the last minute, in unix ms. Both are rounded down to a tenth of a second,
 // so adjacent periods count each admission once.
 func (r *Room) AdmittedBetween(from, to int64) (admitted uint32) {
-	// The counter is a ring with a bucket for each tenth of a second. Limit the period to the buckets that the ring still holds.
 	counter := &r.admissions
 	first := max(bucketOf(from), counter.newest-buckets+1, 0)
 	last := min(bucketOf(to)-1, counter.newest)

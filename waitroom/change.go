@@ -6,11 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file lets a command of another package add a waiting room to events that are on sale already. That command carries a packed
-// OpenRoom, and first asks RefuseEvents, so that either all its events get the room or none does.
-
-// RefuseEvents checks whether all the events can share the room that c opens, or the existing room with c's ID. It returns the error
-// that Rooms.Open would return for one of them, or nil. events must include the events that the room has already, except deleted ones.
+// RefuseEvents checks whether all the events can share the room that c opens, or the existing room with c's ID. A command that
+// carries a packed OpenRoom calls it first, so that all its events get the room or none does. It returns the error that
+// Rooms.Open would return for one of them, or nil. events must include the events that the room has already, except deleted ones.
 // Errors: ErrBadRequest, ErrTooManyNights (too many events for one room). Read-only.
 func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	no, exists := rs.byID[c.ID]
@@ -32,7 +30,7 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 		return ErrBadRequest
 	case slices.ContainsFunc(events, hasOtherRoom):
 		return ErrBadRequest
-	case exists && rs.Room(no).channel != "": // the room serves only one sales channel, so it takes no events directly
+	case exists && rs.Room(no).channel != "": // a channel's room takes no events directly
 		return ErrBadRequest
 	case !exists && len(rs.list) >= maxRooms:
 		return ErrBadRequest
@@ -40,7 +38,6 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	return nil
 }
 
-// valid reports whether the command's ID and Config are within their limits.
 func (c *OpenRoom) valid() bool { return c.ID != "" && len(c.ID) <= MaxID && c.Config.valid() }
 
 // Pack encodes the command, so that a command of another package can carry it. It returns nil if a field exceeds its limit.

@@ -2,9 +2,6 @@ package waitroom
 
 import "sort"
 
-// This file remembers which queue tickets changed last. A process that shows many tickets to their buyers can then refresh only those
-// that have changed since the version of the room that it last saw.
-
 // ChangedSince returns the tickets whose state, wanted events, Stamp, offer or admission token have changed since a version of the
 // room. A ticket may be listed more than once. Joining and getting a slot in the draw do not count as changes. It returns false if
 // the version is too old, and the caller must then read all its tickets again.
@@ -20,7 +17,7 @@ func (r *Room) ChangedSince(version uint64) (tickets []uint32, ok bool) {
 	return tickets, true
 }
 
-// changeLog lists the tickets that changed last. It is in neither snapshots nor digests, and no command reads it.
+// changeLog lets a process refresh only the tickets that have changed. It is in neither snapshots nor digests, and no command reads it.
 type changeLog struct {
 	list  []ticketChange // oldest first
 	floor uint64         // list holds every change made after the room had this version
@@ -31,14 +28,13 @@ type ticketChange struct {
 	ticket uint32
 }
 
-// keptChanges is the least number of changes that a room remembers. It remembers at most twice as many.
+// keptChanges is the least number of changes that a room remembers.
 const keptChanges = 8192
 
-// noteChange records that ticket n has changed. The command must increase the room's version afterwards.
+// noteChange requires that the command increases the room's version afterwards.
 func (r *Room) noteChange(n uint32) {
 	log := &r.changes
 
-	// A full log forgets its older half.
 	if len(log.list) == 2*keptChanges {
 		log.floor = log.list[keptChanges-1].after + 1
 		log.list = append(log.list[:0], log.list[keptChanges:]...)
@@ -53,7 +49,6 @@ func (r *Room) Stamp(n uint32) uint64 {
 		return 0
 	}
 
-	// A contact, the address that is mailed at the admission, inverts the hash of the request for seats.
 	request := r.request(n)
 	if r.Contact(n) != nil {
 		return ^requestSum(n, &request)

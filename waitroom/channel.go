@@ -11,13 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file gives a sales channel, such as a presale, a waiting room of its own, with its own lobby, draw and pace. That room admits
-// buyers while the channel has seats for them. It shares the events, the secret and the invitations of the general room, which serves
-// all other buyers. A general room and the rooms of its channels are a family.
-//
-// The lobby holds the buyers who come before a room opens, the draw puts them in random order, and the pace is the rate of admissions.
-// A room's secret is the key for its ticket ids and admission tokens, and a token is valid only in the room's current epoch, a random
-// value.
+// A sales channel may have a room of its own, with its own lobby, draw and pace, which admits buyers while the channel has seats
+// for them. It shares the events, the secret and the invitations of the general room. A general room and the rooms of its
+// channels are a family.
 
 // OpenChannel is the command that makes a channel's room in the family of an event's room. It is idempotent.
 type OpenChannel struct {
@@ -46,9 +42,8 @@ func (c *OpenChannel) apply(rs *Rooms, now int64) Result {
 	return Result{Room: no}
 }
 
-// newChannelRoom returns room number no for a channel. r is the general room, whose settings and state the new room copies.
 func (r *Room) newChannelRoom(now int64, no uint32, channel string, opensAt int64) *Room {
-	// The random values are derived from the secret. That never becomes public, so no published seed reveals another.
+	// The secret never becomes public, so no published seed reveals another.
 	derive := func(purpose string) [32]byte {
 		return sha256.Sum256(slices.Concat(r.secret[:], r.epoch[:], []byte(purpose+channel)))
 	}
@@ -68,9 +63,7 @@ func (r *Room) newChannelRoom(now int64, no uint32, channel string, opensAt int6
 	room.keyNo = r.keyNo
 	room.message = r.message
 
-	// A restore from a backup loses the rooms that were made after the backup, and this room may reuse the number of one of them. Its
-	// tickets must not get the same public ids as the lost room's. Those ids depend on the salt of the room's current era, so the room
-	// begins an era with a new salt.
+	// After a restore, this room may reuse the number of a lost room. A new salt keeps its tickets from getting the same public ids.
 	room.eras = append(room.eras, Era{First: 1, Salt: [16]byte(epochAndSalt[16:])})
 	room.setState(now, &Set{State: r.state, Reason: r.reason})
 	return room
@@ -80,7 +73,7 @@ var opOpenChannel = opcode.Define[OpenChannel](opcode.Op{Number: 223, Since: req
 
 func (*OpenChannel) Op() *opcode.Op { return opOpenChannel }
 
-// Fields encodes or decodes the command, depending on f.
+// Fields encodes or decodes the command.
 func (c *OpenChannel) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Event)
 	fields.Blob(f, fields.Len8, &c.Channel, maxChannelName)
@@ -99,15 +92,14 @@ type Supply struct {
 	ChangesAt  int64 // before this time, in unix ms, only a command can make Left true
 }
 
-// noSuchChannel is the Supply.OpensAt of a channel that an event does not have.
 const noSuchChannel = math.MaxInt64
 
-// supply returns what the room's buyers can have of an event. Before the room opens, it returns what will be on sale at the opening.
+// supply looks ahead to the opening if the room has not opened.
 func (r *Room) supply(event uint32, now int64) Supply {
 	return r.rooms.seller.Supply(event, r.channel, max(now, r.cfg.OpensAt))
 }
 
-// openingOf returns when a channel's first sale begins among the room's events, in unix ms, or noSuchChannel.
+// openingOf returns when a channel's first sale begins, in unix ms, or noSuchChannel.
 func (r *Room) openingOf(channel string, now int64) int64 {
 	first := int64(noSuchChannel)
 	for _, event := range r.events {
@@ -144,17 +136,15 @@ func (rs *Rooms) ForChannel(event uint32, channel string) (no uint32, ok bool) {
 	return 0, false
 }
 
-// channelRooms returns the rooms of an event's channels, for a command to change.
 func (rs *Rooms) channelRooms(event uint32) (list []*Room) {
 	for i, no := range rs.Family(event) {
-		if i > 0 { // the first is the general room
+		if i > 0 {
 			list = append(list, rs.roomForWrite(no))
 		}
 	}
 	return list
 }
 
-// general returns the general room of r's family for reading.
 func (r *Room) general() *Room {
 	if r.channel == "" {
 		return r
@@ -162,7 +152,7 @@ func (r *Room) general() *Room {
 	return r.rooms.Room(r.generalNo)
 }
 
-// checkFamily returns an error if a channel's room does not fit into its family. A restore calls it before the room is added.
+// checkFamily is called by a restore before the room is added.
 func (r *Room) checkFamily() error {
 	if r.channel == "" {
 		return nil
@@ -179,8 +169,6 @@ func (r *Room) checkFamily() error {
 	return nil
 }
 
-// matchesGeneral reports whether general can be the general room of r's family. It must serve no channel, and must agree with r on the
-// values that a family shares, such as the events and the secret.
 func (r *Room) matchesGeneral(general *Room) bool {
 	if general.channel != "" {
 		return false

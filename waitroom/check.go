@@ -10,13 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file verifies the waiting rooms. It recounts everything that a room derives from its queue tickets, admissions and invitations, and
-// compares the result with what the commands have maintained. It runs in tests, on restore and in usher check.
-//
-// A buyer (the holder, or entrant) who comes before the opening gets a ticket in the lobby. At the opening, the draw gives those tickets
-// slots in random order. A slot is a fixed index in a lane, one of the room's queues; the error messages call a slot a place. At its turn
-// a ticket gets an admission, the permission to claim seats. A ticket is live until it ends.
-
 // Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
 //
 // The invariants of a room are:
@@ -30,7 +23,6 @@ func (rs *Rooms) Check() error { return rs.check(allRooms) }
 // CheckLive verifies the rooms that are in memory, as Check does, and skips the archived rooms.
 func (rs *Rooms) CheckLive() error { return rs.check(roomsInMemory) }
 
-// checkScope says which rooms a check loads.
 type checkScope int
 
 const (
@@ -43,8 +35,7 @@ func (rs *Rooms) check(scope checkScope) error {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))
 	}
 
-	// An event has one general room, and may have a further room for each sales channel; Family lists them all. Check each room, and
-	// count the events of the general rooms, which are exactly the events that must be indexed.
+	// Exactly the events of the general rooms must be indexed.
 	events := 0
 	for no := range uint32(len(rs.list)) {
 		if a := rs.archived[no]; a != nil && scope == roomsInMemory {
@@ -72,25 +63,22 @@ func (rs *Rooms) check(scope checkScope) error {
 	return nil
 }
 
-// recount holds what a check has counted in a room so far.
 type recount struct {
-	states  [ticketStates]uint32 // the tickets, by state
-	sets    map[uint64]uint32    // the waiting tickets, by the set of events that they want
+	states  [ticketStates]uint32
+	sets    map[uint64]uint32 // waiting tickets, by wanted events
 	lanes   [1 + MaxTiers]laneRecount
-	demand  demand // the seats that waiting buyers have requested
-	entered uint32 // the tickets that are flagged as in the draw
-	sum     uint64 // the room's digest: the sum of one hash for each record
+	demand  demand
+	entered uint32
+	sum     uint64
 }
 
-// laneRecount holds what a check has counted in one lane.
 type laneRecount struct {
-	waiting     uint32 // tickets that wait at a slot
+	waiting     uint32
 	leftUndrawn uint32 // tickets that left during the draw, and have no slot yet
-	lobby       uint32 // tickets in the lobby
-	requested   uint32 // places that the waiting tickets have requested
+	lobby       uint32
+	requested   uint32
 }
 
-// check verifies one room.
 func (r *Room) check() error {
 	if !r.head.valid() {
 		return fmt.Errorf("its fields contradict each other: state %d, phase %d, pace %d of %d, credit %d, key %d; of %d tickets %d looked at, %d entrants, %d listed, %d drawn",
@@ -134,7 +122,6 @@ func (r *Room) check() error {
 	return r.checkTotals(&c)
 }
 
-// countTicket adds ticket n to the recount.
 func (r *Room) countTicket(c *recount, n uint32) {
 	t := r.ticket(n)
 	state := t.current()
@@ -162,12 +149,10 @@ func (r *Room) countTicket(c *recount, n uint32) {
 	}
 }
 
-// checkTicket verifies that the state of ticket n agrees with its optional data, its slot, the index and the admissions.
 func (r *Room) checkTicket(n uint32) error {
 	t := r.ticket(n)
 	state := t.current()
 	request := r.request(n)
-	// A contact is the address that is mailed at the admission. It is always removed when a ticket ends in these two states.
 	keepsNoContact := state == Lapsed || state == Finished
 	hasStrayContact := keepsNoContact && r.Contact(n) != nil
 	if !r.acceptsRequest(&request) || hasStrayContact {
@@ -190,7 +175,6 @@ func (r *Room) checkTicket(n uint32) error {
 	return nil
 }
 
-// checkSlot verifies that ticket n has a slot if and only if it should, and that its lane agrees.
 func (r *Room) checkSlot(n uint32) error {
 	t := r.ticket(n)
 	l := &r.lanes[t.lane]
@@ -209,8 +193,7 @@ func (r *Room) checkSlot(n uint32) error {
 		return fmt.Errorf("it is in state %d, but has no place", state)
 	}
 
-	// With a lobby, no ticket has a slot before the draw. Without a lobby, each ticket gets its slot at once, unless it is deferred: kept
-	// out of the queue because its buyer's network has too many tickets.
+	// With a lobby, no ticket has a slot before the draw. Without one, every ticket has a slot unless it was deferred.
 	neverQueued := !hasSlot && t.state&wasDeferred != 0
 	needsSlot := !r.cfg.Lobby
 	if r.phase == Before && !neverQueued && hasSlot != needsSlot {
@@ -219,7 +202,6 @@ func (r *Room) checkSlot(n uint32) error {
 	return nil
 }
 
-// agreesOnSlot reports whether the lane has ticket n at a slot, and marks the slot as waiting exactly if that is the ticket's state.
 func (l *lane) agreesOnSlot(slot, n uint32, state TicketState) bool {
 	if slot >= l.slots || l.ticket(slot) != n {
 		return false
@@ -227,7 +209,6 @@ func (l *lane) agreesOnSlot(slot, n uint32, state TicketState) bool {
 	return l.waits(slot) == (state == Waiting)
 }
 
-// checkActive verifies the admissions and their indexes, and adds the admissions to the recounted digest.
 func (r *Room) checkActive(c *recount) error {
 	holds := 0
 	for key := range r.active.byTicket.Keys() {
@@ -256,9 +237,7 @@ func (r *Room) checkActive(c *recount) error {
 	return nil
 }
 
-// offerIsValid checks an admission's offer, which is the result of the buyer's request for seats: a hold, or the reason (Miss) why there
-// is none. There must be a result if and only if there was a request. An offered hold must be listed in the admission, and only a hold can
-// be pending, that is, not accepted yet.
+// offerIsValid requires a hold or a Miss exactly if there was a request. Only a hold can be pending.
 func (r *Room) offerIsValid(admission *admissionRecord) bool {
 	offer := admission.offer
 	hasRequest := r.ticket(admission.ticket).quantity() > 0
@@ -268,9 +247,7 @@ func (r *Room) offerIsValid(admission *admissionRecord) bool {
 	return hasRequest == (offer.Miss != 0) && !offer.Pending
 }
 
-// checkInvitations recounts the invitations, and adds them to the recounted digest.
 func (r *Room) checkInvitations(c *recount) error {
-	// Only a general room for invited buyers stores invitations.
 	if !r.cfg.Invited || r.channel != "" {
 		if r.lastInvitation != 0 || len(r.invited.byCode)+len(r.invited.byHolder) > 0 {
 			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.invited.byCode))
@@ -278,7 +255,6 @@ func (r *Room) checkInvitations(c *recount) error {
 		return nil
 	}
 
-	// Count the codes and what each holder is allowed, and collect the entrants who have used a code.
 	codes := 0
 	used := uint32(0)
 	allowed := map[string]allowance{}
@@ -310,7 +286,6 @@ func (r *Room) checkInvitations(c *recount) error {
 		return fmt.Errorf("%d codes, %d used by %d holders; counted %d, %d, %d", len(r.invited.byCode), r.invited.used, len(r.invited.byHolder), codes, used, len(allowed))
 	}
 
-	// Every live ticket must belong to one of those entrants.
 	for n := range r.kept() {
 		if t := r.ticket(n); t.current().live() && !invited[t.id] {
 			return fmt.Errorf("ticket %d has a place without an invitation", n)
@@ -319,7 +294,6 @@ func (r *Room) checkInvitations(c *recount) error {
 	return nil
 }
 
-// checkLanes compares each lane's counters and trees with the recount.
 func (r *Room) checkLanes(c *recount) error {
 	for i := range r.lanes {
 		l := &r.lanes[i]
@@ -332,7 +306,6 @@ func (r *Room) checkLanes(c *recount) error {
 			return fmt.Errorf("lane %d has %d waiting and %d that left undrawn, counted %d and %d", i, l.waiting, l.leftUndrawn, waiting, counted.leftUndrawn)
 		}
 
-		// The lane keeps prefix sums in trees. Summed over the whole lane, they must give the totals.
 		if got := l.requested.below(uint32(len(l.blockNights))); got != counted.requested {
 			return fmt.Errorf("lane %d has requests for %d, its tree says %d", i, counted.requested, got)
 		}
@@ -353,7 +326,6 @@ func (r *Room) checkLanes(c *recount) error {
 	return nil
 }
 
-// checkPages recounts the pins of each page and the spent pages, and adds the pages' laps to the recounted digest.
 func (r *Room) checkPages(c *recount) error {
 	pins := make([]int32, len(r.pages))
 	for n := range r.kept() {
@@ -389,7 +361,6 @@ func (r *Room) checkPages(c *recount) error {
 	return nil
 }
 
-// checkPhase compares the progress of the draw with the recount.
 func (r *Room) checkPhase(c *recount) error {
 	switch r.phase {
 	case Before:
@@ -414,7 +385,7 @@ func (r *Room) checkPhase(c *recount) error {
 	return nil
 }
 
-// checkTotals compares the room's totals with the recount. It empties c.sets.
+// checkTotals empties c.sets.
 func (r *Room) checkTotals(c *recount) error {
 	switch {
 	case c.states != r.inState:
@@ -425,7 +396,6 @@ func (r *Room) checkTotals(c *recount) error {
 		return fmt.Errorf("the sum is %016x, recomputed %016x", r.sum, c.sum)
 	}
 
-	// Every set of events (nights) that the room counts must match, and no recounted set may be left over.
 	for _, s := range append([]setCount{{count: r.sets.anyNight}}, r.sets.list...) {
 		if c.sets[s.set] != s.count {
 			return fmt.Errorf("%d wait for nights %04x, counted %d", s.count, s.set, c.sets[s.set])
@@ -438,7 +408,6 @@ func (r *Room) checkTotals(c *recount) error {
 	return cmp.Or(r.admissions.check(), r.gaveUp.check(), r.gaveUpNear.check())
 }
 
-// checkSummary verifies the summary that stays in memory of an archived room. It returns nil for a room that is not archived.
 func (rs *Rooms) checkSummary(r *Room) error {
 	a := rs.archived[r.no]
 	if a != nil && !bytes.Equal(fields.Append(nil, a), fields.Append(nil, new(r.summary()))) {
@@ -447,7 +416,6 @@ func (rs *Rooms) checkSummary(r *Room) error {
 	return nil
 }
 
-// check verifies that the counter's sum is that of its buckets.
 func (m *minuteCounter) check() error {
 	sum := uint32(0)
 	for _, n := range m.counts {

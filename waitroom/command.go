@@ -7,13 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file defines the commands that the Raft log carries to waiting rooms, and the basic ones among them. The others are beside
-// the code that applies them. Each command has an Op, which is its number in the log and the first cluster version that knows it, a
-// Fields method, which both encodes and decodes it, and an apply method.
-//
-// An entrant is a buyer who joins a room, and gets a queue ticket. At its turn the ticket gets an admission, the permission to claim
-// seats, whose first use begins a shopping session. A command that later gained fields has two ops, and uses the older one when it
-// can. Fields.Variant tells which op is being encoded or decoded.
+// A command that later gained fields has two ops, and uses the older one when it can.
 
 // Apply applies a command at the time now, in unix ms.
 func (rs *Rooms) Apply(now int64, c Command) Result { return c.apply(rs, now) }
@@ -44,7 +38,7 @@ type OpenRoom struct {
 	Event  uint32 // the event's number in the group; it has at most one room
 	Config Config
 	Secret [32]byte // key for ids and tokens
-	Seed   [32]byte // seeds the draw that orders early buyers; only its SHA-256 is public before the draw
+	Seed   [32]byte // of the draw; only its SHA-256 is public before the draw
 	Epoch  [16]byte // admission tokens are valid only while the room has this random value
 }
 

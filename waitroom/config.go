@@ -2,12 +2,9 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/fields"
 
-// This file defines the settings of a waiting room, and their limits. A room lets buyers into a sale by giving them admissions. An
-// admission's first use begins a shopping session.
-
 // Config holds the settings that a room is opened with.
 type Config struct {
-	MaxActive    uint32 // the most admissions that may be unused or in session at once, without those above a network's share; at least 1
+	MaxActive    uint32 // the most admissions at once, unused or in session, without those above a network's share; at least 1
 	NewPerMinute uint32 // the most admissions in any 60 s; at least 1
 	FirstUse     int64  // the time after an admission within which its session must begin, in ms
 	Session      int64  // the length of a session, in ms
@@ -15,7 +12,7 @@ type Config struct {
 	Lobby        bool   // whether a draw orders the buyers who come before OpensAt; otherwise they queue by arrival
 	Auto         bool   // whether the engine adapts the rate of admissions to its measurements
 	Invited      bool   // whether joining needs an invitation code
-	Tiers        []Tier // sorted by name; tier i has lane i+1, and lane 0 is the general lane
+	Tiers        []Tier // sorted by name; tier i has lane i+1
 
 	// These options need a cluster version of at least OptionsVersion. They cannot be changed after the room is opened.
 	Standalone bool   // the room ignores the seats, and admits until the sales of its events end
@@ -46,7 +43,6 @@ const (
 	maxSpan    = 366 * 24 * 3600 * 1000 // the longest FirstUse and Session, in ms
 )
 
-// valid reports whether all settings are within their limits.
 func (c *Config) valid() bool {
 	countsOK := positiveUpTo(c.MaxActive, MaxCount) && positiveUpTo(c.NewPerMinute, MaxCount)
 	timesOK := positiveUpTo(c.FirstUse, maxSpan) && positiveUpTo(c.Session, maxSpan) && c.OpensAt >= 0
@@ -64,7 +60,6 @@ func (c *Config) valid() bool {
 	return true
 }
 
-// positiveUpTo reports whether value is in 1…limit.
 func positiveUpTo[T uint16 | uint32 | int | int64](value, limit T) bool {
 	return value >= 1 && value <= limit
 }
@@ -75,7 +70,6 @@ const OptionsVersion = 18
 
 func (c *Config) hasOptions() bool { return c.Standalone || c.PerHolder != 0 || c.Guarantee }
 
-// listOptions encodes or decodes the options, depending on f.
 func (c *Config) listOptions(f *fields.Fields) {
 	f.Bool(&c.Standalone)
 	f.U32(&c.PerHolder)

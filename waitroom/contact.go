@@ -8,16 +8,14 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores whom to mail when a queue ticket is admitted, and triggers that mail. It is for ballots: sales in which a random draw
-// orders the buyers, who do not watch the queue.
-//
-// A room does not send mail itself. It puts an entry into an event's feed, the event's list of changes, which the mailer follows.
+// Contacts are for ballots, whose buyers do not watch the queue. A room sends no mail itself: it puts an entry into an event's
+// feed, which the mailer follows.
 
 // Contact is the recipient of a ticket's mail. It takes several times the memory of a ticket, and is removed when the ticket ends,
 // unless Room.lastingContact keeps it.
 type Contact struct{ Holder, Email, Language string }
 
-// Limits of a Contact, in bytes.
+// In bytes.
 const (
 	maxEmail    = 254
 	maxLanguage = 35
@@ -31,7 +29,6 @@ func (c *Contact) Fields(f *fields.Fields) {
 	f.Text(&c.Language, maxLanguage)
 }
 
-// sum returns what the contact of ticket n adds to the room's digest. c may be nil.
 func (c *Contact) sum(n uint32) uint64 {
 	if c == nil {
 		return 0
@@ -65,7 +62,6 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 	state := r.ticket(c.Ticket).current()
 	removes := c.Contact == Contact{}
 
-	// A ticket that has ended can only lose a contact that it still has.
 	removesExisting := removes && old != nil
 	allowed := state.live() || removesExisting
 	unchanged := old != nil && *old == c.Contact
@@ -88,11 +84,9 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 
 // Contact returns the contact of ticket n, or nil if it has none. The ticket must exist. Callers must not change the contact.
 func (r *Room) Contact(n uint32) *Contact {
-	// Tickets are numbered from 1, and stored in pages of ticketsInPage.
 	return r.pages[(n-1)>>ticketShift].contact((n - 1) & (ticketsInPage - 1))
 }
 
-// setContact replaces the contact of ticket n, and updates the digest. c may be nil.
 func (r *Room) setContact(n uint32, c *Contact) {
 	if old := r.Contact(n); old != c {
 		page, offset := r.pageForWrite(n)
@@ -120,9 +114,8 @@ func (p *ticketPage) setContact(offset uint32, c *Contact) {
 	p.contacts[offset] = c
 }
 
-// lastingContact returns the contact that ticket n keeps when its admission ends, or nil. A ticket keeps its contact if its shopping
-// session ends while one of its holds is still active. The mailed link still opens that hold, and the contact is needed to revoke the
-// link if the address is corrected or erased.
+// lastingContact returns the contact that ticket n keeps if its session ends with an active hold, or nil. The mailed link still
+// opens that hold, and must be revoked if the address is corrected or erased.
 func (r *Room) lastingContact(n uint32) *Contact {
 	contact := r.Contact(n)
 	if contact == nil || r.ticket(n).current() != InShop {
@@ -138,11 +131,11 @@ func (r *Room) lastingContact(n uint32) *Contact {
 	return contact
 }
 
-// endedLinksSince is the first cluster version in which a contact can outlast its ticket. It equals shard.EndedLinksVersion.
+// endedLinksSince equals shard.EndedLinksVersion.
 const endedLinksSince = 18
 
-// announce puts the admission of ticket n into an event's feed, from which the mail is sent. It does nothing for a ticket without a
-// contact. The event is the one where seats were held for the ticket, or else its most wanted event in the bit set candidates.
+// announce puts the admission of a ticket with a contact into the feed of its offer's event, or else of its most wanted event in
+// the set candidates.
 func (r *Room) announce(now int64, n uint32, candidates uint64) {
 	if r.Contact(n) == nil {
 		return
@@ -163,7 +156,7 @@ func TicketSubject(line int, n uint32) uint32 {
 	return ticketSubjectBit + uint32(line)*maxTickets + n - 1
 }
 
-// ticketSubjectBit is set in every TicketSubject, so that none equals the number of a party on a waiting list.
+// ticketSubjectBit keeps a TicketSubject from equalling the number of a party on a waiting list.
 const ticketSubjectBit = 1 << 31
 
 // Announced returns the ticket that a TicketSubject refers to. It returns false if the ticket does not exist any more. Read-only.

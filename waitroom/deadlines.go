@@ -6,22 +6,21 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// deadlines is a min-heap of the times at which admissions expire. It implements [heap.Interface]. Entries are never updated: when an
-// admission ends or gets a new deadline, the outdated entry stays for a while, and is ignored.
+// deadlines is a min-heap of the times at which admissions expire. When an admission ends or gets a new deadline, its outdated
+// entry stays for a while, and is ignored.
 type deadlines []deadline
 
 type deadline struct {
-	at     int64  // in unix ms
-	ticket uint32 // the number of the admitted queue ticket
+	at     int64 // in unix ms
+	ticket uint32
 }
 
-// add inserts a deadline. It does not call heap.Push, which would allocate for each deadline.
+// add avoids heap.Push, which would allocate.
 func (a *deadlines) add(at int64, ticket uint32) {
 	*a = table.Append(*a, deadline{at, ticket})
 	heap.Fix(a, len(*a)-1)
 }
 
-// popFirst removes and returns the earliest deadline.
 func (a *deadlines) popFirst() deadline { return heap.Pop(a).(deadline) }
 
 func (a deadlines) Len() int { return len(a) }

@@ -8,36 +8,28 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file keeps one network from flooding a waiting room with guests, who are buyers without an account. A guest's queue ticket has a
-// mark, which names the network (an IPv4 address or IPv6 prefix) and says whether the guest is confirmed. One network may have only a
-// share of the tickets that are queued or admitted. A further ticket is deferred: it is not in the draw, has no position, and delays
-// nobody. It is promoted into the queue in one of three cases:
+// The guests of one network may have only a share of the tickets that are queued or admitted. A further ticket is deferred: it is
+// not in the draw, has no position, and delays nobody. It is promoted into the queue in one of three cases:
 //
 //   - Its network is below its share again: promoteWithin.
 //   - The bound on networks is lifted: promoteIfLifted.
 //   - The room has nobody else to admit: promoteToSpare.
-//
-// Tickets that come before the opening wait in the lobby for the draw, which puts them in random order. Later tickets go to the end of
-// a lane, one of the room's queues.
 
-// mustDefer reports whether a new ticket with a mark must be deferred. It may not overtake the deferred tickets with the same mark.
+// mustDefer keeps a new ticket from overtaking the deferred tickets with the same mark.
 func (r *Room) mustDefer(mark network.Mark, rules network.Rules) bool {
 	return r.shareIsUsedUp(mark, rules) || len(r.deferred.of(mark)) > 0
 }
 
-// shareIsUsedUp reports whether a guest's network has as many queued or admitted tickets as it may.
 func (r *Room) shareIsUsedUp(mark network.Mark, rules network.Rules) bool {
 	return r.byNetwork.of(mark.Network()) >= r.share(rules).For(mark)
 }
 
-// share returns how many tickets one network may have. It is a fraction of the crowd and not of the seats, because the crowd decides
-// a ticket's chance in the draw.
+// share is a fraction of the crowd and not of the seats, because the crowd decides a ticket's chance in the draw.
 func (r *Room) share(rules network.Rules) network.Share {
 	crowd := r.inState[InLobby] + r.inState[Waiting] + r.countInside()
 	return rules.Share(crowd, network.LeastEntries)
 }
 
-// shareRules returns the rules with the largest share among the room's events whose sale has not ended.
 func (r *Room) shareRules(now int64) (rules network.Rules) {
 	for _, event := range r.events {
 		if !r.rooms.inv.Over(event, now) {
@@ -62,23 +54,20 @@ const ShareTurnsVersion = 19
 // MaxDeferred is how many deferred tickets the anonymous guests of one network may have. Its confirmed guests may have as many again.
 const MaxDeferred = 10_000
 
-// promoteAtOnce is how many deferred tickets one join, or the end of one ticket, promotes at most.
+// promoteAtOnce bounds the promotions by one join, or by the end of one ticket.
 const promoteAtOnce = 4
 
-// confirmedMark returns the mark of a network's guests who have confirmed an e-mail address.
 func confirmedMark(id network.ID) network.Mark { return network.NewMark(id, true) }
 
-// anonymousMark returns the mark of a network's other guests.
 func anonymousMark(id network.ID) network.Mark { return network.NewMark(id, false) }
 
-// promote is called when a ticket of a network has ended. The network may now be below its share, so its deferred tickets can move up.
 func (r *Room) promote(now int64, id network.ID) {
 	if r.deferred.countOfNetwork(id) > 0 {
 		r.promoteWithin(id, r.shareRules(now))
 	}
 }
 
-// promoteWithin promotes the oldest deferred tickets of a network, as far as its share allows. Confirmed guests come first.
+// promoteWithin promotes a network's oldest deferred tickets, confirmed guests first.
 func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
 	promoted := 0
 	for _, mark := range [...]network.Mark{confirmedMark(id), anonymousMark(id)} {
@@ -89,25 +78,22 @@ func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
 	}
 }
 
-// boundIsLifted reports whether tickets are still deferred although a network may now have any number of tickets.
 func (r *Room) boundIsLifted(now int64) bool {
 	return len(r.deferred.byMark) > 0 && r.share(r.shareRules(now)) == network.Unbounded
 }
 
-// promoteIfLifted promotes up to limit tickets if the bound on networks is lifted.
 func (r *Room) promoteIfLifted(now int64, limit int) {
 	if !r.boundIsLifted(now) {
 		return
 	}
 
-	// The marks take turns, beginning with the one that has the oldest ticket. Sorting also removes the map's random order.
+	// The marks take turns, oldest ticket first. Sorting also removes the map's random order.
 	oldest := make([]uint32, 0, len(r.deferred.byMark))
 	for _, list := range r.deferred.byMark {
 		oldest = append(oldest, list[0])
 	}
 	slices.SortFunc(oldest, r.compareArrivals)
 
-	// After its turn, a mark goes to the back with its next ticket.
 	for ; len(oldest) > 0 && limit > 0; limit-- {
 		ticket := oldest[0]
 		oldest = oldest[1:]
@@ -118,9 +104,8 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 	}
 }
 
-// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. It admits them only while it is
-// less than half full, and they do not count against MaxActive afterwards: see countActive. A room that guarantees places admits them
-// only until half of the free places are promised.
+// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. It admits them only until
+// it is half full, or half of the free places are promised.
 func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
 	if r.phase != Opened || len(r.deferred.byMark) == 0 || r.countInside() >= half {
@@ -129,14 +114,13 @@ func (r *Room) spareAdmissions(now int64) uint32 {
 	return min(half-r.countInside(), r.coveredByHalf(now))
 }
 
-// countActive returns how many tickets count against MaxActive. Those above their networks' shares do not, so that they keep nobody
-// waiting. The bound on that exemption still holds if an operator lowers MaxActive.
+// countActive returns how many tickets count against MaxActive. Those above their networks' shares do not, so that they keep
+// nobody waiting. The exemption stays bounded if an operator lowers MaxActive.
 func (r *Room) countActive() uint32 {
 	return r.countInside() - min(r.byNetwork.aboveShares, r.cfg.MaxActive/2)
 }
 
-// anyDeferredPossible reports whether a ticket that was deferred when it joined could be admitted, if the room had space for it.
-// withSeats is the set of events with seats left. Read-only.
+// anyDeferredPossible reports whether a deferred ticket could be admitted if the room had space. Read-only.
 func (r *Room) anyDeferredPossible(now int64, withSeats uint64) bool {
 	if !r.deferred.sets.anyWithin(withSeats) {
 		return false
@@ -149,7 +133,7 @@ func (r *Room) anyDeferredPossible(now int64, withSeats uint64) bool {
 	return false
 }
 
-// promoteToSpare promotes as many deferred tickets as can be admitted at once, at most limit, if no waiting ticket can be admitted.
+// promoteToSpare promotes deferred tickets only if no waiting ticket can be admitted.
 func (r *Room) promoteToSpare(now int64, limit int) {
 	spare := r.spareAdmissions(now)
 	if spare == 0 {
@@ -157,8 +141,6 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 	}
 	spare = min(spare, r.allowedAdmissions(now), uint32(limit))
 
-	// withSeats is the bit set of the events with seats left. Deferred tickets get a turn only if no waiting ticket wants one of those
-	// events (anyPossible), and a deferred ticket does.
 	withSeats := r.eventsWithSeats(now)
 	if spare == 0 || r.anyPossible(withSeats) || !r.anyDeferredPossible(now, withSeats) {
 		return
@@ -169,9 +151,9 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 		return cmp.Or(cmp.Compare(r.byNetwork.of(a.Network()), r.byNetwork.of(b.Network())), cmp.Compare(b, a))
 	})
 
-	// In its turn, a mark promotes its oldest ticket that wants an event with seats. A mark without such a ticket drops out.
+	// In its turn, a mark promotes its oldest ticket that wants an event with seats, or drops out.
 	rules := r.shareRules(now)
-	skipped := make(map[network.Mark]int) // how many tickets at the front of each list want only events without seats
+	skipped := make(map[network.Mark]int) // the tickets at the front of each list that want only events without seats
 	for len(turns) > 0 && spare > 0 {
 		mark := turns[0]
 		turns = turns[1:]
@@ -194,14 +176,12 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 	}
 }
 
-// promoteTicket puts deferred ticket n into the lobby if the draw is still to come, and otherwise at the end of its lane.
 func (r *Room) promoteTicket(n uint32) {
 	mark := r.mark(n)
 	wanted := r.wanted(n)
 	request := r.request(n)
 	r.deferred.remove(mark, n, wanted, r.compareArrivals)
 
-	// The ticket's old state leaves the counts and the digest, and its new state enters them.
 	t := r.ticketForWrite(n)
 	r.sum -= t.sum(n)
 	r.inState[Deferred]--
@@ -213,21 +193,19 @@ func (r *Room) promoteTicket(n uint32) {
 	r.version++
 }
 
-// deferredTickets lists the tickets in the state Deferred that are not parked. Snapshots leave it out. The zero value is empty.
+// deferredTickets lists the tickets in the state Deferred that are not parked. Snapshots leave it out.
 type deferredTickets struct {
 	byMark map[network.Mark][]uint32 // oldest first; no list is empty
-	sets   *setCounts                // counts the same tickets by the events that they want
+	sets   *setCounts
 }
 
-// of returns the deferred tickets with a mark, oldest first.
 func (d *deferredTickets) of(m network.Mark) []uint32 { return d.byMark[m] }
 
-// countOfNetwork returns how many deferred tickets a network has.
 func (d *deferredTickets) countOfNetwork(id network.ID) int {
 	return len(d.of(confirmedMark(id))) + len(d.of(anonymousMark(id)))
 }
 
-// add adds ticket n, which must be newer than all listed tickets.
+// add requires that n is newer than all listed tickets.
 func (d *deferredTickets) add(mark network.Mark, n uint32, wanted Nights) {
 	if d.byMark == nil {
 		d.byMark = make(map[network.Mark][]uint32)
@@ -237,13 +215,12 @@ func (d *deferredTickets) add(mark network.Mark, n uint32, wanted Nights) {
 	d.sets.add(wanted.Set(), 1)
 }
 
-// remove removes ticket n, which must be listed.
+// remove requires that n is listed.
 func (d *deferredTickets) remove(mark network.Mark, n uint32, wanted Nights, byArrival func(a, b uint32) int) {
 	unlist(d.byMark, mark, n, byArrival)
 	d.sets.add(wanted.Set(), -1)
 }
 
-// unlist removes ticket n from the sorted list of its mark, and deletes the list if that leaves it empty.
 func unlist(byMark map[network.Mark][]uint32, mark network.Mark, n uint32, order func(a, b uint32) int) {
 	list := byMark[mark]
 	switch i, _ := slices.BinarySearchFunc(list, n, order); {

@@ -5,12 +5,8 @@ import (
 	"strconv"
 )
 
-// This file updates waiting rooms when events are deleted. Queue tickets refer to a room's events, its nights, by index. So a deleted
-// event stays in the room's list, with its sale over, until a new event reuses its index. The parameter deleted reports whether an event
-// was deleted.
-//
-// An event has a general room, and may have further rooms for its sales channels. Together they are a family, and share one list of
-// events.
+// Tickets refer to a room's events by index, so a deleted event stays in the room's list, with its sale over, until a new event
+// reuses its index.
 
 // EventDeleted discards the tickets and invitations of an event's rooms, if all their events are deleted. Each room keeps its number
 // and stays closed, and its id becomes free for a new room.
@@ -28,7 +24,6 @@ func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32
 	}
 }
 
-// empty replaces a room with a closed one that has no tickets.
 func (rs *Rooms) empty(now int64, old *Room) {
 	no := old.no
 	cfg := old.cfg
@@ -39,8 +34,7 @@ func (rs *Rooms) empty(now int64, old *Room) {
 	r.channel = old.channel
 	r.generalNo = old.generalNo
 
-	// The version continues. The list of changed tickets begins only now, so processes that follow the old room's tickets must read
-	// all of them again.
+	// The list of changes begins only now, so followers of the old room must read all tickets again.
 	r.version = old.version + 1
 	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})
@@ -67,7 +61,7 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 		return
 	}
 
-	// In every room of the family, tickets that wanted the deleted event must not wait for the new one.
+	// Tickets that wanted the deleted event must not wait for the new one.
 	for _, r := range append(rs.channelRooms(events[0]), rs.roomForWrite(no)) {
 		r.openIfDue(now)
 		r.forgetNight(now, night)
@@ -80,8 +74,8 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 	rs.onWrite(c.Event)
 }
 
-// forgetNight removes a night from the tickets that name it and are live, which means that they have not ended. A ticket that waits for no
-// other night leaves. If such a ticket is admitted it stays, because an admission is for all events of the room.
+// forgetNight removes a night from the live tickets. A ticket with no other night leaves, unless it is admitted, because an
+// admission is for all events of the room.
 func (r *Room) forgetNight(now int64, night int) {
 	for n := range r.kept() {
 		set := r.wanted(n).Set()
@@ -97,8 +91,7 @@ func (r *Room) forgetNight(now int64, night int) {
 	}
 }
 
-// replaceWanted changes the nights that live ticket n wants to a subset of them. It also replaces the ticket's hash in r.sum, the digest
-// by which replicas compare their rooms.
+// replaceWanted narrows the nights of live ticket n to a subset.
 func (r *Room) replaceWanted(n uint32, wanted Nights) {
 	old := r.wanted(n)
 	page, offset := r.pageForWrite(n)
@@ -107,7 +100,6 @@ func (r *Room) replaceWanted(n uint32, wanted Nights) {
 	r.sum += page.sum(n)
 	r.noteChange(n)
 
-	// Move the ticket in every count that is kept by night: -1 under its old nights, and +1 under the new ones.
 	state := r.ticket(n).current()
 	if state.waits() {
 		request := r.request(n)
@@ -118,7 +110,7 @@ func (r *Room) replaceWanted(n uint32, wanted Nights) {
 	case Waiting:
 		r.countSet(old.Set(), -1)
 		r.countSet(wanted.Set(), 1)
-	case Deferred: // kept out of the queue, because its buyer's network has too many tickets
+	case Deferred:
 		r.deferred.sets.add(old.Set(), -1)
 		r.deferred.sets.add(wanted.Set(), 1)
 	}

@@ -5,12 +5,6 @@ import (
 	"sort"
 )
 
-// This file adds up the requests of a room's waiting buyers. A request says which seats to hold at the buyer's turn. Staff see the
-// totals as demand, and a buyer learns how many places are requested ahead of them.
-//
-// A waiting buyer is in the lobby before the room opens, and afterwards in a lane, one of the room's queues. A position counts from 1
-// in the order of admission over all lanes, and a rank counts from 1 within one lane. A night is one of the room's events.
-
 // Demand returns what the buyers in the lobby and in line have requested, ordered by night, category and quantity.
 func (r *Room) Demand() []Demand { return r.demand.list() }
 
@@ -34,22 +28,21 @@ func (r *Room) RequestedAhead(position uint32) (sum uint32) {
 	return sum
 }
 
-// demand counts the requests of the tickets in the lobby and in line. Snapshots leave it out.
+// demand counts the requests in the lobby and in line. Snapshots leave it out.
 type demand struct {
-	requests uint32        // the total
+	requests uint32
 	byChoice []nightDemand // indexed by Demand.Night, up to the last night that was requested
 }
 
-// nightDemand counts the requests for one night, by Demand.Category and Demand.Quantity.
 type nightDemand [1 + MaxCategoryNames][1 + MaxQuantity]uint32
 
-// add counts a ticket's request (by = 1), or stops counting it (by = -1). It does nothing for a ticket without a request.
+// add counts a request (by = 1), or stops counting it (by = -1).
 func (d *demand) add(wanted Nights, request *PackedRequest, by int32) {
 	if request.Quantity() == 0 {
 		return
 	}
 
-	// The empty set of wanted events means any event, which is counted as night 0.
+	// Night 0 stands for any event.
 	night := 0
 	if wanted.Set() != 0 {
 		night = 1 + wanted.choice(0)
@@ -62,7 +55,6 @@ func (d *demand) add(wanted Nights, request *PackedRequest, by int32) {
 	d.byChoice[night][firstCategory][request.Quantity()] += uint32(by)
 }
 
-// list returns the counts that are not 0.
 func (d *demand) list() (list []Demand) {
 	for night := 0; night < len(d.byChoice) && d.requests > 0; night++ {
 		for category := range d.byChoice[night] {

@@ -2,8 +2,7 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/frame"
 
-// This file computes the digest of the waiting rooms: one number by which replicas, and a snapshot and its reader, verify that they
-// have the same state. It is a sum of hashes, so a command can update it for one record without reading the others.
+// The digest is a sum of hashes, so that a command can update it for one record without reading the others.
 
 // Digest returns the same number for equal rooms, and 0 if there are no rooms.
 func (rs *Rooms) Digest() (sum uint64) {
@@ -17,13 +16,10 @@ func (rs *Rooms) Digest() (sum uint64) {
 	return sum
 }
 
-// digestOfAll returns the room's share of the digest. Commands keep r.sum, which covers tickets, admissions and invitations, up to
-// date. The rest is small and changes often, so it is hashed here: the head, which holds the settings and counters, and the schedules
-// by which the room's queues (lanes) take turns.
+// digestOfAll returns the room's share of the digest. Commands maintain r.sum for tickets, admissions and invitations. The rest
+// is small and changes often, so it is hashed here.
 func (r *Room) digestOfAll() uint64 { return r.sum + r.head.headSum(r.schedules()) }
 
-// headSum returns the hash of a room's head and of its lanes' schedules. It encodes them as a snapshot would, into a
-// buffer (a frame) that is hashed and never written out.
 func (h *head) headSum(sched []schedule) uint64 {
 	f := frame.NewWriter(discard{})
 	f.Begin(frameRoom)
@@ -46,7 +42,6 @@ func (h *head) headSum(sched []schedule) uint64 {
 	return frame.MixBytes(frame.K2, f.Frame())
 }
 
-// discard is an io.Writer that drops everything.
 type discard struct{}
 
 func (discard) Write(b []byte) (int, error) { return len(b), nil }

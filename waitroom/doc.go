@@ -16,6 +16,8 @@
 //   - A slot is a ticket's fixed index in its lane, from 0. Other packages see it as the ordinal, which counts from 1.
 //   - A position says how soon a ticket is admitted. It is a count of bits, takes O(log n), and stays exact when others leave.
 //   - An admission is the permission to claim seats. Its first use begins a session.
+//   - A mark names a guest's network, and says whether the guest has confirmed an e-mail address.
+//   - A set of nights, such as withSeats, has bit i for night i.
 //
 // # The life of a ticket
 //
@@ -49,5 +51,6 @@
 // # Stored and derived state
 //
 // Snapshots and digests cover a room's head, its tickets with their requests, contacts and marks, the schedules of its lanes, its
-// admissions and its invitations. Everything else is derived from these (restore_derived.go), and [Rooms.Check] recomputes all of it.
+// admissions and its invitations. Everything else is derived from these (restore_derived.go), and [Rooms.Check] recomputes all of
+// it.
 package waitroom

@@ -9,17 +9,15 @@ import (
 	"slices"
 )
 
-// This file runs the draw, which puts the buyers who came before a room's opening in random order, so that being first to connect
-// gives no advantage. Each buyer has a queue ticket, identified by a number that counts arrivals from 1. Until the opening the tickets
-// are in the lobby, which has no order. The tickets that are there at the opening are the draw's entrants. Every ticket belongs to a
-// lane, the general queue or a priority queue, and the draw gives it a slot: its fixed index in that lane.
+// The draw puts the lobby in random order, so that being first to connect gives no advantage. Its entrants are the tickets in the
+// lobby at the opening.
 //
-// Anyone can verify the result. A seed is chosen when the room is made, and only its SHA-256 is public until the draw is done. The
-// shuffle depends on the seed, on the ids of all entrants, and on an Entropy that enters the log only once the lobby has closed.
+// Anyone can verify the result. A seed is chosen when the room is made, and only its SHA-256 is public until the draw is done.
+// The shuffle depends on the seed, on the ids of all entrants, and on an Entropy that enters the log only once the lobby has
+// closed.
 
-// continueDraw does the next piece of the room's draw, if one is in progress. A draw has two stages: it lists the entrants, and then
-// shuffles the list and gives out the slots. A lobby can hold millions of tickets, and seat claims wait while this runs, so each call
-// does a bounded amount of work. That bound is divided among concurrentDraws rooms.
+// continueDraw does the next piece of a draw, which first lists the entrants, and then shuffles them into slots. Claims wait
+// meanwhile, and a lobby can hold millions, so the work is bounded, and divided among concurrentDraws rooms.
 func (r *Room) continueDraw(concurrentDraws uint32) {
 	if r.phase != Drawing {
 		return
@@ -38,27 +36,26 @@ const (
 	drawPiece = 1 << 16 // slots given out
 )
 
-// drawProgress records how far a draw has come. Room embeds it, and snapshots store it, so a draw continues after a restart.
-// Invariant: drawn ≤ listed ≤ entrants.
+// drawProgress is stored in snapshots, so that a draw continues after a restart. Invariant: drawn ≤ listed ≤ entrants.
 type drawProgress struct {
-	drawAt     int64    // when the draw began, in unix ms; 0 if there has been none
-	entrants   uint32   // how many tickets are in the draw
-	scanned    uint32   // the last ticket that the listing has examined
-	listed     uint32   // how many entrants the listing has found
+	drawAt     int64 // when the draw began, in unix ms; 0 if there has been none
+	entrants   uint32
+	scanned    uint32 // the last ticket that the listing has examined
+	listed     uint32
 	drawn      uint32   // how many entrants have their slots
 	drawDigest [32]byte // SHA-256 of the entrants' 16-byte ids in ticket order; set when all are listed
 }
 
-// drawing is the working memory of a draw in progress, Room.draw. Snapshots leave it out, and a restore rebuilds it.
+// drawing is the working memory of a draw. Snapshots leave it out, and a restore rebuilds it.
 type drawing struct {
-	list []uint32      // the entrants' ticket numbers; the first drawProgress.drawn are in their final order
-	hash hash.Hash     // computes drawDigest during the listing
-	rng  *rand.ChaCha8 // drives the shuffle after the listing
-	sink uint32        // receives the values of prefetching reads, so that the compiler keeps those reads
+	list []uint32 // the entrants' ticket numbers; the first drawProgress.drawn are in their final order
+	hash hash.Hash
+	rng  *rand.ChaCha8
+	sink uint32 // keeps the compiler from dropping prefetching reads
 }
 
-// startDraw begins the draw when the room opens. It reserves the first slots of each lane for the tickets in the lobby, so buyers who
-// arrive during the draw queue behind them. The reserved slots count as waiting even before it is known whose they are.
+// startDraw reserves the first slots of each lane for the lobby, so that buyers who arrive during the draw queue behind them. The
+// reserved slots count as waiting before it is known whose they are.
 func (r *Room) startDraw(now int64) {
 	r.phase = Drawing
 	r.drawAt = now
@@ -70,14 +67,13 @@ func (r *Room) startDraw(now int64) {
 	}
 }
 
-// listEntrants is the first stage. It scans up to limit more tickets, in order of arrival, and lists the entrants among them.
 func (r *Room) listEntrants(limit uint32) {
 	if r.draw.hash == nil {
 		r.beginListing()
 	}
 
-	// Every entrant gets a mark, which lasts after the draw. A buyer who leaves after the opening is marked at that moment, and
-	// remains an entrant, because the number of entrants was fixed at the opening.
+	// A buyer who leaves after the opening is flagged at that moment, and remains an entrant, because their number was fixed at
+	// the opening.
 	for limit > 0 && r.listed < r.entrants {
 		limit--
 		r.scanned++
@@ -90,32 +86,28 @@ func (r *Room) listEntrants(limit uint32) {
 		}
 	}
 
-	// The complete list fixes the digest, and with it the order that the shuffle will produce.
 	if r.listed == r.entrants {
 		r.draw.hash.Sum(r.drawDigest[:0])
 		r.seedDraw()
 	}
 }
 
-// beginListing prepares an empty list of entrants.
 func (r *Room) beginListing() {
 	r.draw.hash = sha256.New()
 	r.draw.list = make([]uint32, 0, r.entrants)
 }
 
-// addEntrant appends a ticket to the list, and its buyer's id to the digest.
 func (r *Room) addEntrant(number uint32) {
-	_, _ = r.draw.hash.Write(r.ticket(number).id[:]) // a hash never returns an error
+	_, _ = r.draw.hash.Write(r.ticket(number).id[:])
 	r.draw.list = append(r.draw.list, number)
 }
 
-// seedDraw ends the listing, and creates the shuffle's generator: ChaCha8, as specified by C2SP's chacha8rand.
+// seedDraw ends the listing. ChaCha8 is specified by C2SP's chacha8rand.
 func (r *Room) seedDraw() {
 	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.drawDigest, r.drawEntropy))
 	r.draw.hash = nil
 }
 
-// drawKey returns the generator's key, SHA-256("usher draw 1\n" ‖ seed ‖ digest ‖ entropy).
 func drawKey(seed, digest [32]byte, entropy Entropy) [32]byte {
 	return sha256.Sum256(slices.Concat([]byte("usher draw 1\n"), seed[:], digest[:], entropy.Bytes()))
 }
@@ -135,17 +127,15 @@ func (e Entropy) Bytes() []byte {
 	return e[:]
 }
 
-// drawSlots is the second stage. It continues the shuffle for up to limit more entrants, and gives each of them a slot.
 func (r *Room) drawSlots(limit uint32) {
 	draw := &r.draw
 	stop := min(r.entrants, r.drawn+limit)
 	for r.drawn < stop {
-		// Choose who comes next. readAhead is the number of entrants that are handled together, so that their cache misses overlap.
 		batchEnd := min(stop, r.drawn+readAhead)
 		draw.sink += shuffle(draw.rng, draw.list, r.drawn, batchEnd)
 		batch := draw.list[r.drawn:batchEnd]
 
-		// The chosen tickets are scattered over memory. Reading them all first lets the CPU overlap the cache misses.
+		// Read the scattered tickets first, so that the CPU overlaps the cache misses.
 		for _, number := range batch {
 			draw.sink += r.ticket(number).slot
 		}
@@ -155,52 +145,48 @@ func (r *Room) drawSlots(limit uint32) {
 		}
 		r.drawn = batchEnd
 	}
-	r.version++ // tells readers of the room that it has changed
+	r.version++
 
-	// The draw is done when the last entrant has a slot, and its working memory can be freed.
 	if r.drawn == r.entrants {
 		r.phase = Opened
 		r.draw = drawing{}
 	}
 }
 
-// assignDrawnSlot gives an entrant's ticket the next reserved slot of its lane, and moves the ticket from the lobby into that lane.
 func (r *Room) assignDrawnSlot(number uint32) {
 	ticket := r.ticketForWrite(number)
 	lane := &r.lanes[ticket.lane]
 	slot := lane.filled
-	lane.filled++ // counts the reserved slots that have a ticket
+	lane.filled++
 	lane.put(slot, number)
 	r.setTicketSlot(ticket, number, slot)
 
-	// A buyer who left during the draw gets a slot too, so that leaving cannot change anybody else's. The slot is vacated at once.
+	// A buyer who left during the draw gets a slot too, so that leaving cannot change anybody else's.
 	if ticket.current() != InLobby {
-		lane.leftUndrawn-- // counts the buyers who have left, but have no slot yet
+		lane.leftUndrawn--
 		r.leaveSlot(lane, slot)
 		return
 	}
 
-	// Everybody else now waits to be admitted. The lane notes what each buyer wants, since admission depends on what is left.
 	r.recordWants(lane, slot, number)
 	r.setTicketState(number, Waiting)
 }
 
-// shuffle does steps from…to-1 of a Fisher–Yates shuffle (R. Durstenfeld, Algorithm 235, 1964). Step i swaps list[i] with an element
-// chosen uniformly from list[i:], after which list[i] is final. The result has no meaning: the caller stores it so that the compiler
-// keeps the prefetching reads.
+// shuffle does steps from…to-1 of a Fisher–Yates shuffle (R. Durstenfeld, Algorithm 235, 1964), after which list[:to] is final.
+// The caller stores sink so that the compiler keeps the prefetching reads.
 func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
 	var partners [readAhead]uint32
 	for from < to {
 		steps := min(to-from, readAhead)
 
-		// Choose the partners for a batch of steps, and prefetch them.
+		// Prefetch the partners of a batch.
 		for i := range steps {
 			step := from + i
 			partners[i] = step + uint32(randomBelow(rng, uint64(len(list))-uint64(step)))
 			sink += list[partners[i]]
 		}
 
-		// Swap in order, which gives the same result as doing one step at a time.
+		// Swapping in order gives the same result as one step at a time.
 		for i := range steps {
 			step := from + i
 			list[step], list[partners[i]] = list[partners[i]], list[step]
@@ -212,8 +198,8 @@ func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
 
 // randomBelow returns a uniformly distributed number in 0…n-1. It is written out here because verifiers must reproduce it exactly.
 //
-// The result is the high half of the 128-bit product of n and 64 random bits. A product whose low half is below 2^64 mod n would bias
-// the result, and is rejected (D. Lemire, Fast random integer generation in an interval, 2019).
+// It multiplies n by 64 random bits, and rejects the products that would bias the result (D. Lemire, Fast random integer
+// generation in an interval, 2019).
 func randomBelow(rng *rand.ChaCha8, n uint64) uint64 {
 	high, low := bits.Mul64(rng.Uint64(), n)
 	if low < n { // the threshold is below n, so most calls avoid the division

@@ -5,14 +5,10 @@ import (
 	"math/rand/v2"
 )
 
-// This file publishes a finished draw, the random order of the buyers who came before a room's opening, and lets anyone repeat it. A
-// verifier checks the seed against the commitment, passes the seed, the entropy and the entrants to Redraw, and compares the ordinals.
-// An ordinal is a ticket's fixed number in its lane (the general queue or a priority queue), counted from 1.
-
 // Draw returns what is public about the room's draw. The seed stays secret until the draw is done.
 func (r *Room) Draw() DrawInfo {
 	info := DrawInfo{Commitment: sha256.Sum256(r.seed[:])}
-	if r.drawAt != 0 && r.phase == Opened { // drawAt is 0 if the room has had no draw
+	if r.drawAt != 0 && r.phase == Opened {
 		info.Done = true
 		info.Seed = r.seed
 		info.Entropy = r.drawEntropy
@@ -29,7 +25,7 @@ type DrawInfo struct {
 	Done       bool     // whether every entrant has an ordinal; until then the fields below are zero
 	Seed       [32]byte
 	Entropy    Entropy
-	Entrants   uint32   // number of tickets in the draw
+	Entrants   uint32
 	Digest     [32]byte // SHA-256 of the entrants' ids, in the order of their tickets
 	At         int64    // when the draw began, in unix ms
 }
@@ -48,7 +44,7 @@ func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint
 		return 0
 	}
 
-	// r.scanned is the last ticket that the draw has looked at. No later ticket is in the draw.
+	// No ticket after r.scanned is in the draw.
 	for number := from; number <= r.scanned; number++ {
 		limit--
 		if limit < 0 {
@@ -81,11 +77,10 @@ func (r *Room) DrawnOrdinals(skip uint32, ordinals []uint32) []uint32 {
 // Redraw repeats a draw from its seed, its entropy and its entrants, which must be in ticket order. It sets each entrant's Ordinal,
 // and returns the digest of the list.
 func Redraw(seed [32]byte, entropy Entropy, list []DrawEntry) (digest [32]byte) {
-	// Hash the ids, as the room did while it listed the entrants.
 	hasher := sha256.New()
 	order := make([]uint32, len(list))
 	for i := range list {
-		_, _ = hasher.Write(list[i].ID[:]) // a hash never returns an error
+		_, _ = hasher.Write(list[i].ID[:])
 		order[i] = uint32(i)
 	}
 	hasher.Sum(digest[:0])
@@ -94,7 +89,6 @@ func Redraw(seed [32]byte, entropy Entropy, list []DrawEntry) (digest [32]byte) 
 	rng := rand.NewChaCha8(drawKey(seed, digest, entropy))
 	shuffle(rng, order, 0, uint32(len(order)))
 
-	// Number each lane's entrants in the shuffled order.
 	var givenInLane [256]uint32
 	for _, i := range order {
 		entrant := &list[i]

@@ -2,18 +2,15 @@ package waitroom
 
 import "crypto/sha256"
 
-// This file derives the id of an entrant, a buyer who joins a waiting room, from the holder's name. A room stores only this keyed
-// hash, because the names of ten million buyers would double its memory.
-
-// HashHolder returns the Entrant.ID of a holder: the first half of the SHA-256 of the key and the holder. HMAC would protect against
-// length extension. Here the missing half of the digest does so, at a third of the cost, which matters when a crowd arrives.
+// HashHolder returns the Entrant.ID of a holder: the first half of the SHA-256 of the key and the holder. A room stores only this
+// hash, because the names would double its memory. HMAC would protect against length extension. Here the missing half of the
+// digest does so, at a third of the cost, which matters when a crowd arrives.
 func HashHolder[Text string | []byte](key *EntrantKey, holder Text) [16]byte {
 	var buf [len(key) + usualHolderLen]byte // append allocates for longer holders
 	sum := sha256.Sum256(append(append(buf[:0], key[:]...), holder...))
 	return [16]byte(sum[:16])
 }
 
-// usualHolderLen is a length in bytes that few holders exceed.
 const usualHolderLen = 128
 
 // EntrantKey is the key with which a room hashes holders.

@@ -6,9 +6,8 @@ import (
 	"slices"
 )
 
-// This file keeps waiting rooms safe after a restore from a backup. The backup may lack the newest queue tickets, and their numbers
-// will be given again, to other buyers. So a restore begins a new era, in which tickets get different public ids, and all earlier
-// admission tokens are invalid.
+// A backup may lack the newest tickets, whose numbers will be given again to other buyers. So a restore begins a new era, in
+// which tickets get different public ids, and all earlier admission tokens are invalid.
 
 // BeginEra begins a new era in every room. seed is random, and the same for the whole restore. Archived rooms are loaded and return
 // to the archive one by one. Errors: ErrNoEras; then no room has changed.
@@ -29,7 +28,6 @@ func (rs *Rooms) BeginEra(seed [32]byte) error {
 	return nil
 }
 
-// countEras returns how many eras room no has had, without loading it from the archive.
 func (rs *Rooms) countEras(no int) uint32 {
 	if archived := rs.archived[no]; archived != nil {
 		return archived.eras
@@ -37,10 +35,7 @@ func (rs *Rooms) countEras(no int) uint32 {
 	return uint32(len(rs.list[no].eras))
 }
 
-// beginEra gives the room a new salt for ticket ids, and a new epoch. The epoch is a random value to which admission tokens are bound,
-// so changing it invalidates them.
 func (r *Room) beginEra(seed [32]byte) {
-	// One hash yields both values: its first half is the salt, and its second half the epoch.
 	text := slices.Concat([]byte("usher room era\x00"), seed[:], []byte(r.id), r.epoch[:])
 	sum := sha256.Sum256(text)
 	era := Era{Lap: r.lap, First: r.tickets + 1, Salt: [16]byte(sum[:16])}
@@ -56,7 +51,6 @@ type Era struct {
 	Salt  [16]byte
 }
 
-// maxEras limits the eras of a room. Each restore from a backup begins one.
 const maxEras = 4096
 
 // ErrNoEras means that rooms were restored too often.

@@ -18,7 +18,7 @@ const (
 // leaves, because its lane keeps a bit for every later slot.
 const maxLaneSpan = 1 << 28
 
-// forgetSpent forgets the pages that are due, with about limit tickets at most, and frees what indexes and lanes have for them.
+// forgetSpent forgets the pages that are due, with about limit tickets at most.
 func (r *Room) forgetSpent(now int64, limit int) {
 	pages := min(r.pagesToForget(now), max(limit/ticketsInPage, 1))
 	if pages == 0 {
@@ -35,7 +35,7 @@ func (r *Room) forgetSpent(now int64, limit int) {
 	r.version++
 }
 
-// pagesToForget returns how many spent pages the room has too many. Read-only.
+// pagesToForget is read-only.
 func (r *Room) pagesToForget(now int64) int {
 	keep := spentOfSale
 	if r.cfg.Standalone && r.sellsAt(math.MaxInt64-1) {
@@ -52,12 +52,10 @@ func (r *Room) pagesToForget(now int64) int {
 	return len(r.spent) - keep
 }
 
-// sellsAt reports whether the sale of one of the room's events will not have ended at a time, in unix ms.
 func (r *Room) sellsAt(at int64) bool {
 	return slices.ContainsFunc(r.events, func(event uint32) bool { return !r.rooms.inv.Over(event, at) })
 }
 
-// forgetPage replaces a spent page by forgottenPage.
 func (r *Room) forgetPage(no uint32) {
 	page := &r.pages[no]
 	for offset := range uint32(ticketsInPage) {

@@ -8,14 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file implements a waiting room's guarantee: whoever is admitted can buy. A room with Config.Guarantee has one event. It promises
-// each queue ticket that it admits an allowance of that event's free places, and admits only while the unpromised places cover another
-// allowance. The event refuses everything else that would take promised places. The rooms of sales channels promise nothing.
-//
-// A place is a seat, or room for one person in a standing area. A buyer is inside from the admission until it ends. The room knows a
-// buyer, the entrant, only by a keyed hash of the holder's name. An offer is a hold that the room makes for a buyer at the admission.
+// A guarantee says that whoever is admitted can buy. A room with Config.Guarantee has one event. It promises each admitted ticket
+// an allowance of the free places, and admits only while the unpromised places cover another allowance. The event refuses
+// everything else that would take promised places. The rooms of channels promise nothing.
 
-// coveredAdmissions returns how many more tickets the unpromised places allow inside. Without a guarantee, there is no such limit.
+// coveredAdmissions returns how many more tickets the unpromised places allow inside.
 func (r *Room) coveredAdmissions(now int64) uint32 {
 	if !r.Guarantees() {
 		return math.MaxUint32
@@ -36,7 +33,7 @@ func (r *Room) coveredByHalf(now int64) uint32 {
 		return math.MaxUint32
 	}
 	spare, limit := r.unpromised(now)
-	half := (spare + r.promised) / 2 // of all free places, promised or not
+	half := (spare + r.promised) / 2
 	if limit == 0 || r.promised >= half {
 		return 0
 	}
@@ -61,17 +58,14 @@ type promise struct {
 	left   uint32 // the free places that are kept for the buyer now
 }
 
-// list encodes or decodes the promise for a snapshot.
 func (p *promise) list(f *fields.Fields) {
 	f.U32(&p.places)
 	f.U32(&p.left)
 }
 
-// sum returns the promise as one number, for the room's digest.
 func (p *promise) sum() uint64 { return uint64(p.places)<<32 | uint64(p.left) }
 
-// makePromise gives ticket n, which has just been admitted, its promise. The buyer may hold places already, through an offer or an
-// earlier claim. If such a hold ends unsold, its places are kept for the buyer too.
+// makePromise counts the places that the buyer already holds, so that they are kept for the buyer too if such a hold ends unsold.
 func (r *Room) makePromise(now int64, n uint32) {
 	spare, limit := r.unpromised(now)
 	left := min(spare, r.unusedAllowance(n, limit))
@@ -79,7 +73,6 @@ func (r *Room) makePromise(now int64, n uint32) {
 	r.setPromise(n, promise{places: min(left+taken, limit), left: left})
 }
 
-// unusedAllowance returns how many more places the buyer of ticket n may get, under the event's limit and the buyer's invitations.
 func (r *Room) unusedAllowance(n, limit uint32) uint32 {
 	entrant := r.ticket(n).id
 	if invitedLimit := r.invited.byEntrant[entrant].limit(); invitedLimit != 0 {
@@ -89,7 +82,6 @@ func (r *Room) unusedAllowance(n, limit uint32) uint32 {
 	return limit - min(limit, taken)
 }
 
-// setPromise replaces the promise of admitted ticket n, and updates the room's total and digest.
 func (r *Room) setPromise(n uint32, p promise) {
 	before := r.active.get(n).promise.left
 	r.byNetwork.countPromise(r.mark(n).Network(), before, p.left)
@@ -98,7 +90,7 @@ func (r *Room) setPromise(n uint32, p promise) {
 	r.promised += p.left
 }
 
-// endPromise frees the places that are kept for ticket n. Call it before the ticket's admission is removed.
+// endPromise must be called before the ticket's admission is removed.
 func (r *Room) endPromise(now int64, n uint32) {
 	if r.active.get(n).promise.left > 0 {
 		r.setPromise(n, promise{})
@@ -122,8 +114,8 @@ func (rs *Rooms) NoteTaken(room uint32, entrant [16]byte, places int) {
 	r.version++
 }
 
-// guaranteed returns how many more places the buyer of an admission can count on. That is what is left of the promise, or less if
-// staff have since lowered a limit, or have taken promised places by overriding the guarantee.
+// guaranteed returns how many more places a buyer can count on. That is less than the promise if staff have since lowered a
+// limit, or overridden the guarantee.
 func (r *Room) guaranteed(now int64, admission *admissionRecord) uint32 {
 	if admission.promise.left == 0 {
 		return 0
@@ -157,7 +149,6 @@ func (r *Room) TurnOf(entrant [16]byte) (promised uint32, mark network.Mark, ok 
 	return a.promise.left, r.mark(a.ticket), true
 }
 
-// admissionOfEntrant returns the admission of an entrant's newest ticket, or nil.
 func (r *Room) admissionOfEntrant(entrant [16]byte) *admissionRecord {
 	if n, known := r.Find(entrant); known {
 		return r.active.get(n)
@@ -183,7 +174,6 @@ type Stock interface {
 // SetStock connects the rooms to their group. Rooms without a guarantee need no Stock.
 func (rs *Rooms) SetStock(s Stock) { rs.stock = s }
 
-// checkPromises returns an error if a promise is invalid, or if the promises do not add up to the room's total.
 func (r *Room) checkPromises() error {
 	if r.cfg.Guarantee && len(r.events) != 1 {
 		return fmt.Errorf("it has a guarantee and %d events", len(r.events))

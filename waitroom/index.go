@@ -2,35 +2,31 @@ package waitroom
 
 import "encoding/binary"
 
-// This file is the hash table that finds a buyer's newest queue ticket by the buyer's id. It replaces a Go map to save memory: a room
-// can have millions of tickets, and an entry here takes 8 bytes, because the full id is read from the ticket. Ids are keyed hashes,
-// so their bytes are uniform and need no further hashing.
-
-// index consists of 64 open-addressed tables, and the first byte of an id chooses the table. Each table grows by itself, so that no
-// command has to move all entries.
+// index finds an entrant's newest ticket. It replaces a Go map to save memory: an entry takes 8 bytes, because the full id is
+// read from the ticket. Ids are keyed hashes, and need no further hashing.
 //
-// A slot of a table holds a ticket number in its low 32 bits, and is 0 if it is empty. Its high 32 bits are the tag, which is bytes
-// 1–4 of the id. The tag says in which bucket the search begins, and saves most comparisons of full ids.
+// The first byte of an id chooses one of 64 open-addressed tables. Each grows by itself, so that no command has to move all
+// entries. A slot is 0 if it is empty. Its low 32 bits are a ticket number, and its high 32 bits the tag, bytes 1–4 of the id,
+// which chooses the first bucket and saves most comparisons of full ids.
 type index struct {
 	tables [indexTables]indexTable
-	spare  []*indexPage            // cleared pages that tables have outgrown, for reuse
-	filled []uint8                 // scratch memory for grow: how many slots of each bucket are used
-	ahead  [readAhead]*indexBucket // the buckets that preload has found; nil if the table was empty, or one has grown since
-	sink   uint64                  // receives the reads of preload, so that the compiler keeps them
+	spare  []*indexPage            // cleared pages, for reuse
+	filled []uint8                 // scratch for resize: the used slots of each bucket
+	ahead  [readAhead]*indexBucket // from preload; nil if the table was empty, or one has grown since
+	sink   uint64                  // keeps the compiler from dropping the reads of preload
 }
 
-// indexTable is one hash table. It consists of pages, so that its memory can be reused when it grows: fresh memory is expensive,
-// because the system has to find and clear it.
+// indexTable consists of pages, so that its memory can be reused when it grows. Fresh memory is expensive.
 type indexTable struct {
 	pages []*indexPage
-	used  int // how many slots are used
+	used  int
 	limit int // the value of used at which the table must grow
 }
 
-// indexPage is the unit of allocation. It is large enough that the pointers to all pages fit into the CPU's cache.
+// indexPage is large enough that the pointers to all pages fit into the CPU's cache.
 type indexPage [bucketsInPage]indexBucket // 4 KiB
 
-// indexBucket holds the slots of one CPU cache line, which are filled in order. If a bucket is full, a search continues in the next.
+// indexBucket is one cache line, filled in order. If it is full, a search continues in the next.
 type indexBucket [slotsInBucket]uint64
 
 const (
@@ -39,7 +35,7 @@ const (
 	bucketsInPage = 64
 )
 
-// find returns the newest ticket of an id, or 0 if there is none.
+// find returns 0 for an unknown id.
 func (ix *index) find(r *Room, id *[16]byte) uint32 {
 	t, tag := ix.table(id)
 	if t.used == 0 {
@@ -48,7 +44,6 @@ func (ix *index) find(r *Room, id *[16]byte) uint32 {
 	return uint32(*t.seek(r, id, tag))
 }
 
-// table returns the table and the tag of an id.
 func (ix *index) table(id *[16]byte) (*indexTable, uint32) {
 	return &ix.tables[id[0]%indexTables], binary.LittleEndian.Uint32(id[1:])
 }
@@ -59,8 +54,7 @@ func (t *indexTable) seek(r *Room, id *[16]byte, tag uint32) *uint64 {
 	return t.seekFrom(r, id, tag, home, t.bucket(home))
 }
 
-// seekFrom searches for the slot of an id, or the first empty slot, beginning with bucket number home. The caller has looked that
-// bucket up already. The search ends because a table is never full.
+// seekFrom takes bucket number home, already looked up. The search ends because a table is never full.
 func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, bucket *indexBucket) *uint64 {
 	for {
 		for k := range bucket {
@@ -79,13 +73,11 @@ func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, bucke
 	}
 }
 
-// home returns the number of the bucket where the search for a tag begins. Tags are spread evenly over the buckets, in ascending order.
+// home scales a tag to its first bucket, without a division.
 func (t *indexTable) home(tag uint32) int {
-	// This scales the tag from the range 0…2³²-1 to the number of buckets, without a division.
 	return int(uint64(tag) * uint64(t.bucketCount()) >> 32)
 }
 
-// next returns the number of the bucket after bucket i. The first bucket follows the last.
 func (t *indexTable) next(i int) int {
 	i++
 	if i == t.bucketCount() {
@@ -100,15 +92,14 @@ func (t *indexTable) bucket(i int) *indexBucket {
 	return &t.pages[uint(i)/bucketsInPage][uint(i)%bucketsInPage]
 }
 
-// entry points to the slot of an id, so that a join can read and then set it with one search. It is valid until the next call of
-// index.entry, which may grow the table.
+// entry lets a join read and set a slot with one search. It is valid until the next call of index.entry, which may grow the table.
 type entry struct {
 	table *indexTable
 	slot  *uint64
 	tag   uint32
 }
 
-// entry returns the entry of an id, whether or not the id is in the index. bucket is what preload found for the id, or nil.
+// entry takes the bucket that preload found for the id, or nil.
 func (ix *index) entry(r *Room, id *[16]byte, bucket *indexBucket) entry {
 	t, tag := ix.table(id)
 	if t.used >= t.limit {
@@ -122,10 +113,9 @@ func (ix *index) entry(r *Room, id *[16]byte, bucket *indexBucket) entry {
 	return entry{table: t, slot: t.seekFrom(r, id, tag, home, bucket), tag: tag}
 }
 
-// ticket returns the newest ticket of the id, or 0 if there is none.
+// ticket returns 0 for an unknown id.
 func (e *entry) ticket() uint32 { return uint32(*e.slot) }
 
-// set sets the newest ticket of the id.
 func (e *entry) set(ticket uint32) {
 	if *e.slot == 0 {
 		e.table.used++
@@ -158,10 +148,8 @@ func (ix *index) remove(id *[16]byte, ticket uint32) {
 	t.used--
 }
 
-// preload prefetches what the searches for up to readAhead entrants will read, and stores their first buckets in ahead. The CPU can
-// overlap these cache misses, which it cannot do for one search after the other.
+// preload prefetches the buckets of up to readAhead entrants into ahead, so that the CPU overlaps the cache misses.
 func (ix *index) preload(entrants []Entrant) {
-	// Find the first bucket of each search.
 	for i := range entrants {
 		ix.ahead[i] = nil
 		if t, tag := ix.table(&entrants[i].ID); t.used > 0 {
@@ -169,7 +157,6 @@ func (ix *index) preload(entrants []Entrant) {
 		}
 	}
 
-	// Read those buckets.
 	sum := uint64(0)
 	for _, bucket := range ix.ahead[:len(entrants)] {
 		if bucket != nil {
@@ -187,13 +174,11 @@ func (ix *index) preload(entrants []Entrant) {
 	ix.sink = sum
 }
 
-// spreadPages is the size, in pages, at which the tables stop growing in step. All tables fill at the same rate, so they would all grow
-// at the same moment, and memory use would jump. To prevent that, each table grows once, at this size, by an amount that depends on its
-// number.
+// spreadPages is the size at which each table grows by an amount that depends on its number. The tables fill at the same rate, so
+// they would otherwise all grow at once, and memory use would jump.
 const spreadPages = 28
 
-// grow makes table t, whose number is no, half as large again. Between two growths 57 to 85 % of its slots are used. With more,
-// searches would cross many full buckets.
+// grow keeps 57 to 85 % of the slots used. With more, searches would cross many full buckets.
 func (ix *index) grow(t *indexTable, no uint8) {
 	more := max(1, len(t.pages)/2)
 	if len(t.pages) == spreadPages {
@@ -202,7 +187,6 @@ func (ix *index) grow(t *indexTable, no uint8) {
 	ix.resize(t, len(t.pages)+more)
 }
 
-// shrink halves the tables that are less than a quarter full, and frees the spare pages.
 func (ix *index) shrink() {
 	for i := range ix.tables {
 		if t := &ix.tables[i]; len(t.pages) > 1 && t.used < t.limit/4 {
@@ -213,9 +197,7 @@ func (ix *index) shrink() {
 	ix.filled = nil
 }
 
-// resize gives table t a number of pages that can hold its entries.
 func (ix *index) resize(t *indexTable, pages int) {
-	// Give the table empty pages.
 	old := t.pages
 	t.pages = make([]*indexPage, pages)
 	for i := range t.pages {
@@ -223,7 +205,6 @@ func (ix *index) resize(t *indexTable, pages int) {
 	}
 	t.limit = t.bucketCount() * slotsInBucket * 85 / 100
 
-	// Move every entry to the first bucket with space, beginning at its new home. Each emptied page is kept for reuse.
 	ix.filled = append(ix.filled[:0], make([]uint8, t.bucketCount())...)
 	for _, page := range old {
 		for i := range page {
@@ -246,7 +227,6 @@ func (ix *index) resize(t *indexTable, pages int) {
 	clear(ix.ahead[:]) // the buckets that preload found may belong to the old pages
 }
 
-// newPage returns an empty page, which is a spare one if possible.
 func (ix *index) newPage() *indexPage {
 	if n := len(ix.spare); n > 0 {
 		p := ix.spare[n-1]
@@ -256,7 +236,6 @@ func (ix *index) newPage() *indexPage {
 	return new(indexPage)
 }
 
-// bytes returns about how much memory the index takes.
 func (ix *index) bytes() int {
 	const pageBytes = bucketsInPage * slotsInBucket * 8
 	total := 8*cap(ix.spare) + pageBytes*len(ix.spare) + cap(ix.filled)

@@ -2,12 +2,6 @@ package waitroom
 
 import "slices"
 
-// This file reports the state of a whole waiting room, for its status page, metrics and estimates. Nothing here changes the room.
-//
-// A buyer's queue ticket waits in the lobby until the opening, when a draw orders the early buyers. It then waits in line until it is
-// admitted, and the first use of the admission begins a shopping session. An event has a general room, and may have a further room for
-// each sales channel. A room with a guarantee promises places to each buyer whom it admits.
-
 // Info returns the room's state at now.
 func (r *Room) Info(now int64) RoomInfo {
 	withSeats := r.eventsWithSeats(now)
@@ -68,7 +62,6 @@ func (r *Room) Info(now int64) RoomInfo {
 
 // RoomInfo is a copy of a room's state.
 type RoomInfo struct {
-	// These fields hold the room's identity, settings and keys.
 	No      uint32 // the room's number in its Raft group
 	ID      string
 	Events  []uint32
@@ -85,21 +78,20 @@ type RoomInfo struct {
 	Secret  [32]byte // the key for ticket ids and tokens
 	Eras    []Era    // the salts of ticket ids; at least one, and another for each restore from a backup
 
-	// These fields say whom the room serves, and what its buyers can get.
 	Channel       string // the sales channel whose buyers the room serves; empty in a general room
 	General       uint32 // the number of the general room for the same events, which may be No
 	Left          uint64 // the Events with seats left, as a bit set
 	TakesRequests bool   // whether buyers may ask for seats while they wait
 	Names         Names  // numbers the categories and ticket types in requests; callers must not change it
-	Requests      uint32 // how many tickets in the lobby and in line have a request
+	Requests      uint32
 
-	Joined   uint64 // how many queue tickets were ever given; the following fields count them by state
+	Joined   uint64 // all tickets ever given; the following fields count them by state
 	InLobby  uint32 // waiting for the draw
 	Waiting  uint32
 	Possible uint32 // the Waiting tickets that want an event with seats left
 	Deferred uint32 // kept out of the queue, because their networks have their share of it, or of the places
 	Admitted uint32 // admitted, but the session has not begun
-	InShop   uint32 // in session
+	InShop   uint32
 	Over     uint64 // ended: expired, timed out, left, finished or barred
 
 	Active uint32 // the Admitted and InShop tickets that count against Config.MaxActive
@@ -111,7 +103,7 @@ type RoomInfo struct {
 	Invitations uint32 // how many invitations are not withdrawn
 	Invited     uint32 // how many of the Invitations were used
 
-	// These measurements are for estimating how long a buyer will wait.
+	// Measurements for estimating a buyer's wait.
 	AdmittedMinute uint32 // the admissions in the last 60 s
 	GaveUpMinute   uint32 // the tickets that left while they waited, in the last 60 s
 	Near           uint32 // the Waiting tickets that the pace will admit within 30 minutes
@@ -128,7 +120,6 @@ func (r *Room) Bytes() int {
 	total := len(r.pages)*pageHeaderBytes + 8*cap(r.spent)
 	total += r.index.bytes() + 4*cap(r.draw.list) + r.invited.bytes() + r.byNetwork.bytes()
 
-	// A page has its optional arrays only if one of its tickets needs them.
 	for i := range r.pages {
 		if !r.pages[i].isForgotten() {
 			total += ticketsInPage * ticketBytes

@@ -2,13 +2,8 @@ package waitroom
 
 import "strings"
 
-// This file manages the invitations of a room with Config.Invited, which only buyers with a code may join. An invitation is unused
-// until a holder joins with it, and then belongs to that holder. The invitations are stored in an event's general room, and also
-// serve the rooms of its sales channels.
-//
-// A holder is a buyer's name, and an entrant is the keyed hash of that name, by which queue tickets know the buyer. Invitations are
-// numbered from 1, so the index byCode returns 0 for an unknown code. Every change increases the room's version, by which other
-// processes notice it.
+// An invitation belongs to the first holder who joins with it. An event's general room stores the invitations, also for the rooms
+// of its channels.
 
 // Invitation is a code that lets one holder into a room with Config.Invited.
 type Invitation struct {
@@ -32,7 +27,7 @@ func CodeKey(code string) string {
 	normalize := func(r rune) rune {
 		switch {
 		case r == ' ' || r == '-':
-			return -1 // strings.Map drops the character
+			return -1
 		case 'a' <= r && r <= 'z':
 			return r - 'a' + 'A'
 		}
@@ -41,7 +36,6 @@ func CodeKey(code string) string {
 	return strings.Map(normalize, code) // returns code itself if nothing changes
 }
 
-// valid reports whether the code is printable ASCII and not empty, and the invitation is within the limits.
 func (c *Invitation) valid() bool {
 	for i := range len(c.Code) {
 		if c.Code[i] < ' ' || c.Code[i] > '~' {
@@ -62,7 +56,7 @@ func (rs *Rooms) Invite(c *Invite) (added uint32, err error) {
 		return 0, ErrBadRequest
 	}
 
-	// Check the whole list before anything is added. A code that is listed twice counts once.
+	// Check the whole list before anything is added.
 	newCodes := make(map[string]bool)
 	for i := range c.List {
 		if !c.List[i].valid() {
@@ -85,7 +79,6 @@ func (rs *Rooms) Invite(c *Invite) (added uint32, err error) {
 	return uint32(len(newCodes)), nil
 }
 
-// invite adds an invitation. If its code is known, only the number of seats changes.
 func (r *Room) invite(v Invitation) {
 	key := CodeKey(v.Code)
 	n := r.invited.byCode[key]
@@ -132,8 +125,7 @@ func (rs *Rooms) Withdraw(now int64, c *Withdraw) error {
 	return nil
 }
 
-// leaveFamily ends an entrant's tickets in the general room r, and in the rooms of its channels.
-// The caller increases the version of r.
+// leaveFamily is called on the general room, whose version the caller increases.
 func (r *Room) leaveFamily(now int64, entrant [16]byte) {
 	for _, other := range r.rooms.channelRooms(r.events[0]) {
 		other.openIfDue(now)
@@ -156,10 +148,10 @@ func (rs *Rooms) EraseInvitation(now int64, event, n uint32, holder string) {
 	}
 	info, ok := r.InvitationAt(n)
 	switch {
-	case !ok: // there is nothing to erase
+	case !ok:
 	case holder == "":
 		_ = rs.Withdraw(now, &Withdraw{Room: r.no, Code: info.Code}) // it cannot fail: the room and the invitation exist
-	case info.Holder != "": // only a used invitation has a name to replace
+	case info.Holder != "":
 		r.changeInvitation(n, func(to *invitation) { to.holder = holder })
 		r.version++
 	}
@@ -181,7 +173,7 @@ func (r *Room) SeatsOfEntrant(id [16]byte, code string) uint32 {
 	list := &r.general().invited
 	allowed := list.byEntrant[id]
 
-	// The further code counts only if it is known and unused. allowed is a copy, so nothing is stored.
+	// allowed is a copy, so nothing is stored.
 	if n := list.byCode[CodeKey(code)]; n != 0 && list.at(n).holder == "" {
 		allowed.add(list.at(n), 1)
 	}
@@ -199,7 +191,7 @@ func (r *Room) Invitation(code string) (InvitationInfo, bool) {
 
 // InvitationAt returns invitation n. It returns false if there is none, or if it was withdrawn.
 func (r *Room) InvitationAt(n uint32) (info InvitationInfo, ok bool) {
-	// The range holds just n, and is empty if n is 0 or has not been given.
+	// The range is empty if n is 0 or has not been given.
 	eachInvitation(r.invited.pages, max(n, 1), min(n, r.lastInvitation), func(_ uint32, v *invitation) bool {
 		info = v.info()
 		ok = true

@@ -6,12 +6,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file defines and encodes the log commands of a waiting room that only buyers with an invitation code may join. A Fields method
-// both encodes and decodes, depending on its argument.
-//
-// An op is a command's number in the log, with the first cluster version that knows it. Work estimates a command's cost, in units of
-// about one hold. An entrant is a buyer who joins. Later releases gave entrants optional fields, and each addition has its own op.
-
 // Invite adds invitations. A code that is known already keeps its holder, and gets the new number of seats.
 type Invite struct {
 	Room uint32
@@ -112,7 +106,7 @@ func (c *JoinInvited) Op() *opcode.Op {
 func (c *JoinInvited) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
 
-	// When decoding, the op (the variant) implies the flags. Only the newest op stores them.
+	// Only the newest op stores the flags. The older ones imply them.
 	if f.Reading() {
 		c.Requests = f.Variant() == opJoinInvitedRequests.Number
 		c.Wide = f.Variant() == opJoinInvitedWide.Number
@@ -121,7 +115,6 @@ func (c *JoinInvited) Fields(f *fields.Fields) {
 		listMarked(f, &c.Marked, &c.Requests, &c.Wide)
 	}
 
-	// Invitees differ in size, so the command has a limit in bytes as well as a limit on their number.
 	size := 0
 	fields.FixedList(f, fields.Len32, &c.Invitees, MaxInvitees, func(f *fields.Fields, invitee *Invitee) {
 		entrantFields(f, &invitee.Entrant)

@@ -6,10 +6,6 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file lets buyers with invitation codes, the invitees, join a room with Config.Invited. A code is used when its holder gets or
-// has a queue ticket, and no other holder can use it afterwards. An event's general room stores the codes, also for the rooms of the
-// event's sales channels.
-
 // JoinInvited gives tickets to invitees, and returns the results in the same order. Besides the reasons that Joined lists, an invitee
 // gets no ticket if the code is unknown, or was used by another holder. Errors: ErrUnknownRoom, ErrBadRequest, ErrRoomFull; then no
 // invitee got a ticket.
@@ -38,21 +34,20 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 		r.version++
 	}
 
-	// In a room with space, admit the new tickets at once, without waiting for the leader's next Admit command.
+	// Do not wait for the leader's next Admit.
 	r.admit(now, admitOnTheWay)
 	return results, nil
 }
 
-// joinInvited lets one invitee join, and returns the zero Joined if the invitee is refused. all and onSale are bit sets: the room's
-// events, and those whose sale has not ended.
+// joinInvited returns the zero Joined if the invitee is refused. See join for all and onSale.
 func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Joined {
 	number, err := r.general().usable(invitee.Code, invitee.Holder)
 	if err != nil || invitee.Holder == "" || len(invitee.Holder) > MaxHolder {
 		return Joined{}
 	}
 
-	// r may be a channel's room, but the codes are stored in the general room. So first mark the code as used there, and then join r. If
-	// r takes no new buyers, the code stays unused: join then only returns a ticket that the invitee has already.
+	// The codes are stored in the general room, so use the code there first. If r takes no new buyers, the code stays unused, and
+	// join only returns an existing ticket.
 	if r.channel != "" {
 		if r.TakesEntrants() {
 			general := r.rooms.roomForWrite(r.generalNo)
@@ -63,7 +58,7 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 		return r.join(&invitee.Entrant, nil, all, onSale, invitedRules)
 	}
 
-	// In the general room, the invitee joins first, and the code is used only if that yields a ticket.
+	// In the general room, the code is used only if the join yields a ticket.
 	record := r.invited.at(number)
 	joined := r.join(&invitee.Entrant, nil, all, onSale, invitedRules)
 	if joined.Ticket != 0 && record.holder == "" {
@@ -75,9 +70,8 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 	return joined
 }
 
-// useInvitation marks a code of the general room r as used by a holder who waits elsewhere: in a channel's room, or on a waiting list. It
-// reports whether the code is now used. An invitation must record the ticket for which it was used, so the holder gets a ticket in r, and
-// gives it up at once. An unknown code, a code that is used already, and a room without ticket numbers left change nothing.
+// useInvitation uses a code of the general room r for a holder who waits in a channel's room or on a waiting list, and reports
+// whether the code is now used. An invitation must record a ticket, so the holder gets one in r, and gives it up at once.
 func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) bool {
 	info, known := r.Invitation(code)
 	if info.Holder != "" {
@@ -87,7 +81,7 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 		return false
 	}
 
-	// r is a general room, so joinInvited uses the code itself, and does not call useInvitation again.
+	// r is a general room, so this does not recurse.
 	r.openIfDue(now)
 	invitee := &Invitee{ID: entrant, Code: code, Holder: holder}
 	joined := r.joinInvited(now, invitee, r.allNights(), r.onSale(now))
@@ -98,7 +92,6 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 	return joined.Ticket != 0
 }
 
-// usable returns the number of the invitation with a code, or the reason why the holder may not use it.
 func (r *Room) usable(code, holder string) (uint32, error) {
 	n := r.invited.byCode[CodeKey(code)]
 	if n == 0 {
@@ -116,5 +109,5 @@ func (r *Room) CheckInvitation(code, holder string) error {
 	return err
 }
 
-// invitedRules lift the limit on one network's share of the queue. That limit stops floods of free tickets, and an invitation is not free.
+// invitedRules lift the limit on a network's share. It stops floods of free tickets, and an invitation is not free.
 var invitedRules = network.Rules{Percent: 100}

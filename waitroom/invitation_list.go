@@ -2,35 +2,28 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/frame"
 
-// This file stores the invitation codes of a waiting room, and keeps the total number of places that each holder's codes allow. The
-// records are kept in pages that are copied on write, because a snapshot may share them.
-//
-// Each snapshot begins a new generation, gen, and a page of an older generation is copied before it is changed. The room's digest, by
-// which replicas compare their state, is a sum of one hash for each record.
-
-// invitationList holds the invitations of a room. They are numbered from 1 in the order in which they were added, and no number is
-// given twice.
+// invitationList numbers invitations from 1, and never reuses a number. Its pages are copied on write, because snapshots share them.
 type invitationList struct {
 	pages []*invitationPage // a page whose invitations are all withdrawn may be nil
 
 	// Snapshots leave out these fields.
-	byCode    map[string]uint32      // maps a CodeKey to the invitation's number
-	byHolder  map[string]allowance   // what each holder's used invitations allow
-	byEntrant map[[16]byte]allowance // the same allowances by the holder's hash, which is all that a queue ticket knows
-	used      uint32                 // how many invitations have a holder
-	restored  uint32                 // the last number that Restore has read
+	byCode    map[string]uint32 // by CodeKey
+	byHolder  map[string]allowance
+	byEntrant map[[16]byte]allowance // by the holder's hash, which is all that a ticket knows
+	used      uint32
+	restored  uint32 // the last number that Restore has read
 }
 
-// invitation is the record of one invitation. A withdrawn invitation is the zero value.
+// invitation is the zero value once it is withdrawn. See InvitationInfo for the fields.
 type invitation struct {
 	code   string
-	holder string // who has used the code; empty if it is unused
-	seats  uint32 // the most places that the holder may have in each event; 0 means no limit
-	ticket uint32 // the queue ticket for which the code was used
+	holder string
+	seats  uint32
+	ticket uint32
 }
 
 type invitationPage struct {
-	gen  uint64 // the generation in which the page was made
+	gen  uint64
 	recs [invitationsInPage]invitation
 }
 
@@ -42,12 +35,12 @@ func (list *invitationList) init() {
 	list.byEntrant = make(map[[16]byte]allowance)
 }
 
-// at returns invitation n, which is not withdrawn, for reading.
+// at requires that invitation n is not withdrawn.
 func (list *invitationList) at(n uint32) *invitation {
 	return &list.pages[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
 }
 
-// forWrite returns invitation n for writing. It adds the page if it is missing, and copies it if it is from a generation before gen.
+// forWrite copies the page if it is from a generation before gen.
 func (list *invitationList) forWrite(gen uint64, n uint32) *invitation {
 	pageNo := int((n - 1) / invitationsInPage)
 	for pageNo >= len(list.pages) {
@@ -64,7 +57,6 @@ func (list *invitationList) forWrite(gen uint64, n uint32) *invitation {
 	return &list.pages[pageNo].recs[(n-1)%invitationsInPage]
 }
 
-// changeInvitation calls write with the record of invitation n, and keeps the room's digest and the holder's allowance up to date.
 func (r *Room) changeInvitation(n uint32, write func(*invitation)) {
 	record := r.invited.forWrite(r.rooms.gen, n)
 	r.sum -= record.sum(n)
@@ -74,13 +66,13 @@ func (r *Room) changeInvitation(n uint32, write func(*invitation)) {
 	r.sum += record.sum(n)
 }
 
-// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. pages may end early,
-// because a restore does not recreate pages whose invitations are all withdrawn.
+// eachInvitation skips withdrawn invitations. pages may end before last, because a restore does not recreate pages that are all
+// withdrawn.
 func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32, v *invitation) bool) {
 	for n := from; n <= last && int((n-1)/invitationsInPage) < len(pages); n++ {
 		page := pages[(n-1)/invitationsInPage]
 		if page == nil {
-			n += invitationsInPage - 1 - (n-1)%invitationsInPage // to the end of the page
+			n += invitationsInPage - 1 - (n-1)%invitationsInPage
 			continue
 		}
 		if v := &page.recs[(n-1)%invitationsInPage]; v.code != "" && !do(n, v) {
@@ -89,7 +81,7 @@ func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32
 	}
 }
 
-// dropPage frees the page of invitation n if all the page's numbers were given, and all are withdrawn. last is the newest number.
+// dropPage frees the page of invitation n if all its numbers were given and withdrawn.
 func (list *invitationList) dropPage(n, last uint32) {
 	pageNo := (n - 1) / invitationsInPage
 	if last < (pageNo+1)*invitationsInPage {
@@ -103,7 +95,6 @@ func (list *invitationList) dropPage(n, last uint32) {
 	list.pages[pageNo] = nil
 }
 
-// sum returns what the invitation, whose number is n, adds to the room's digest.
 func (v *invitation) sum(n uint32) uint64 {
 	if v.code == "" {
 		return 0
@@ -112,13 +103,12 @@ func (v *invitation) sum(n uint32) uint64 {
 	return frame.MixBytes(frame.MixBytes(h, []byte(v.code)), []byte(v.holder))
 }
 
-// allowance is what the invitations of one holder allow together.
 type allowance struct {
 	seats     uint32 // the sum of the invitations that have a limit
 	unlimited uint32 // how many invitations have no limit
 }
 
-// limit returns the most places that the holder may have, or 0 if there is no limit.
+// limit returns 0 if there is no limit.
 func (a allowance) limit() uint32 {
 	if a.unlimited > 0 {
 		return 0
@@ -126,7 +116,6 @@ func (a allowance) limit() uint32 {
 	return a.seats
 }
 
-// add adds an invitation to the allowance (by = 1), or removes it (by = -1).
 func (a *allowance) add(v *invitation, by int32) {
 	if v.seats == 0 {
 		a.unlimited += uint32(by)
@@ -135,7 +124,7 @@ func (a *allowance) add(v *invitation, by int32) {
 	}
 }
 
-// countAllowance adds a used invitation to its holder's allowance (by = 1), or removes it (by = -1). It ignores an unused invitation.
+// countAllowance adds (by = 1) or removes (by = -1) a used invitation.
 func (r *Room) countAllowance(v *invitation, by int32) {
 	if v.holder != "" {
 		r.invited.used += uint32(by)
@@ -145,7 +134,6 @@ func (r *Room) countAllowance(v *invitation, by int32) {
 	}
 }
 
-// allowIn updates one allowance in an index, and removes it if it becomes empty.
 func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by int32) {
 	a := index[key]
 	a.add(v, by)
@@ -156,7 +144,6 @@ func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by
 	}
 }
 
-// bytes returns about how much memory the invitations take.
 func (list *invitationList) bytes() (total int) {
 	const pointerBytes, recordBytes = 8, 40
 	for _, page := range list.pages {

@@ -6,13 +6,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file defines and encodes the log command by which a batch of buyers joins a waiting room. Later releases gave an entrant more
-// fields. Each addition has its own op number, so a command that does not use the new fields stays small.
-// A Fields method both encodes and decodes, depending on its argument.
-//
-// A night is one of the room's events. Wanted.Low can name the first NarrowNights of them, and Wanted.High the others. Fields.Limit
-// makes encoding fail unless its argument is true.
-
 // Join gives each entrant a queue ticket, unless the entrant has a live one already. The flags say which optional fields are encoded.
 type Join struct {
 	Room     uint32
@@ -90,13 +83,13 @@ func (c *Join) apply(rs *Rooms, now int64) (r Result) {
 // Work implements [opcode.Costly].
 func (c *Join) Work() int { return 1 + len(c.Entrants)/entrantsInWork }
 
-// entrantsInWork is how many entrants cost as much as one hold. Each needs one lookup and one slot in the queue.
+// entrantsInWork is how many entrants cost as much as one hold.
 const entrantsInWork = 4
 
 func (c *Join) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
 
-	// When decoding, the op (the variant) implies the flags. Only the newest op stores them.
+	// Only the newest op stores the flags. The older ones imply them.
 	if f.Reading() {
 		c.Requests = f.Variant() == opJoinRequests.Number
 		c.Wide = f.Variant() == opJoinWide.Number
@@ -111,7 +104,6 @@ func (c *Join) Fields(f *fields.Fields) {
 	})
 }
 
-// listMarked encodes the flags of a join with marks. The older ops need none, because their numbers say which fields an entrant has.
 func listMarked(f *fields.Fields, marked, requests, wide *bool) {
 	if f.Reading() {
 		*marked = true
@@ -119,14 +111,13 @@ func listMarked(f *fields.Fields, marked, requests, wide *bool) {
 	f.Flags(requests, wide)
 }
 
-// entrantFields encodes the fields that every entrant has.
 func entrantFields(f *fields.Fields, e *Entrant) {
 	f.Array(e.ID[:])
 	fields.Fixed8(f, &e.Lane)
 	fields.Fixed32(f, &e.Wanted.Low)
 }
 
-// optionalFields encodes an entrant's request and further events if the op has them, and returns their size in bytes.
+// optionalFields, like markField, returns the encoded size in bytes.
 func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
 	f.Limit(wide || e.Wanted.High == 0)
 	switch {
@@ -141,7 +132,6 @@ func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
 	return 0
 }
 
-// markField encodes an entrant's mark if the op has marks, and returns its size in bytes.
 func markField(f *fields.Fields, e *Entrant, marked bool) int {
 	f.Limit(marked || e.Mark == 0)
 	if !marked {
@@ -154,7 +144,6 @@ func markField(f *fields.Fields, e *Entrant, marked bool) int {
 // MaxOptionalBytes is the most that Requests, Wide and Marked add to an encoded entrant.
 const MaxOptionalBytes = wideBytes + markBytes
 
-// The sizes of an encoded entrant's fields.
 const (
 	entrantBytes = 16 + 1 + 4               // ID, Lane and Wanted.Low
 	wideBytes    = len(PackedRequest{}) + 8 // Request and Wanted.High

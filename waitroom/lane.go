@@ -1,32 +1,30 @@
 package waitroom
 
-// This file defines a lane, which is one queue within a waiting room, and how the lanes take turns. Lane 0 is the general lane, and the
-// others are priority tiers. A tier's ratio is two numbers, every and share. With every = 3 and share = 1, the tier gets one admission
-// for each three from the general lane.
+// Lane 0 is the general lane, and the others are priority tiers. A tier's ratio is two numbers, every and share. With every = 3
+// and share = 1, the tier gets one admission for each three from the general lane.
 //
-// The lanes share a virtual clock, Room.clock, which ticks once for each admission from the general lane. So that lane's m-th waiting
-// ticket is due at clock + m. A tier's j-th waiting ticket is due at
+// The lanes share a virtual clock, Room.clock, which ticks once for each admission from the general lane. So that lane's m-th
+// waiting ticket is due at clock + m. A tier's j-th waiting ticket is due at
 //
 //	base + ceil((served + j)·every/share)
 //
-// where base was the clock when tickets began to wait in the tier, and served counts the tier's admissions since then. The ticket that
-// is due first is admitted first. In a tie the lower lane wins: the general one, and then the tiers in the order of their names. While
-// nobody waits in the general lane, the clock jumps to the next ticket that is due. So the tiers still share by their ratios, and no
-// lane saves up admissions for later.
+// where base was the clock when tickets began to wait in the tier, and served counts the tier's admissions since then. The ticket
+// that is due first is admitted first. In a tie the lower lane wins: the general one, and then the tiers in the order of their
+// names. While nobody waits in the general lane, the clock jumps to the next ticket that is due. So the tiers still share by
+// their ratios, and no lane saves up admissions for later.
 //
 // This is start-time fair queueing with the general lane as the clock (Goyal, Vin and Cheng, 1996).
 
-// lane is one queue of a room. Each of its tickets has a slot, which is a fixed index in the slotTable. If the room has a draw, which
-// orders the buyers who came before the opening, the first slots are reserved for those buyers.
+// lane is one queue of a room. If the room has a draw, the first slots are reserved for its entrants.
 type lane struct {
 	schedule
 	slotTable
 	every, share uint64 // a tier's ratio: Tier.General and Tier.Lane
 
-	waiting        uint32 // how many slots are marked as waiting, including reserved slots that the draw has yet to fill
-	leftUndrawn    uint32 // how many of those reserved slots belong to buyers who have left
-	filled         uint32 // during the draw, how many reserved slots have their tickets
-	drawSlots      uint32 // how many slots are reserved for the draw
+	waiting        uint32 // slots marked as waiting, including reserved ones that the draw has yet to fill
+	leftUndrawn    uint32 // reserved slots of buyers who have left
+	filled         uint32 // during the draw, the reserved slots that have their tickets
+	drawSlots      uint32 // slots reserved for the draw
 	firstCandidate uint32 // nobody waits at a lower slot
 }
 
@@ -37,7 +35,6 @@ type schedule struct {
 	ordinals uint64 // slotTable.given; set only while a snapshot is written or read
 }
 
-// countPresent returns how many buyers really wait in the lane.
 func (l *lane) countPresent() uint32 { return l.waiting - l.leftUndrawn }
 
 // due returns the clock time at which a tier's j-th waiting ticket is due. j counts from 1.
@@ -49,12 +46,10 @@ func (l *lane) dueBy(at uint64) uint64 {
 		return 0
 	}
 
-	// The tier has earned sinceBase admissions. Subtract those that it has had, without going below 0.
 	sinceBase := (at - l.base) * l.share / l.every
 	return min(max(sinceBase, l.served)-l.served, uint64(l.countPresent()))
 }
 
-// addToLane puts a ticket at the end of a lane, where it waits from now on, and returns its slot.
 func (r *Room) addToLane(lane uint8, ticket uint32, wanted Nights) (slot uint32) {
 	l := &r.lanes[lane]
 	r.beginWaiting(l)
@@ -67,7 +62,6 @@ func (r *Room) addToLane(lane uint8, ticket uint32, wanted Nights) (slot uint32)
 	return slot
 }
 
-// reserveForDraw reserves the first count slots of an empty lane for the draw, and marks them as waiting.
 func (r *Room) reserveForDraw(l *lane, count uint32) {
 	r.beginWaiting(l)
 	l.extend(count)
@@ -76,8 +70,7 @@ func (r *Room) reserveForDraw(l *lane, count uint32) {
 	l.drawSlots = count
 }
 
-// recordWants records which events, and how many places, the ticket at a slot waits for. Admissions use the events to pass over buyers
-// who want only sold-out ones.
+// recordWants lets admissions pass over a slot whose buyer wants only sold-out events.
 func (r *Room) recordWants(l *lane, slot, number uint32) {
 	wanted := r.wanted(number)
 	l.noteNights(slot, wanted)
@@ -85,8 +78,8 @@ func (r *Room) recordWants(l *lane, slot, number uint32) {
 	r.countSet(wanted.Set(), 1)
 }
 
-// beginWaiting must be called before tickets are added to a lane. It restarts the schedule of an empty lane. The new schedule begins at
-// the current clock, so a lane earns no admissions for the time in which it was empty.
+// beginWaiting must be called before tickets are added to a lane. It restarts an empty lane's schedule, so that the lane earns no
+// admissions while it is empty.
 func (r *Room) beginWaiting(l *lane) {
 	if l.countPresent() == 0 {
 		l.base = r.clock
@@ -94,14 +87,12 @@ func (r *Room) beginWaiting(l *lane) {
 	}
 }
 
-// leaveSlot notes that the ticket at a slot no longer waits.
 func (r *Room) leaveSlot(l *lane, slot uint32) {
 	l.unmarkWaiting(slot)
 	l.setQuantity(slot, 0)
 	l.waiting--
 }
 
-// advanceClock moves the clock for an admission from a lane.
 func (r *Room) advanceClock(lane uint8) {
 	if lane == 0 {
 		r.clock++
@@ -121,11 +112,9 @@ func (r *Room) slotInLane(t *ticket) uint32 {
 	return r.lanes[t.lane].slotOf(t)
 }
 
-// positionOf returns the position of a waiting ticket.
 func (r *Room) positionOf(t *ticket) uint32 { return r.position(t.lane, r.lanes[t.lane].slotOf(t)) }
 
-// position returns when the ticket that waits at a slot will be admitted: 1 if it is next in the whole room. It assumes that nobody
-// joins, leaves or is passed over.
+// position returns 1 for the ticket that is next in the whole room. It assumes that nobody joins, leaves or is passed over.
 func (r *Room) position(lane uint8, slot uint32) uint32 {
 	l := &r.lanes[lane]
 	rank := l.rank(slot) + 1
@@ -137,8 +126,7 @@ func (r *Room) position(lane uint8, slot uint32) uint32 {
 	return r.positionOfRank(lane, rank)
 }
 
-// positionOfRank returns the position in the whole room of a lane's rank-th waiting ticket. Both count from 1. The position is the
-// rank plus the tickets of other lanes that are due earlier, or that win the tie.
+// positionOfRank returns the position of a lane's rank-th waiting ticket. Both count from 1.
 func (r *Room) positionOfRank(lane uint8, rank uint32) uint32 {
 	position := uint64(rank)
 

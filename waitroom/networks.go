@@ -10,15 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file counts a waiting room's queue tickets by network: an IPv4 address or an IPv6 prefix. The room uses the counts to limit one
-// network's share of the queue, and staff use them to find floods. Only guests, who have no account, are counted. A guest's ticket
-// carries a mark, which names the network, until the ticket ends. A ticket beyond the share is deferred, and is counted separately.
-
-// networkCounts counts each known network's tickets that are in the lobby, waiting, parked or admitted. Snapshots leave it out.
-// The zero value is empty.
+// networkCounts counts the guests' tickets that are in the lobby, waiting, parked or admitted. Snapshots leave it out.
 type networkCounts struct {
 	tickets map[network.ID]uint32 // no count is 0
-	crowded map[network.ID]bool   // the few networks with at least LeastCrowded tickets, so that listing them need not scan millions
+	crowded map[network.ID]bool   // those with at least LeastCrowded tickets, so that listing them need not scan millions
 
 	inside      map[network.ID]insiders // none is the zero value
 	aboveShares uint32                  // how many tickets inside have the flag aboveShare
@@ -32,7 +27,7 @@ const LeastCrowded = 5
 
 func (c *networkCounts) of(id network.ID) uint32 { return c.tickets[id] }
 
-// add counts a ticket. The id 0 means that the network is unknown, and is not counted.
+// add ignores the id 0, an unknown network.
 func (c *networkCounts) add(id network.ID) {
 	if id == 0 {
 		return
@@ -60,7 +55,6 @@ func (c *networkCounts) remove(id network.ID) {
 	}
 }
 
-// countAdmission adds by, which is 1 or -1, to the tickets that a network has inside. t is the ticket.
 func (c *networkCounts) countAdmission(id network.ID, t *ticket, by int32) {
 	if id == 0 {
 		return
@@ -80,7 +74,6 @@ func (c *networkCounts) countAdmission(id network.ID, t *ticket, by int32) {
 	}
 }
 
-// countPromise notes that the places which are kept for one of a network's admissions have changed.
 func (c *networkCounts) countPromise(id network.ID, before, after uint32) {
 	if counts, ok := c.inside[id]; ok {
 		counts.promised += after - before
@@ -88,7 +81,7 @@ func (c *networkCounts) countPromise(id network.ID, before, after uint32) {
 	}
 }
 
-// bytes estimates the memory of the counts. An entry takes about 14 bytes, given that a map is between half and seven eighths full.
+// bytes assumes that a map is between half and seven eighths full.
 func (c *networkCounts) bytes() int { return 14*len(c.tickets) + 20*len(c.inside) }
 
 // NetworkTickets returns how many tickets of a network are in the lobby or in line, how many are inside, and how many are deferred.
@@ -128,7 +121,7 @@ func (r *Room) TicketsOfNetwork(id network.ID, from uint32, limit int, each func
 	return 0
 }
 
-// mark returns the mark of ticket n. It returns 0 if the ticket is not a guest's, or has ended.
+// mark returns 0 if the ticket is not a guest's, or has ended.
 func (r *Room) mark(n uint32) network.Mark {
 	return r.pages[(n-1)>>ticketShift].mark((n - 1) & (ticketsInPage - 1))
 }
@@ -140,7 +133,7 @@ func (p *ticketPage) mark(offset uint32) network.Mark {
 	return p.marks[offset]
 }
 
-// setMark stores the mark of the ticket at an offset. The page must be writable.
+// setMark requires a writable page.
 func (p *ticketPage) setMark(offset uint32, mark network.Mark) {
 	if p.marks == nil {
 		p.marks = new([ticketsInPage]network.Mark)
@@ -148,7 +141,6 @@ func (p *ticketPage) setMark(offset uint32, mark network.Mark) {
 	p.marks[offset] = mark
 }
 
-// markSum returns what the mark of ticket n adds to the room's digest.
 func markSum(n uint32, m network.Mark) uint64 {
 	if m == 0 {
 		return 0
@@ -156,7 +148,7 @@ func markSum(n uint32, m network.Mark) uint64 {
 	return frame.Mix(uint64(n)<<32|uint64(m), frame.K2)
 }
 
-// unmark removes the mark of a live ticket that is about to end, and takes the ticket out of its network's counts.
+// unmark takes a live ticket that is about to end out of its network's counts.
 func (r *Room) unmark(n uint32) {
 	mark := r.mark(n)
 	if mark == 0 && !r.ticket(n).isParked() {
@@ -179,7 +171,7 @@ func (r *Room) unmark(n uint32) {
 	r.sum -= markSum(n, mark)
 }
 
-// countMark adds ticket n to counts that are being rebuilt in the order of the tickets.
+// countMark must be called in the order of the tickets.
 func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTickets, parked *parkedTickets) {
 	t := r.ticket(n)
 	mark := r.mark(n)
@@ -199,7 +191,6 @@ func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTick
 	}
 }
 
-// checkNetworks recounts the tickets of each network, and returns an error if the room's counts differ.
 func (r *Room) checkNetworks() error {
 	var counts networkCounts
 	var deferred deferredTickets

@@ -7,9 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file encodes which events a buyer wants. One waiting room can serve up to 64 events, such as the performances of a run. They
-// are the room's nights, and each is identified by its index in RoomInfo.Events.
-
 // Nights holds the nights that a buyer wants: a set, with bit i for night i, and the indexes of the best four in order of preference.
 // The zero value means all nights, in no order.
 //
@@ -38,14 +35,12 @@ func Prefer(events ...int) (Nights, bool) {
 			return Nights{}, false
 		}
 
-		// Add the night to the set.
 		if night < NarrowNights {
 			n.Low |= 1 << night
 		} else {
 			n.High |= 1 << night
 		}
 
-		// Record a preferred night's 6-bit index: four bits in Low, and two in High.
 		if rank < maxPreferred {
 			n.Low |= uint32(night&15) << (16 + 4*rank)
 			n.High |= uint64(night>>4) << (2 * rank)
@@ -57,7 +52,6 @@ func Prefer(events ...int) (Nights, bool) {
 // Set returns the wanted nights as a bit set. The result 0 means all nights.
 func (n Nights) Set() uint64 { return uint64(n.Low&0xffff) | n.High&^0xffff }
 
-// explicitSet returns the wanted nights as a bit set in which all nights are spelled out as all bits.
 func (n Nights) explicitSet() uint64 {
 	if set := n.Set(); set != 0 {
 		return set
@@ -65,7 +59,6 @@ func (n Nights) explicitSet() uint64 {
 	return everyNight
 }
 
-// everyNight is the set of all the nights that a room can have.
 const everyNight = 1<<MaxNights - 1
 
 // within reports whether at least one wanted night is in a set.
@@ -73,7 +66,7 @@ func (n Nights) within(set uint64) bool {
 	return n.explicitSet()&set != 0
 }
 
-// choice returns the night that has a rank in the order of preference. Rank 0 is the best.
+// choice returns the preferred night of a rank, from 0 for the best.
 func (n Nights) choice(rank int) int {
 	lowBits := int(n.Low >> (16 + 4*rank) & 15)
 	highBits := int(n.High >> (2 * rank) & 3)
@@ -102,13 +95,11 @@ func (n Nights) List(events int) []int {
 	return list
 }
 
-// without returns n less one night. The other nights keep their order.
 func (n Nights) without(night int) Nights {
 	rest, _ := Prefer(slices.DeleteFunc(n.List(MaxNights), func(other int) bool { return other == night })...)
 	return rest
 }
 
-// valid reports whether n is a possible result of Prefer in a room whose nights are the set all.
 func (n Nights) valid(all uint64) bool {
 	if n.Set()&^all != 0 {
 		return false
@@ -129,7 +120,7 @@ func (n Nights) valid(all uint64) bool {
 	return n.Low>>(16+4*ordered) == 0 && uint16(n.High)>>(2*ordered) == 0
 }
 
-// highSum returns what High adds to the room's digest, for the ticket with that number. The ticket's own hash covers Low.
+// highSum returns what High adds to the digest. The ticket's own hash covers Low.
 func (n Nights) highSum(ticket uint32) uint64 {
 	if n.High == 0 {
 		return 0

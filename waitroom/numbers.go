@@ -13,7 +13,7 @@ import (
 // depend on both.
 const ringPages = maxTickets / ticketsInPage
 
-// nextNumber returns the number for a new ticket, whose page then exists. numbersLeft must not be 0.
+// nextNumber requires that numbersLeft is not 0.
 func (r *Room) nextNumber() uint32 {
 	if r.tickets%ticketsInPage == 0 {
 		r.beginPage()
@@ -38,14 +38,12 @@ func (r *Room) beginPage() {
 	r.tickets = no << ticketShift
 }
 
-// extendPages appends forgotten pages until the room has count pages.
 func (r *Room) extendPages(count uint32) {
 	for uint32(len(r.pages)) < count {
 		r.pages = append(r.pages, forgottenPage)
 	}
 }
 
-// lapSum returns what the lap of a page adds to the room's digest.
 func lapSum(no, lap uint32) uint64 {
 	if lap == 0 {
 		return 0
@@ -83,7 +81,6 @@ func (h *head) highestNumber() uint32 {
 	return h.tickets
 }
 
-// usedIn returns how many tickets page no has.
 func (h *head) usedIn(no uint32) uint32 {
 	if no == pageOf(h.tickets) {
 		return h.tickets - no<<ticketShift
@@ -91,7 +88,6 @@ func (h *head) usedIn(no uint32) uint32 {
 	return ticketsInPage
 }
 
-// countKept returns how many tickets are not forgotten.
 func (r *Room) countKept() (kept uint32) {
 	for _, count := range r.inState {
 		kept += count
@@ -99,7 +95,6 @@ func (r *Room) countKept() (kept uint32) {
 	return kept
 }
 
-// numbersLeft returns how many more tickets the room can give before it must forget some.
 func (r *Room) numbersLeft() int { return maxTickets - int(r.countKept()) }
 
 // Joined returns how many tickets the room has ever given.
@@ -109,15 +104,13 @@ func (r *Room) Joined() uint64 { return r.forgotten + uint64(r.countKept()) }
 // first lap.
 func (r *Room) arrival(n uint32) uint64 { return uint64(r.pages[pageOf(n)].lap)*maxTickets + uint64(n) }
 
-// newestArrival returns the arrival of the newest ticket, or 0 if there is none.
 func (h *head) newestArrival() uint64 { return uint64(h.lap)*maxTickets + uint64(h.tickets) }
 
-// numberOf returns the number of the ticket with an arrival.
 func numberOf(arrival uint64) uint32 { return uint32((arrival-1)%maxTickets) + 1 }
 
 func (r *Room) compareArrivals(a, b uint32) int { return cmp.Compare(r.arrival(a), r.arrival(b)) }
 
-// kept returns the numbers of the tickets that are not forgotten, the oldest first.
+// kept yields the tickets that are not forgotten, oldest first.
 func (r *Room) kept() iter.Seq[uint32] {
 	var pages []uint32
 	for no := range uint32(len(r.pages)) {

@@ -7,18 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file manages offers. A waiting buyer can make a request for seats. When the buyer's queue ticket is admitted, the best seats
-// that fit are held for it, and that hold is the offer. A room knows only the hash of a holder, so the offer is pending until a call
-// names the holder and accepts it.
-//
-// Offers are made while a Raft log entry is applied, so each entry has a budget of work for them. The hold is made by the Seller, the
-// seat inventory of the same Raft group. An admission's first use begins a shopping session. Room.sum is the room's digest, and
-// activeTable.change returns the amount by which an update changes it.
+// Offers are made while a log entry is applied, so each entry has a budget of work for them. A room knows only the hash of a
+// holder, so an offer is pending until a call names the holder and accepts it.
 
 // Offer is the result of a search for a request's seats: either a hold, or the reason why there is none.
 type Offer struct {
 	Event, Hold uint32 // the hold; Hold is 0 if nothing fitted
-	Miss        Miss   // why nothing fitted; 0 with a hold
+	Miss        Miss   // 0 with a hold
 	Pending     bool   // whether the hold has yet to be accepted
 	TypesLost   bool   // some ticket types were not available, and those tickets have the standard price
 }
@@ -82,8 +77,7 @@ const (
 // BeginEntry renews the budget for offers. Call it before the first command of each log entry.
 func (rs *Rooms) BeginEntry() { rs.entryWork = 0 }
 
-// storeOffer stores the offer to ticket n, which has just been admitted. withSeats is the bit set of the events that had seats before
-// the offer, and the result is the set of those that still have some.
+// storeOffer returns the events in withSeats that still have seats after the offer.
 func (r *Room) storeOffer(now int64, n uint32, withSeats uint64, offer Offer) uint64 {
 	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.offer = offer })
 	if offer.Hold != 0 {
@@ -129,7 +123,7 @@ func (rs *Rooms) SettleOffer(ref TicketRef, miss Miss, until int64) {
 			a.offer = Offer{Miss: miss}
 		}
 
-		// A session with an idle timeout has a latest end, which must move too, or the next Visit would shorten the session again.
+		// The latest end must move too, or the next Visit would shorten the session again.
 		if a.lastEnd != 0 {
 			a.lastEnd = max(a.lastEnd, until)
 		}
@@ -142,7 +136,7 @@ func (rs *Rooms) SettleOffer(ref TicketRef, miss Miss, until int64) {
 	r.version++
 }
 
-// wantedEvents returns the events that ticket n wants and that are in a bit set of the room's events, the preferred one first.
+// wantedEvents returns the events in set that ticket n wants, the preferred one first.
 func (r *Room) wantedEvents(n uint32, set uint64) (events []uint32) {
 	for _, night := range r.wanted(n).List(len(r.events)) {
 		if set>>night&1 != 0 {
@@ -152,7 +146,6 @@ func (r *Room) wantedEvents(n uint32, set uint64) (events []uint32) {
 	return events
 }
 
-// write writes the offer to a snapshot.
 func (o *Offer) write(f *frame.Writer) {
 	f.U32(o.Event)
 	f.U32(o.Hold)
@@ -161,7 +154,6 @@ func (o *Offer) write(f *frame.Writer) {
 	f.Flag(o.TypesLost)
 }
 
-// read reads the offer from a snapshot.
 func (o *Offer) read(f *frame.Reader) {
 	*o = Offer{Event: f.U32(), Hold: f.U32(), Miss: Miss(f.U8()), Pending: f.Flag(), TypesLost: f.Flag()}
 	if o.Miss > MissNetwork {

@@ -7,10 +7,6 @@ import (
 	"strings"
 )
 
-// An uploaded file often has the same problem in thousands of lines. This file merges such problems, so that the user sees one
-// example and the numbers of the other lines. Problems are similar if they have the same shape, which is their text without its
-// values.
-
 const (
 	maxSingle = 3  // up to this many similar problems are listed one by one
 	maxRanges = 50 // the most ranges of lines that a group names
@@ -25,14 +21,12 @@ type Groups struct {
 	listed  []member // the first maxSingle of each group
 }
 
-// member is a problem that may be listed, with the group that it belongs to.
 type member struct {
 	Question
 	of    *group
-	first bool // whether it is the first problem of its group
+	first bool
 }
 
-// group counts similar problems, and records the lines that have them.
 type group struct {
 	text   string // of the first problem
 	count  int
@@ -47,12 +41,11 @@ func (g *Groups) Add(q Question) {
 	if to.count <= maxSingle {
 		g.listed = append(g.listed, member{Question: q, of: to, first: to.count == 1})
 	}
-	if to.count > 1 { // the first problem is listed with its own line
+	if to.count > 1 {
 		to.addLine(q.Where)
 	}
 }
 
-// addLine records the line that a problem's position names. It extends the last range if it can, and otherwise begins a new one.
 func (g *group) addLine(where string) {
 	line, ok := lineOf(where)
 	if len(g.ranges) > 0 {
@@ -69,8 +62,6 @@ func (g *group) addLine(where string) {
 	g.ranges = append(g.ranges, [2]int{line, line})
 }
 
-// groupOf returns the group for a problem. Among the groups of the problem's shape, that is the group with the same text, or else a
-// new group if Examples allows one, or else the last group.
 func (g *Groups) groupOf(q Question) *group {
 	if g.byShape == nil {
 		g.byShape = map[string][]*group{}
@@ -96,8 +87,8 @@ func lineOf(where string) (line int, ok bool) {
 	return line, err == nil && namesLine
 }
 
-// withoutValues removes what differs between similar problems: quoted cells, order references, and words with digits. A regular
-// expression would be too slow, since a chart can have 100,000 problems.
+// withoutValues returns a problem's shape: its text without quoted cells, order references and words with digits. A regular
+// expression would be too slow for a chart's 100,000 problems.
 func withoutValues(text string) string {
 	kept := make([]byte, 0, len(text))
 	previous := ""
@@ -113,7 +104,6 @@ func withoutValues(text string) string {
 	return string(kept)
 }
 
-// firstWord returns the word with which a non-empty text begins. A quoted cell is one word, and any other ends at a space or a quote.
 func firstWord(text string) (word string, quoted bool) {
 	if cell, err := strconv.QuotedPrefix(text); err == nil {
 		return cell, true

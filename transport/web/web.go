@@ -30,8 +30,7 @@ var tree embed.FS
 
 var pageFiles = sync.OnceValue(func() map[string]*content.File { return load(tree) })
 
-// policy is the page's Content-Security-Policy. It extends the server's default to allow images of the view from a seat, which are
-// hosted on the venue's own servers.
+// policy allows images of the view from a seat, which venues host themselves.
 var policy = strings.Replace(content.SecurityPolicy, "img-src 'self'", "img-src 'self' https:", 1)
 
 // stripePolicy also allows what Stripe's elements need
@@ -43,12 +42,11 @@ var stripePolicy = strings.NewReplacer(
 	"require-trusted-types-for 'script'", "frame-src https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com",
 ).Replace(policy)
 
-// page is the handler that serves the buyer's page and its files.
 type page struct {
-	files  map[string]*content.File          // by their URL path
-	policy string                            // the Content-Security-Policy header
-	opener string                            // the Cross-Origin-Opener-Policy header
-	banner func(*http.Request) template.HTML // returns markup for the top of the page; may be nil
+	files  map[string]*content.File
+	policy string
+	opener string // the Cross-Origin-Opener-Policy header
+	banner func(*http.Request) template.HTML
 }
 
 // Handler serves the page at /, the client at /usher.js with its types at /usher.d.ts, expandChart at /client/chart.js, the
@@ -80,14 +78,12 @@ func HandlerWithStripeMethods(key string, methods []string) (http.Handler, error
 	return page{files: payingBy(pageFiles(), attributes), policy: stripePolicy, opener: content.AllowPopups}, nil // wallets such as Google Pay open a window
 }
 
-// WithoutSandbox returns the page for visitors who may not pay with the sandbox. They can book only what is free. A page that pays
-// through Stripe stays the same.
+// WithoutSandbox returns the page for visitors who may book only what is free. A page that pays through Stripe stays the same.
 func (p page) WithoutSandbox() http.Handler {
 	p.files = payingBy(p.files, `payment="none"`)
 	return p
 }
 
-// payingBy returns a copy of the files in which the checkout has these attributes in place of the sandbox.
 func payingBy(files map[string]*content.File, attributes string) map[string]*content.File {
 	all := maps.Clone(files)
 	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(attributes), 1)
@@ -109,7 +105,6 @@ func (page) First(eventID, chartID, chartSHA256 string) []string {
 	}
 }
 
-// ReadingFrom returns a page that is also allowed to read from another origin.
 func (p page) ReadingFrom(origin string) http.Handler {
 	p.policy = strings.Replace(p.policy, "connect-src 'self'", "connect-src 'self' "+origin, 1)
 	return p
@@ -123,7 +118,7 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	isIndex := f == p.files["/"]
-	f = f.Below(proxy.BasePath(r)) // a reverse proxy may serve the site under a path prefix
+	f = f.Below(proxy.BasePath(r))
 	if p.banner != nil && isIndex {
 		f = content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+p.banner(r)), 1))
 	}
@@ -133,8 +128,7 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // shared matches the files that pages of other origins may load.
 var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|onsale\.js|season\.js|client/chart\.js|texts/.+)$`)
 
-// load reads the files. It can fail only if the build is broken. It then panics, because a binary without its page must
-// not start serving.
+// load panics if the build is broken, because a binary without its page must not start serving.
 func load(tree fs.FS) map[string]*content.File {
 	all := map[string]*content.File{"/icon.svg": content.NewFile("icon.svg", content.Icon)}
 	for _, root := range []string{"static", "dist", "types"} {

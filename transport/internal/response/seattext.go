@@ -18,7 +18,7 @@ type chartText struct {
 	text  func() *seatText // prepared on the first call, outside of SeatTexts.mu
 }
 
-// The texts of eight stadiums take less than 100 MB.
+// maxTexts keeps the texts below 100 MB, even for stadiums.
 const maxTexts = 8
 
 // Render returns the JSON of the seats from ≤ i < to. cuts is for State.Cuts.

@@ -10,12 +10,8 @@ import (
 	"github.com/evanw/esbuild/pkg/api"
 )
 
-// This file bundles the buyer's page and the web components with esbuild. Its plugins decide which imports stay out of a bundle:
-// modules that are loaded on demand and, for the npm package, the client.
-
 const elementsBanner = `/* Usher's web components. See docs/reference/components.md in Usher's source. */`
 
-// components returns the files of the page, the web components and their languages, by their names in dist.
 func components(sources string) (map[string][]byte, error) {
 	sources, err := filepath.Abs(sources)
 	if err != nil {
@@ -40,14 +36,12 @@ func components(sources string) (map[string][]byte, error) {
 			return nil, err
 		}
 
-		// The version is the hash by which the server (content.File) knows the file. With that hash in the URL, browsers can cache
-		// the file, and never combine it with the files of another release.
+		// The version is the hash that content.File computes. With it in the URL, browsers can cache the file, and never mix releases.
 		sum := sha256.Sum256(made[0].Contents)
 		files[name] = made[0].Contents
 		versions[name] = "?v=" + base64.RawURLEncoding.EncodeToString(sum[:16])
 	}
 
-	// Bundle the page, the components, their forms for the npm package, and each language.
 	whole := []api.Plugin{stylesAsText, onDemand("./", versions)}
 	bundles := []bundle{
 		{"style.css", "style.css", "", nil},
@@ -84,8 +78,8 @@ var stylesAsText = api.Plugin{Name: "styles as text", Setup: func(b api.PluginBu
 	})
 }}
 
-// onDemand returns a plugin that leaves dynamically imported modules out of the bundle, and makes the bundle load them from below the
-// path root. queries maps a file's name to the query string to append, and may be nil.
+// onDemand leaves dynamic imports out of the bundle, to be loaded from below root. queries has the query string for each file,
+// and may be nil.
 func onDemand(root string, queries map[string]string) api.Plugin {
 	return apart(func(i api.OnResolveArgs) string {
 		if i.Kind != api.ResolveJSDynamicImport {
@@ -97,9 +91,8 @@ func onDemand(root string, queries map[string]string) api.Plugin {
 			return root + "texts/" + name
 		}
 
-		// A browser does not fetch a URL again once its import has failed. To try again, the sources import the module with the parameter
-		// retry, which makes the URL new. That parameter is kept only if the file has a query anyway. In the npm package no file has one,
-		// because a shop's bundler needs plain file names.
+		// A browser does not fetch a URL again once its import has failed, so the sources retry with the parameter retry. The npm
+		// package's files have no query at all, because a shop's bundler needs plain file names.
 		query := queries[name]
 		if query != "" && retry != "" {
 			return root + name + query + "&retry=" + retry
@@ -119,11 +112,9 @@ func clientApart(sources string) api.Plugin {
 	})
 }
 
-// importsApart is a plugin that leaves every import as it is, so that only the entry point is bundled.
 var importsApart = apart(func(i api.OnResolveArgs) string { return i.Path })
 
-// apart returns a plugin that calls pathOf for each import. If pathOf returns a path, the module stays out of the bundle, and is
-// imported from that path. If pathOf returns "", the module is bundled.
+// apart returns a plugin that imports a module from the path that pathOf returns, or bundles it if that is "".
 func apart(pathOf func(api.OnResolveArgs) string) api.Plugin {
 	return api.Plugin{Name: "apart", Setup: func(b api.PluginBuild) {
 		b.OnResolve(api.OnResolveOptions{Filter: "."}, func(i api.OnResolveArgs) (api.OnResolveResult, error) {

@@ -39,7 +39,6 @@ func main() {
 	}
 }
 
-// run replaces the directory out with the bundles of the modules in the directory sources.
 func run(sources, out string) error {
 	if err := os.RemoveAll(out); err != nil {
 		return err
@@ -49,7 +48,7 @@ func run(sources, out string) error {
 		return err
 	}
 
-	// Bundle the whole client into usher.js. Each of its modules becomes a stub that exports its names from there.
+	// Each of the client's modules becomes a stub that re-exports its names from their aliases in usher.js.
 	exports, err := clientExports(sources)
 	if err != nil {
 		return err
@@ -66,7 +65,6 @@ func run(sources, out string) error {
 		files["client/"+module+".js"] = []byte(handedOn(module, names))
 	}
 
-	// Add the checksum of the sources, and write all files.
 	sum, err := sourcesSum(sources)
 	if err != nil {
 		return err
@@ -86,7 +84,7 @@ func run(sources, out string) error {
 
 const clientBanner = `/* Usher's client for browsers and Node 26 or later. See docs/reference/javascript-client.md in Usher's source. */`
 
-// build bundles modules for all browsers that have been current since 2022.
+// build targets the browsers that have been current since 2022.
 func build(o api.BuildOptions) ([]api.OutputFile, error) {
 	o.Bundle = true
 	o.Format = api.FormatESModule
@@ -104,7 +102,6 @@ func build(o api.BuildOptions) ([]api.OutputFile, error) {
 	return made.OutputFiles, nil
 }
 
-// clientExports returns the names that each of the client's modules exports.
 func clientExports(sources string) (map[string][]string, error) {
 	paths, err := filepath.Glob(sources + "/client/*.js")
 	if err != nil || len(paths) == 0 {
@@ -126,10 +123,8 @@ func clientExports(sources string) (map[string][]string, error) {
 	return exports, nil
 }
 
-// exported returns the name that a line declares as an export, "" if it declares none. The client's modules export
-// nothing in any other way.
+// exported returns the name that a line exports, or "". The client's modules export in no other way.
 func exported(line string) string {
-	// In "export function name(" or "export const name =", the name is the third word.
 	words := strings.FieldsFunc(strings.Replace(line, "async ", "", 1), func(r rune) bool { return strings.ContainsRune(" (=;\n{", r) })
 	if len(words) < 3 || words[0] != "export" {
 		return ""
@@ -137,8 +132,6 @@ func exported(line string) string {
 	return words[2]
 }
 
-// clientEntry returns a module that exports everything that usher.js does. It also exports each name of every module
-// under an alias that nothing else uses.
 func clientEntry(exports map[string][]string) string {
 	entry := "export * from './usher.js';\n"
 	for _, module := range slices.Sorted(maps.Keys(exports)) {
@@ -149,7 +142,6 @@ func clientEntry(exports map[string][]string) string {
 	return entry
 }
 
-// handedOn returns the stub for one of the client's modules, which exports its names from their aliases in usher.js.
 func handedOn(module string, names []string) string {
 	var list []string
 	for _, name := range names {
@@ -158,5 +150,4 @@ func handedOn(module string, names []string) string {
 	return "export { " + strings.Join(list, ", ") + " } from '../usher.js';\n"
 }
 
-// alias returns the name under which usher.js exports a name of one of the client's modules.
 func alias(module, name string) string { return "$" + module + "_" + name }

@@ -9,8 +9,7 @@ import (
 	"path"
 )
 
-// sourcesSum returns the SHA-256 of everything that is bundled: each file's name, length and content. The test beside
-// web.go computes the same.
+// sourcesSum must match what the test beside web.go computes.
 func sourcesSum(dir string) (string, error) {
 	sum := sha256.New()
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {

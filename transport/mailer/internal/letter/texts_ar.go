@@ -1,6 +1,6 @@
 package letter
 
-// A language model translated these texts, and no native speaker has read them.
+// arabic was translated by a language model, and no native speaker has read it.
 var arabic = texts{
 	Tag:         "ar",
 	Weekdays:    "الأحد الاثنين الثلاثاء الأربعاء الخميس الجمعة السبت",

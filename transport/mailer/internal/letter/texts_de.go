@@ -1,6 +1,6 @@
 package letter
 
-// A language model translated these texts, and no native speaker has read them.
+// german was translated by a language model, and no native speaker has read it.
 var german = texts{
 	Tag:         "de",
 	Weekdays:    "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",

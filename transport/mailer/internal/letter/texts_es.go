@@ -1,6 +1,6 @@
 package letter
 
-// A language model translated these texts, and no native speaker has read them.
+// spanish was translated by a language model, and no native speaker has read it.
 var spanish = texts{
 	Tag:         "es",
 	Weekdays:    "domingo lunes martes miércoles jueves viernes sábado",

@@ -1,6 +1,6 @@
 package letter
 
-// A language model translated these texts, and no native speaker has read them.
+// french was translated by a language model, and no native speaker has read it.
 var french = texts{
 	Tag:         "fr",
 	Weekdays:    "dimanche lundi mardi mercredi jeudi vendredi samedi",
