@@ -165,9 +165,9 @@ func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.Member
 	return e.replicas.Node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
 }
 
-// TransferLead gives the leadership of a group to the node to, or to any up-to-date voter if to is empty. With group −1, it
-// transfers all groups that the node from leads. It returns the groups whose leader changed. The error is ErrNoQuorum if the
-// target does not respond or is behind; the group's writes are not delayed then.
+// TransferLead gives the leadership of a group to the node named by to, or to any up-to-date voter if to is empty. With group −1,
+// it transfers all groups led by the node named by from. It returns the groups whose leader changed. The error is ErrNoQuorum if
+// the target does not respond or is behind; the group's writes are not delayed then.
 func (a *Admin) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
 	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {

@@ -130,7 +130,7 @@ func (all networkCounts) largest() []guest.Network {
 
 const networkPrefix = "net_"
 
-// parseNetworkID rejects the id 0, which no network has.
+// parseNetworkID parses a network's public id. No network has the id 0.
 func parseNetworkID(text string) (network.ID, error) {
 	digits, prefixed := strings.CutPrefix(text, networkPrefix)
 	id, err := strconv.ParseUint(digits, 16, network.IDBits)

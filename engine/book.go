@@ -229,8 +229,8 @@ func (eng *Engine) CancelPayment(ctx context.Context, holdID string) error {
 }
 
 // addSubscriber completes a renewal's order from last season's booking, and returns holder if it has done so. The read is
-// linearizable, because a lagging replica may still have erased data. The log detects an erasure after the read, since the
-// command names the subscriber.
+// linearizable, because a lagging replica may still have personal data that was erased. The log detects an erasure after the
+// read, since the command names the subscriber.
 func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, holder string, order *boxoffice.Order) (copiedFrom string, _ error) {
 	if group.IsPseudonym(holder) {
 		return "", nil

@@ -33,7 +33,8 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 	return e.replaceHold(ctx, ref, checkout.Hold, strconv.Itoa(int(checkout.Number)), settle)
 }
 
-// replaceHold sets settle.Anew or settle.Gone. Calls with the same name share their new hold.
+// replaceHold claims an expired bundle's seats again, and sets settle.Anew or settle.Gone. Calls with the same name share their
+// new hold.
 func (e *instance) replaceHold(ctx context.Context, ref *catalog.Event, expired uint32, name string, settle *shard.Settle) error {
 	again, err := e.claimAgain(ctx, ref, expired)
 	if errors.Is(err, ErrUnknownHold) {

@@ -70,7 +70,8 @@ const namePayments = "list the methods that buyers pay with in --payments (in Go
 var errLocalSandbox = fmt.Errorf("%w: the default payment method %q charges nothing, so it serves only direct callers on the server's machine: %s",
 	ErrForbidden, sandboxMethod, namePayments)
 
-// checkCharge lets anybody name the sandbox for a free booking, which must name a method but calls no provider.
+// checkCharge fails if the caller may not pay with the method. Anybody may name the sandbox for a free booking, which must name a
+// method but calls no provider.
 func (e *instance) checkCharge(ctx context.Context, method string, amount int64) error {
 	if amount != 0 && method == sandboxMethod && e.withholdsSandbox(ctx) {
 		return errLocalSandbox

@@ -111,7 +111,7 @@ func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err err
 	return a.respond(ctx, &a.stored)
 }
 
-// mayBeBundle is true for a replayed attempt, which has not read the hold.
+// mayBeBundle reports whether the hold may have seats in other groups. A replayed attempt has not read the hold, so it cannot tell.
 func (a *attempt) mayBeBundle() bool { return a.multiEvent || a.stored.Replayed }
 
 // tellOtherGroups tells a bundle's groups about its end before the caller gets the response.

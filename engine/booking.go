@@ -125,8 +125,8 @@ type Ticket struct {
 	// TicketType is that of the claim, such as child; empty: none.
 	TicketType string `json:"ticket_type,omitempty"`
 	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
-	// Price is what was paid for the ticket, with fees and taxes, minus its share of a discount. It is nil if the event or the
-	// import has no prices, and in responses to door staff.
+	// Price is what was paid for the ticket, with fees and taxes, minus its share of a discount. It is nil if the event has no
+	// prices or the booking was imported without them, and in responses to door staff.
 	Price *Money `json:"price,omitempty"`
 	// Tax is the tax in Price; nil if the sale had no taxes.
 	Tax *tax.Breakdown `json:"tax,omitempty"`

@@ -58,8 +58,8 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 	return commit(ctx, ifRevision(ctx, op, change.Booking, change.IfRevision))
 }
 
-// withFallbackToIDs falls back to the fingerprint fields byID. byNumber looks up seats in the booking's first event, and so fails
-// for a seat that only a later night has.
+// withFallbackToIDs returns the fields of a change's fingerprint from byNumber, or else byID. byNumber looks up seats in the
+// booking's first event, and so fails for a seat that only a later night has.
 func withFallbackToIDs(
 	ctx context.Context, change *bookings.Change, byNumber func(*catalog.Event) ([]string, error), byID []string,
 ) func(*catalog.Event) ([]string, error) {
@@ -257,8 +257,8 @@ func keyFields(bookingID string, change *bookings.Change) ([]string, func(*catal
 
 // ifRevision adds the condition that the booking has this revision, unless it is empty. A retry still gets its first response.
 //
-// The check follows op.Command. If the tickets change after the check, the log rejects the outdated command, and op.Optimistic
-// repeats both.
+// The revision is checked after op.Command has built the command. If the tickets change after the check, the log rejects the
+// outdated command, and op.Optimistic repeats both.
 func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
 	if revision != "" {
 		build := op.Command

@@ -86,7 +86,7 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 	}, n, r.IfRevision))
 }
 
-// checkNewEmail accepts an invalid address that the booking already has, because a form sends it back unchanged.
+// checkNewEmail rejects an address to which no mail can be sent, unless the booking already has it: a form sends it back unchanged.
 func checkNewEmail(ctx context.Context, ref *catalog.Event, n uint32, email string) error {
 	invalid := input.CheckRecipient("email", email)
 	if invalid == nil {

@@ -38,7 +38,7 @@ func commit[T any](ctx context.Context, op txn.Op[T]) (T, error) {
 
 func commitRejection(ref *catalog.Event, res *shard.Result) error { return rejection(ref, res, nil) }
 
-// idempotencyKey hashes the operation's name into the log, so that name must never change.
+// idempotencyKey returns the caller's key for an operation. The operation's name is hashed into the log, so it must never change.
 func idempotencyKey(ctx context.Context, operation, key string) txn.Key {
 	c := CallerFrom(ctx)
 	return txn.Key{Caller: c.Name, Operation: operation, Value: key, MayRetryAnonymous: c.MayRepeatKeyless, Buyer: buyerOf(c.Identity), From: c.Address}

@@ -55,8 +55,8 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) e
 	return nil
 }
 
-// decideAdmission needs no token from staff at the counter. For others, Config.Admission decides if it is set, and otherwise the
-// event's waiting room.
+// decideAdmission returns the claim's admission to an event. Staff at the counter need no token. For others, Config.Admission
+// decides if it is set, and otherwise the event's waiting room.
 func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *HoldRequest) (_ claimAdmission, err error) {
 	if r.AtCounter && c.isBatched() {
 		return claimAdmission{}, errMustWait // Only the unbatched path knows sales at the counter.

@@ -81,7 +81,8 @@ func (c *claim) tryRound(ctx context.Context, round int, h *Hold) error {
 	return refusal
 }
 
-// replayAnyItem checks all rounds, because closed tries are forgotten before the hold that followed them.
+// replayAnyItem writes to h the hold of an earlier attempt. It checks all rounds, because closed tries are forgotten before the
+// hold that followed them.
 func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error) {
 	var res shard.Result
 	for round := range anyOfRounds {
@@ -100,7 +101,8 @@ func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error
 	return false, nil
 }
 
-// mayGetLaterItem writes nothing, so that a rush on sold-out events does not fill their idempotency tables with closed tries.
+// mayGetLaterItem reports whether an item after the first may be granted or replayed. It writes nothing, so that a rush on
+// sold-out events does not fill their idempotency tables with closed tries.
 func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 	var res shard.Result
 	for i := 1; i < len(c.parts); i++ {

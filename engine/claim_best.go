@@ -206,8 +206,8 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 	return search, nil
 }
 
-// nightOfSearch counts the seats in own, of a hold being changed, as free. The stricter of the event's and the caller's orphan
-// policies applies.
+// nightOfSearch returns the seats that a caller may have, including own, those of a hold being changed. The stricter of the
+// event's and the caller's orphan policies applies.
 func nightOfSearch(ev *inventory.Event, reach inventory.Reach, asked seating.Orphans, own []uint32) seating.Night {
 	night := seating.Night{Free: ev.FreeIn(nil, reach)}
 	for _, seat := range own {

@@ -67,7 +67,7 @@ func (r *HoldRequest) checkItems() error {
 	return nil
 }
 
-// checkOneCurrency lets events without prices fit any currency.
+// checkOneCurrency rejects parts in different currencies. Events without prices fit any currency.
 func (c *claim) checkOneCurrency() error {
 	earlier := ""
 	for i := range c.parts {

@@ -78,7 +78,8 @@ func (c *claim) setNights(p *catalog.Package) {
 	c.extra.nights = c.parts
 }
 
-// prepareNights checks the admission first, because this node may have to search for the seats before it can resolve the request.
+// prepareNights completes prepare for a package or a span. The admission comes first, because this node may have to search for
+// the seats before it can resolve the request.
 func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 	if err := checkSpanIsOpen(c.pkg); err != nil {
 		return err
@@ -254,8 +255,8 @@ func (c *claim) setAdjacent(events []*catalog.Event) {
 	}
 }
 
-// searchAndClaimNights holds the series' search lock until the claim is decided, because this node's concurrent searches would
-// otherwise all find the same seats.
+// searchAndClaimNights searches on this replica, and claims the seats by name. It holds the series' search lock until the claim
+// is decided, because this node's concurrent searches would otherwise all find the same seats.
 func (c *claim) searchAndClaimNights(ctx context.Context, r HoldRequest, h *Hold) error {
 	unlock, err := c.pkg.LockSearch(ctx)
 	if err != nil {

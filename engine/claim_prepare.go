@@ -129,8 +129,8 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	return nil
 }
 
-// findEvent preloads an evicted event, here and on the leader. Otherwise other sales would wait while the log loads it just to
-// reject the claim.
+// findEvent returns an event, and preloads it here and on the leader if it was evicted. Otherwise other sales would wait while
+// the log loads it just to reject the claim.
 func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
 	ref, err := c.e.catalog.Event(ctx, id)
 	if err == nil && ref.Evicted {

@@ -159,8 +159,8 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 		}
 	}
 
-	// The terms mention the counter only if its fees differ. Those of a span always do, because the stay may be extended by a
-	// night whose fees differ.
+	// The terms mention the counter only if its fees differ. A span's terms always mention it, because the stay may be extended
+	// by a night whose fees differ.
 	isSpan := c.pkg != nil && c.pkg.IsSpan()
 	if differs || isSpan {
 		part.terms.Counter = sale
@@ -237,7 +237,7 @@ func (c *claim) spanHasListPrices() bool {
 	return true
 }
 
-// setListPriceOfSpan requires spanHasListPrices. Hold.Price computes the breakdown.
+// setListPriceOfSpan prices a hold for which spanHasListPrices is true. Hold.Price computes the breakdown.
 func (c *claim) setListPriceOfSpan(granted []inventory.Granted, h *Hold) {
 	var prices []int64
 	for i := range granted {

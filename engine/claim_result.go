@@ -128,7 +128,7 @@ func (c *claim) holdID(ref *catalog.Event, number uint32) []byte {
 	return id[:]
 }
 
-// partOf returns the first part if none matches.
+// partOf returns the part for an event of a group, or the first part if none matches.
 func (c *claim) partOf(group int, event uint32) *claimPart {
 	for i := range c.parts {
 		if p := &c.parts[i]; p.ref.Group == group && p.ref.No == event {

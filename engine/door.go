@@ -60,8 +60,8 @@ type CheckinRequest struct {
 	// EventID is the event that the door admits to. Tickets for other events are rejected. If it is empty and the caller's scope has a
 	// single event, that event is used. Otherwise a ticket admits only around its event's day, and a pass to its night on that day.
 	EventID string
-	// ScannedAt is the time of an earlier offline scan; zero means now. If the ticket has got a newer id, the scan counts for
-	// that id, unless the ticket had already been reissued at the time of the scan.
+	// ScannedAt is the time of an earlier offline scan; zero means now. An offline scanner's list may be outdated: if the ticket
+	// has a newer id, the scan counts for that id, unless the ticket had already been reissued at the time of the scan.
 	ScannedAt time.Time
 	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
 	// checked in.

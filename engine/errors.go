@@ -34,7 +34,9 @@ var (
 	ErrOldNodes = replicas.ErrOldNodes
 	// ErrNoQuorum means that no leader or quorum was available before the timeout. Retry.
 	ErrNoQuorum = outcome.ErrNoQuorum
-	// ErrOverloaded means that more requests are in flight than Config.MaxInFlight allows. Retry later.
+	// ErrOverloaded means that the engine cannot take the request now, usually because more requests are in flight than
+	// Config.MaxInFlight allows. There are other causes: for example, Backup returns it while another backup runs, and Confirm
+	// while the places of an expired hold cannot be claimed again yet. Retry later.
 	ErrOverloaded = outcome.ErrOverload
 	// ErrClosed means that Close was called.
 	ErrClosed = outcome.ErrClosed

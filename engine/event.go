@@ -97,9 +97,9 @@ type Event struct {
 	CancelledAt  *time.Time    `json:"cancelled_at,omitempty"`
 	CancelReason string        `json:"cancel_reason,omitempty"`
 	Refunds      *RefundCounts `json:"refunds,omitempty"`
-	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because events are public.
+	// Channels counts the seats of each channel. Only CreateEvent, CopyEvent and ChangeEvent set it, because events are public.
 	Channels map[string]ChannelCount `json:"channels,omitempty"`
-	// Warnings lists likely configuration errors, e.g. no prices at all, or a date in the past. Only CreateEvent,
+	// Warnings lists likely configuration errors, e.g. no prices at all, or a date in the past. Only CreateEvent, CopyEvent,
 	// ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	// Audience is a key for caches: empty for the public view of the settings, and otherwise the callers who get this view, such
@@ -129,7 +129,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
 	if withChannels || ref.OverridesVouchers {
-		// An evicted event's head lacks channels and vouchers.
+		// An evicted event keeps only a summary in memory, which lacks channels and vouchers.
 		defer e.replicas.Reader(ref.Group).Pin(ref.No)()
 	}
 
@@ -216,7 +216,7 @@ func pricesFor(caller *access.Identity, ref *catalog.Event) (PriceSettings, stri
 	}
 }
 
-// presalesFor returns the same presales to all callers of one Event.Audience.
+// presalesFor returns the presales that a caller may see, which are the same for all callers of one Event.Audience.
 func presalesFor(caller *access.Identity, ref *catalog.Event) map[string]Presale {
 	all := maps.Clone(ref.Settings.Presales)
 	maps.DeleteFunc(all, func(channel string, _ Presale) bool {

@@ -138,7 +138,8 @@ func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error
 	return instanceOf(eng).changeEvent(ctx, r, nil)
 }
 
-// changeEvent takes the nights that get a waiting room which is added to a series. With none, these are all whose sale has not ended.
+// changeEvent implements ChangeEvent. If the change adds a waiting room to a series, nights are the events that get it. With
+// none, these are all whose sale has not ended.
 func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []string) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {

@@ -333,7 +333,7 @@ func blockedOnChart(block *BlockGroup, ref *catalog.Event, newIDs map[string]str
 	return seats, areas, missing
 }
 
-// blockInChunks respects a command's limit on seats. The areas go with the first chunk.
+// blockInChunks uses several commands if the seats exceed the limit of one. The areas go with the first.
 func (c *eventCopier) blockInChunks(ctx context.Context, request BlockRequest, seats []string) error {
 	for chunk := 0; len(seats)+len(request.Areas) > 0; chunk++ {
 		request.IdempotencyKey = c.key(request.Channel, request.Reason, request.Until, chunk)
@@ -348,7 +348,7 @@ func (c *eventCopier) blockInChunks(ctx context.Context, request BlockRequest, s
 	return nil
 }
 
-// scoped drops the scope series if the copy has no series, because the copy would reject such a voucher.
+// scoped clears a voucher's Scope "series" if the copy has no series, because the copy would reject such a voucher.
 func (c *eventCopier) scoped(v Voucher) Voucher {
 	if c.spec.Series == "" && v.Scope == "series" {
 		v.Scope = ""

@@ -64,7 +64,7 @@ func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error)
 	return e.firstMatching(ctx, list, &f)
 }
 
-// filterMatches takes the filter's Query after spelling.Fold as folded.
+// filterMatches reports whether an event matches f. folded is f.Query after spelling.Fold.
 func filterMatches(f *EventFilter, listing *catalog.Listing, summary *catalog.Summary, folded string, now time.Time) bool {
 	hasQuery := strings.Contains(listing.LowerID, f.Query) || strings.Contains(summary.LowerName, f.Query) ||
 		containsFolded(summary.FoldedName, folded)
@@ -155,7 +155,7 @@ func (e *instance) readListedEvent(ctx context.Context, id string) (ev Event, sh
 	return ev, err == nil, err
 }
 
-// check also fills in Limit, decodes After, and converts Query to lower case.
+// check validates the filter, fills in Limit, decodes After, and converts Query to lower case.
 func (f *EventFilter) check() error {
 	if err := cmp.Or(
 		input.PageLimit(&f.Limit), input.CheckOptionalDate("from", f.From), input.CheckOptionalDate("to", f.To),

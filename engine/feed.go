@@ -156,7 +156,7 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 		}
 		item, err := e.feedItem(readCtx, entry, q.Scope)
 		// A booking cannot be read while the group of any of its events has halted or has no leader. Stall keeps the order by
-		// holding back the later entries of this group.
+		// holding back this entry and the later ones of its group.
 		hasNoLeader := errors.Is(err, ErrNoQuorum) && ctx.Err() == nil
 		if hasNoLeader || errors.Is(err, ErrHalted) {
 			reader.Stall(entry)
@@ -218,7 +218,7 @@ func (e *instance) feedItem(ctx context.Context, entry *webhooks.Entry, scope *a
 	return item, describeErr
 }
 
-// isLatestFeedEntry is false for a booking that its group does not show to callers.
+// isLatestFeedEntry reports whether an entry is its subject's latest change. A booking counts only if its group shows it to callers.
 func (e *instance) isLatestFeedEntry(entry *webhooks.Entry) (latest bool, _ error) {
 	err := txn.Event(e.replicas, entry.Group, entry.Event, func(s *shard.State) {
 		if s.NewestPosition(&entry.FeedEntry) != entry.Seq || s.FeedEra() != entry.Era {

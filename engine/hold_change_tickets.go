@@ -277,7 +277,8 @@ func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCount
 	return cmp.Or(s.checkSize(), s.checkTicketRules(ctx))
 }
 
-// types returns the types that stay in reverse order, because an area's places get their types from the last place backwards.
+// types returns the remaining ticket types. They are in reverse order, because an area's places get their types from the last
+// place backwards.
 func (s *shrink) types() (types []boxoffice.TicketType) {
 	for _, ticket := range slices.Backward(s.after) {
 		code, _ := s.ref.Chart.Find(ticket.seatID)

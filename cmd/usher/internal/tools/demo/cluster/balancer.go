@@ -57,7 +57,7 @@ func (c *Cluster) OpsHandler() http.Handler {
 	return c.balance(func(node *Endpoint) http.Handler { return node.OpsHandler() })
 }
 
-// balance drops the connections of requests and websockets when their node goes down.
+// balance passes each request to the serving node. If that node goes down, its requests and websockets lose their connections.
 func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node := c.Serving()

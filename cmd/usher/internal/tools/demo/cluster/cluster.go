@@ -105,7 +105,7 @@ func Open(cfg Config) (*Cluster, error) {
 	}
 	starting.Wait()
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
-		return nil, errors.Join(errs[i], c.Close())
+		return nil, errors.Join(errs[i], c.Close()) // the others have the same cause, such as a directory that is in use
 	}
 	c.serving.Store(c.nodes[0].endpoint)
 	return c, nil

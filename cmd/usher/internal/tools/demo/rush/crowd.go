@@ -73,7 +73,7 @@ func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person
 	}
 }
 
-// join gets the same positions on a retry.
+// join adds people to the waiting room and to waiting. A retry gets the same positions.
 func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waiting map[uint32]*person) error {
 	if len(people) == 0 {
 		return nil

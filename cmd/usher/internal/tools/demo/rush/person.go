@@ -222,7 +222,7 @@ func (r *Rush) pay(ctx context.Context, p *person) error {
 	for {
 		booking, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, request) })
 		if errors.Is(err, engine.ErrPaymentPending) && ctx.Err() == nil {
-			continue
+			continue // the checkout began before an outage, and goes on after it
 		}
 		if err != nil {
 			return err

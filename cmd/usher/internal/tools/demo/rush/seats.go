@@ -47,7 +47,7 @@ func (r *Rush) see(m *engine.SeatMap) Seats {
 
 func (r *Rush) Seats() Seats { return r.seen.Load().counts }
 
-// With more rowsCompared, the crowd fights over fewer of the best seats.
+// rowsCompared is how many rows a person considers. With more, the crowd fights over fewer of the best seats.
 const rowsCompared = 6
 
 func (r *Rush) chooseSeats(rng *rand.Rand, party int) []string {
