@@ -80,7 +80,7 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 	return allStable
 }
 
-// updateUptime takes a nil status for an unreachable node.
+// updateUptime records a node's status of this round, which is nil if the node is unreachable.
 func (p *planner) updateUptime(id string, status *NodeStatus, now time.Time) uptime {
 	up, known := p.up[id]
 	if !known {

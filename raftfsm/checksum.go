@@ -25,7 +25,7 @@ const (
 	tellRounds    = 3
 )
 
-// handleChecksums requires all groups to be open.
+// handleChecksums starts the comparisons and responds to those of other nodes. All groups must be open.
 func (n *Node) handleChecksums() {
 	n.calls.Handle(callDigest, membersOnly, jsonHandler(n.serveDigest))
 	n.calls.Handle(callQuarantine, membersOnly, jsonHandler(n.serveQuarantine))
@@ -64,7 +64,7 @@ func (g *Group) checksums(term *jobs.Runner) {
 	}
 }
 
-// shouldCompare takes the log index of this term's last comparison.
+// shouldCompare reports whether a comparison is useful now. compared is the log index of this term's last one.
 func (g *Group) shouldCompare(compared uint64) bool {
 	switch {
 	case !g.IsLeader() || !g.ready.Load():

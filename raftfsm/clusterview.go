@@ -136,7 +136,7 @@ func (n *Node) askAll(ctx context.Context, members []*directory.Member) map[stri
 	return out
 }
 
-// viewNode takes a nil status for a member that did not respond.
+// viewNode combines a member's record with its status, which is nil if the member did not respond.
 func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 	v := NodeView{
 		NodeID: m.NodeID, State: m.State.String(), Addr: m.Addr, API: m.API, Zone: m.Zone,

@@ -57,7 +57,7 @@ func roomsStep(m *machine.Seats) command.Command {
 	return step
 }
 
-// proposeDue returns the time until more is due, or 0 if it has changed the state.
+// proposeDue proposes the due work. It returns the time until more is due, or 0 if it has changed the state.
 func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next time.Duration) {
 	next = jobs.Never
 	for _, timer := range timers {

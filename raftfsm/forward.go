@@ -138,7 +138,7 @@ func (g *Group) lastCommitted() uint64 {
 // acknowledged. The entry that raft adds at an election does not reach the state machine and does not count.
 func (g *Group) appliedInOwnTerm() bool { return g.fsm.AppliedTerm() == g.Term() }
 
-// serveReadIndex announces the commit, because the caller is about to wait for the entry.
+// serveReadIndex responds to another node's ReadIndex. It announces the commit, because that node is about to wait for the entry.
 func (n *Node) serveReadIndex(ctx context.Context, from string, body []byte) ([]byte, error) {
 	group, linearizable, err := forward.ReadIndexRequest(body)
 	if err != nil {

@@ -136,6 +136,7 @@ func (g *Group) open(dir string) error {
 	}
 	g.snapshots = snaps
 
+	// Wrap the log in the layers that verify entries, watch the disk, and let replication overlap with fsync.
 	log := g.stores.Log
 	if cfg.wrapLog != nil {
 		log = cfg.wrapLog(log)
@@ -164,6 +165,7 @@ func (g *Group) open(dir string) error {
 		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock))
 	}
 
+	// Create the state machine, which hands results to the proposer, and the transport.
 	results := machine.NewResultTable(g.node.origin)
 	fsmConfig := g.fsmConfig(dir, results)
 	fsmConfig.Recovery, err = g.openRecovery(dir, snaps)
@@ -186,7 +188,7 @@ func (g *Group) open(dir string) error {
 		},
 	})
 
-	// A leader with a healthy disk may keep entries for followers that are catching up.
+	// Start raft. A leader with a healthy disk may keep entries for followers that are catching up.
 	mayKeep := func() bool {
 		r := running.Load()
 		return r != nil && r.State() == raft.Leader && g.node.disk.Status().Problem == ""
@@ -202,6 +204,7 @@ func (g *Group) open(dir string) error {
 
 	g.followCauses()
 
+	// Start saving the group's time, and accepting commands.
 	if !cfg.InMemory {
 		g.keeper = clock.NewKeeper(timePath, cfg.Clock, g.clock, g.raft.AppliedIndex, g.timeNotWritten)
 	}

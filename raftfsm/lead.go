@@ -125,8 +125,8 @@ func (g *Group) awaitFollower(ctx context.Context, id string) bool {
 	return false
 }
 
-// handOver suspends the leader lease, because in a transfer the new leader and its voters do not wait for the timeout on which
-// the lease relies.
+// handOver lets raft transfer the leadership. It suspends the leader lease meanwhile, because in a transfer the new leader and
+// its voters do not wait for the timeout on which the lease relies.
 func (g *Group) handOver(to string) error {
 	done := make(chan error, 1)
 	go func() { // may be left behind, because a blocked raft never responds

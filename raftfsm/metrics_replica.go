@@ -138,7 +138,7 @@ func (f *replicaCollector) collectDisk(gauge gaugeFunc, n *Node) {
 	gauge(f.lowOnDisk, lowOnDisk)
 }
 
-// collectCertificates requires at least one group.
+// collectCertificates reports when the peer certificates expire. groups must not be empty.
 func (f *replicaCollector) collectCertificates(gauge gaugeFunc, groups []*Group) {
 	for _, n := range groups[0].node.ClusterHealth() {
 		if n.Certificate != nil {

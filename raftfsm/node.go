@@ -115,7 +115,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// newSpace lets only the first node of a process log the state of the disk that they share.
+// newSpace returns the watcher of free space. Nodes of one process share a disk, so only the first logs its state.
 func (n *Node) newSpace() *disk.Space {
 	log := n.cfg.Logger
 	if n.cfg.SameProcess && n.cfg.NodeID != n.cfg.Voters[0] {

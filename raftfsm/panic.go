@@ -39,7 +39,7 @@ type recovery struct {
 	happened atomic.Bool
 }
 
-// openRecovery returns nil for the directory, without which a node cannot serve any group.
+// openRecovery sets and returns g.recovery. The directory has none, because a node cannot serve any group without its directory.
 func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Recovery, error) {
 	if g.no == directoryGroup {
 		return nil, nil
@@ -171,8 +171,8 @@ func (r *recovery) supervise() {
 		case <-r.wake:
 		}
 		if g.Panic() != nil && g.IsLeader() {
-			// Followers learn only with the next entry that the panicking entry is committed. One that restarts before it has
-			// panicked may be unable to tell whether it has applied the entry, and would object to a skip.
+			// Log a barrier, because followers learn only with the next entry that the panicking entry is committed. One that
+			// restarts before it has panicked may be unable to tell whether it has applied the entry, and would object to a skip.
 			g.raft.Barrier(proposeTimeout)
 		}
 		for !r.superviseOnce() {

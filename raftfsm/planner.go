@@ -38,6 +38,7 @@ func (n *Node) plan(term *jobs.Runner) {
 	}
 }
 
+// view is what the planner knows of the cluster in one round.
 type view struct {
 	members        []*directory.Member
 	voters         [][]string // as planned, by group
@@ -176,7 +177,7 @@ func (v *view) nodes(dead func(id string) bool) []directory.PlacedNode {
 	return out
 }
 
-// isSelling requires a node of a cluster.
+// isSelling may be called only on a node of a cluster.
 func (n *Node) isSelling(group int) bool {
 	f := n.cfg.Cluster.Selling
 	return group > 0 && f != nil && f(group)

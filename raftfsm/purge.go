@@ -375,7 +375,8 @@ func (n *Node) erasureWarning() (text string) {
 	return text
 }
 
-// hasOverdueOpenErasure takes the number of open erasures, which have no sequence number until they have finished in all groups.
+// hasOverdueOpenErasure reports whether an open erasure has missed its deadline. An erasure is open, and has no sequence number,
+// until it has finished in all groups. open counts such erasures.
 func hasOverdueOpenErasure(erasures []*directory.Erasure, open int, now int64) bool {
 	for _, e := range slices.Backward(erasures) {
 		if open == 0 {

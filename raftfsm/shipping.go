@@ -23,7 +23,7 @@ func (g *Group) position() command.Position {
 	return command.Position{Index: index, Term: g.Term()} // the term is read last, so that it is not older than the entry's
 }
 
-// followCauses must be called after raft has started.
+// followCauses makes the vector clock include what this replica applies. Raft must have started.
 func (g *Group) followCauses() {
 	g.node.cfg.Causes.Follow(g.no, g.position)
 	// When Raft installs a snapshot, it clears only a monotonic log store. Any other may still have uncommitted entries below a

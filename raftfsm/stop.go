@@ -103,7 +103,8 @@ func (g *Group) withdraw() {
 	g.leave(fault)
 }
 
-// leave fences the transport, because raft's shutdown alone would not end the heartbeats while its main loop is blocked.
+// leave begins raft's shutdown and fences the transport. The shutdown alone would not end the heartbeats while raft's main loop
+// is blocked.
 func (g *Group) leave(why error) {
 	g.shutdown()
 	g.trans.Fence(why)

@@ -95,7 +95,7 @@ func (l *otherClusters) problem() string {
 	return ""
 }
 
-// suspend records the suspension so that it survives a restart. A permanent one is never overwritten.
+// suspend makes the node refuse requests, also after a restart. A permanent suspension is never overwritten.
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()

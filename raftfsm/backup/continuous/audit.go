@@ -67,7 +67,7 @@ const (
 
 var errLogEnds = errors.New("the log ends early")
 
-// auditor cannot decrypt, so it checks names and checksums.
+// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums.
 type auditor struct {
 	*session
 	store    location // has limited retries, and its errors do not count as failures of shipping

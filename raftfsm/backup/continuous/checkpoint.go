@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// keepCheckpoints makes checkpoints even when the groups are quiet, so that erased data leaves the store.
+// keepCheckpoints makes a checkpoint whenever one is due. It does so for quiet groups too, so that erased data leaves the store.
 func (s *session) keepCheckpoints(ctx context.Context) error {
 	backoff := retryAfter
 	for {
@@ -68,7 +68,7 @@ type base struct {
 	Entries  int    `json:"entry_parts"`
 }
 
-// isCheckpointDue requires s.state to be held.
+// isCheckpointDue must be called with s.state held.
 func (s *session) isCheckpointDue() bool {
 	if s.latest == nil || s.needsRepair {
 		return true
@@ -95,6 +95,7 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		}
 	}
 
+	// Upload the state of each group.
 	u := &uploader{Shipper: s.Shipper}
 	for group, start := range from.To {
 		writer := &baseWriter{uploader: u, id: id, group: group}
@@ -222,7 +223,7 @@ func (w *baseWriter) writeSnapshot(ctx context.Context, in io.Reader) error {
 	}
 }
 
-// putChunk leaves it to the caller to count the chunk in w.Entries or w.Snapshot.
+// putChunk uploads the next chunk, which the caller must then count in w.Entries or w.Snapshot.
 func (w *baseWriter) putChunk(ctx context.Context, chunk []byte, compress bool) error {
 	w.bytes += int64(len(chunk))
 	return w.put(ctx, chunkName(w.id, w.group, w.Entries+w.Snapshot), nil, chunk, compress)

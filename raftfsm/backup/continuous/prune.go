@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// deletesAtOnce is above one because a busy hour has thousands of segments.
+// Deletions are concurrent, because a busy hour has thousands of segments.
 const deletesAtOnce = 8
 
 // keepPruned deletes what no restore within the retention time needs. It also prunes when the session begins, because the last
@@ -63,6 +63,7 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 		}
 	}
 
+	// Delete the manifests, and the records of gaps that are no longer retained.
 	for _, c := range drop {
 		if err := s.location.delete(ctx, c.String()); err != nil {
 			return err
@@ -76,6 +77,7 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 		return err
 	}
 
+	// Delete the groups' states, and then the segments.
 	isOld := func(id checkpointID) bool { return id.number() > 0 && id.number() <= keep[0].id.number() }
 	if err := s.deleteIf(ctx, baseDir, func(name string) bool {
 		id, _, _ := strings.Cut(strings.TrimPrefix(name, baseDir), "/")

@@ -26,6 +26,7 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	r.total += objects
 	defer func() { r.total -= doneAtEnd - r.done }() // take back the objects that were not read
 
+	// Load each group's state from the checkpoint.
 	rp := &replayer{plan: p, groups: len(p.Groups)}
 	if r.onlyDirectory {
 		rp.groups = 1
@@ -36,7 +37,7 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		}
 	}
 
-	// The replay may stop only after segment Through, which completes the checkpoint.
+	// Apply the segments. The replay may stop only after segment Through, which completes the checkpoint.
 	seq := p.From
 	reached := false
 	for segment := range r.fetch(ctx, names) {
@@ -66,6 +67,7 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		seq++
 	}
 
+	// If the segments ended before the target time, say why.
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -119,6 +121,7 @@ func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo
 		p.skips = append(p.skips, machine.Skips{})
 	}
 
+	// Follow the segments from the oldest, as long as each continues the one before it.
 	missing := func(seq uint64) *badObject {
 		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
 	}

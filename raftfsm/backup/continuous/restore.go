@@ -54,7 +54,7 @@ const (
 	// A restore tries each call for about half a minute.
 	restoreAttempts = 12
 	restoreBackoff  = 4 * time.Second
-	// incompleteAfter is how far before its cut a restored state may cease to be complete without a warning.
+	// A restore warns if its state is complete only up to a time more than incompleteAfter before its cut.
 	incompleteAfter = 2 * time.Second
 )
 
@@ -115,7 +115,8 @@ func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	var faults []*badObject
 	var newestFailedAt time.Time
 
-	// The state is partial if a fault has stopped its replay, or if it ends before a newer checkpoint that was unusable.
+	// The newest checkpoint that yields a state ends the search. That state is partial if a fault has stopped its replay, or if
+	// it ends before a newer checkpoint that was unusable.
 	for _, checkpoint := range slices.Backward(r.checkpoints) {
 		if r.isAfterTarget(checkpoint.at) {
 			continue
@@ -159,7 +160,7 @@ func (r *restorer) accept(s *State, faults []*badObject) (*State, error) {
 	return s, nil
 }
 
-// loadFrom has the results of replay.
+// loadFrom restores from one checkpoint. Its results mean the same as those of replay.
 func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*State, error) {
 	p, err := newPlan(ctx, &r.location, checkpoint, maxSeq)
 	if err != nil {

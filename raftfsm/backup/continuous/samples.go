@@ -18,7 +18,8 @@ type sample struct {
 	taken time.Time // monotonic
 }
 
-// samples lists the samples whose entries are not all uploaded yet, the oldest first.
+// samples lists the samples whose entries are not all uploaded yet, the oldest first. They record by when entries were committed,
+// however late the upload is.
 type samples []sample
 
 // add ignores a sample if nothing has been committed since the last.

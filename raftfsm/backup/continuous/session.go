@@ -65,6 +65,7 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 		return err
 	}
 
+	// Find where the store ends, make sure that it belongs to this cluster, and decide where to continue.
 	sess := &session{Shipper: s, cluster: id.String(), writer: randomName()}
 	end, err := s.findEnd(ctx)
 	if err == nil {
@@ -160,7 +161,7 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 		return err
 	}
 
-	// A gap begins where a backup ends that cannot be continued.
+	// If the stored backup cannot be continued, a gap begins where it ends.
 	canContinue := runEnd != nil && gap == nil
 	if len(end.checkpoints) > 0 && !canContinue {
 		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
@@ -207,7 +208,7 @@ func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
 	return last, s.checkHistory(ctx, last.To)
 }
 
-// nextCheckpointID requires s.state to be held once the session runs.
+// nextCheckpointID must be called with s.state held, once the session runs.
 func (s *session) nextCheckpointID() checkpointID {
 	if n := len(s.checkpoints); n > 0 {
 		return newCheckpointID(s.checkpoints[n-1].id.number() + 1)

@@ -96,7 +96,7 @@ func (s *Shipper) update(change func(*progress)) {
 	s.samples.drop(s.progress.Stored)
 }
 
-// setShipper forgets the problems of this node's former role.
+// setShipper records which node ships, and forgets the problems of this node's former role.
 func (s *Shipper) setShipper(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -106,7 +106,8 @@ func (s *Shipper) setShipper(id string) {
 	clear(s.problems)
 }
 
-// setProblem records the result of what, a method of Store or a job, and logs when it begins or ceases to fail.
+// setProblem records an operation's result, and logs when the operation begins or ceases to fail. what names a method of Store or
+// a job.
 func (s *Shipper) setProblem(what string, err error) {
 	s.mu.Lock()
 	_, had := s.problems[what]

@@ -150,7 +150,8 @@ func (c *collector) setTime(at time.Time) {
 	}
 }
 
-// isDue reports whether the segment should end although it is not full. It keeps growing while the previous one is being uploaded.
+// isDue reports whether the segment should end although it is not full. A segment keeps growing while the previous one is being
+// uploaded.
 func (c *collector) isDue(wanted bool) bool {
 	c.state.Lock()
 	allUploaded := c.uploaded.name.seq == c.open.name.seq
@@ -166,7 +167,7 @@ func (c *collector) isDue(wanted bool) bool {
 		return age >= heartbeatEvery
 	}
 
-	// End at the tick that is nearest to the end of the interval.
+	// End the segment at the tick that is nearest to the end of the interval.
 	return c.flushWaiters.Load() > 0 || age >= c.cfg.Interval-c.tick/2
 }
 
