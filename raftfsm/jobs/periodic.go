@@ -65,7 +65,7 @@ func (p *periodic) run(gap time.Duration) (next time.Duration) {
 	return p.job()
 }
 
-// remove waits for the job's run to end, if CatchUp is running it.
+// remove takes the job out of the Scheduler, after waiting for a run by CatchUp to end.
 func (p *periodic) remove() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -56,7 +56,7 @@ func (s *Scheduler) Now() time.Duration {
 // clocks.
 const maxJitter = 20 * time.Millisecond
 
-// now wakes the tasks that are due if the clock has jumped. The caller holds mu.
+// now is Now for a caller that holds mu. If the clock has jumped, it wakes the tasks that are due.
 func (s *Scheduler) now() time.Duration {
 	if s.clock == nil {
 		return time.Since(s.start)
@@ -151,7 +151,7 @@ func (s *Scheduler) awaitIdle(ctx context.Context) uint64 {
 	return s.wakeups
 }
 
-// isIdle wakes a task that is due. The caller holds mu.
+// isIdle reports whether no task is active or due, and wakes one that is due. The caller holds mu.
 func (s *Scheduler) isIdle() bool {
 	now := s.now()
 	for w := range s.waiting {

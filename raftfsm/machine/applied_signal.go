@@ -14,7 +14,7 @@ func (f *FSM) Watch() (more func() <-chan struct{}, unwatch func()) {
 // Watchers returns the number of Watch calls that have not ended.
 func (f *FSM) Watchers() int { return int(f.signal.waiting.Load()) }
 
-// appliedSignal costs the state machine one atomic load per entry while nobody waits.
+// appliedSignal wakes goroutines that wait for entries. While none waits, it costs one atomic load per entry.
 type appliedSignal struct {
 	waiting atomic.Int32
 	mu      sync.Mutex

@@ -47,6 +47,7 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	removeEvents := func(m *Seats, list []shard.Eviction) int { return m.State.Evict(list) }
 	done, eventsErr := archiveAll(f, chooseEvents, removeEvents)
 
+	// The box office calls its records of one event a file.
 	chooseFiles := func(m *Seats) []boxoffice.Eviction { return m.Office.EvictableFiles(evictAtOnce) }
 	removeFiles := func(m *Seats, list []boxoffice.Eviction) int { return m.Office.Evict(list) }
 	_, filesErr := archiveAll(f, chooseFiles, removeFiles)

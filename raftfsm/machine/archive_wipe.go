@@ -40,6 +40,7 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	}
 	a.current.copies.Store(&unused)
 
+	// Move the kept blocks to a new generation, and overwrite the rest.
 	a.current = &generation{diskArchive: a}
 	for _, s := range kept {
 		s.in.Store(a.current)

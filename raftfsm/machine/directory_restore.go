@@ -58,7 +58,7 @@ func (m *Directory) read(r io.Reader) error {
 
 const placementsAtOnce = 16384
 
-// evictNow leaves in memory the placements that the archive cannot take.
+// evictNow evicts old placements. Those that the archive cannot take stay in memory.
 func (m *Directory) evictNow() {
 	if m.archive == nil {
 		return
@@ -152,7 +152,8 @@ func (in *directoryReader) applyEntry(m *Directory, data []byte) {
 	in.err = cmp.Or(in.err, r.Err)
 }
 
-// restoreCommand has a method for many commands, because applying them as usual would choose a group or a time anew.
+// restoreCommand applies one command of a snapshot. Many commands need a method of their own, because applying them as usual
+// would choose a group or a time anew.
 func restoreCommand(d *directory.Directory, h command.Head, c command.Command) error {
 	now := d.Advance(h.Stamp)
 	switch c := c.(type) {

@@ -94,7 +94,7 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 	out.entry(frozen.Time, &shard.Tick{})
 }
 
-// writeHead also writes the entries about restores and backups, which do not move the clock.
+// writeHead writes the head, and then the entries about restores and backups, which do not move the clock.
 func writeHead(frozen *directory.Frozen, out *entryWriter) {
 	const noTime = 0
 	out.raw([]byte(magicOf(&frozen.Era)))

@@ -173,7 +173,7 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 		}
 	}
 
-	// The Recovery must learn of the entry before anybody sees its effects.
+	// The Recovery records which entries were never applied, so it must learn of this one before anybody sees its effects.
 	if err == nil && f.recovery != nil {
 		if err = f.recovery.Applied(l.Index); err != nil {
 			err = f.haltAt(l, err)
@@ -310,8 +310,8 @@ func (f *FSM) HaltQuietly(err error) bool {
 // LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry, so that a claim
 // for taken seats can be rejected without the log.
 //
-// It returns nil, and locks nothing, in group 0, after a halt, which may have left an entry half applied, and if wait is false
-// while an entry is being applied.
+// It returns nil, and locks nothing, in three cases. Group 0 has no seats. A halt may have left an entry half applied. And if
+// wait is false, it gives up while an entry is being applied.
 func (f *FSM) LockSeats(wait bool) (m *Seats, applied uint64) {
 	if wait {
 		f.mu.RLock()

@@ -99,7 +99,8 @@ func (m *Directory) Advance(stamp int64) int64 {
 
 func (m *Directory) Now() int64 { return m.Dir.Now() }
 
-// Apply refuses a command whose API key has been revoked, and returns false for one that is not for the directory.
+// Apply applies a command, or refuses it if its API key has been revoked. It returns false if the command is not for the
+// directory.
 func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) bool {
 	out.Joined = nil // out is reused, and the directory issues no queue tickets
 	if m.Dir.IsRevoked(e.APIKey) {

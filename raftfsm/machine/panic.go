@@ -50,8 +50,8 @@ func (p *Panic) Error() string {
 
 func (*Panic) Unwrap() error { return outcome.ErrHalted }
 
-// describePanic quotes only a runtime.Error, whose text has only types and numbers. Any other value could be made of a buyer's
-// data, so only its type is named.
+// describePanic describes the panic that its caller has recovered. It quotes only a runtime.Error, whose text has only types and
+// numbers. Any other value could be made of a buyer's data, so only its type is named.
 func describePanic(value any) (cause, stack string) {
 	cause = fmt.Sprintf("panic with a value of type %T", value)
 	if err, ok := value.(runtime.Error); ok {
@@ -157,7 +157,7 @@ func commandAt(entry []byte, position uint32) string {
 	return ""
 }
 
-// discard requires that the caller holds the lock, on raft's goroutine.
+// discard frees the state of a halted replica. The caller holds the lock, on raft's goroutine.
 func (f *FSM) discard() {
 	f.machine = f.recovery.NewMachine()
 	f.reader = command.Reader{}

@@ -61,8 +61,8 @@ func scanCommands(ctx context.Context, from, to uint64, read func(uint64, *raft.
 // Skips maps the index of an entry to the positions, from 1, of the commands that a replay leaves out.
 type Skips map[uint64][]uint32
 
-// Note adds the command that l skips, and returns the index of its entry, or 0 if it has added nothing. A skip follows its
-// command, so a replay notes all entries before it applies the first.
+// Note adds the command that l skips, and returns the index of the command's entry, or 0 if it has added nothing. A skip follows
+// its command, so a replay notes all entries before it applies the first.
 func (s *Skips) Note(l *raft.Log) (index uint64) {
 	skip := skipIn(l)
 	if skip == nil || slices.Contains((*s)[skip.Index], skip.Position) {

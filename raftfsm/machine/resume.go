@@ -29,6 +29,7 @@ type Recovery interface {
 // command. A replica whose binary has the bug fixed may have applied it, and must rebuild its state too, to stay equal to the
 // others.
 func (f *FSM) applySkip(l *raft.Log, skip *command.Skip) error {
+	// Halt the replica, if it has not halted yet, and drop its state.
 	f.mu.Lock()
 	f.HaltQuietly(&Panic{Group: f.group, Index: skip.Index, Cause: "another binary panicked, and the command is being skipped"})
 	halted := f.halted.Load()

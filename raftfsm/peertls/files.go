@@ -87,7 +87,7 @@ func (f Files) stat(now time.Time) fileStats {
 }
 
 // minFileAge is how old a change must be before the metadata is trusted: a second write within one tick of the file system's
-// clock may leave it as it was.
+// clock may leave time and size unchanged.
 const minFileAge = 2 * time.Second
 
 func (l fileStats) sameAs(later fileStats) bool {

@@ -74,8 +74,8 @@ func (s *Security) current() *material {
 	return s.inUse.Load()
 }
 
-// reload leaves invalid files for the next check: they may be half replaced, or a certificate may become valid later. The caller
-// holds mu.
+// reload adopts new files. It leaves invalid ones for the next check: they may be half replaced, or a certificate may become
+// valid later. The caller holds mu.
 func (s *Security) reload(now time.Time) {
 	stats := s.files.stat(now)
 	if s.seen.sameAs(stats) {
@@ -103,7 +103,7 @@ func (s *Security) reload(now time.Time) {
 	s.refused = ""
 }
 
-// refuse logs each fault once. what identifies the fault.
+// refuse logs why the new files are not used, once for each value of what.
 func (s *Security) refuse(what string, err error) {
 	if s.refused == what {
 		return

@@ -70,7 +70,7 @@ func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	return disk.SyncDir(filepath.Dir(path))
 }
 
-// install uses a link without force, because only a link fails when the name is taken.
+// install gives a complete file its name. Unless force is set, it uses a link, because only a link fails when the name is taken.
 func install(from, to string, force bool) error {
 	if force {
 		return disk.Rename(from, to)

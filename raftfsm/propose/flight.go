@@ -69,7 +69,8 @@ func (p *Proposer) answer(e *entry, err error) {
 	e.forget()
 }
 
-// deliver completes nothing if the state machine responded with an error.
+// deliver completes the requests of an applied entry. If the state machine responded with an error, it returns that error and
+// completes nothing.
 func (p *Proposer) deliver(e *entry) error {
 	if err, failed := e.future.Response().(error); failed {
 		return err

@@ -20,7 +20,7 @@ func (p *Proposer) commandsForEntry() int {
 const (
 	// commandsToPipeline is how many commands are worth an entry of their own, whatever the bottleneck is.
 	commandsToPipeline = 128
-	// networkShare makes the network the bottleneck while a commit takes at most this many times its delay.
+	// networkShare defines when the network is the bottleneck: a commit takes at most this many times the network's delay.
 	networkShare    = 3
 	commitsAveraged = 16
 )

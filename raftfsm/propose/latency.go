@@ -33,7 +33,8 @@ type latency struct{ at, took time.Duration }
 
 const notTimed time.Duration = 0
 
-// timed chooses at random: under a steady load inProgress hardly changes, so inProgress%timedEvery == 0 might never be true.
+// timed reports whether a claim is a candidate for the sample. The choice is random: under a steady load inProgress hardly
+// changes, so inProgress%timedEvery == 0 might never be true.
 func timed(inProgress int64) bool { return inProgress < timedEvery || rand.Uint32N(timedEvery) == 0 }
 
 // sample returns now for at most one claim in each latencyEvery, and otherwise notTimed.

@@ -3,7 +3,7 @@ package propose
 // A request travels between its caller's core and the proposer's, so each side's first read of a cache line is slow. Reading all
 // lines in a row lets the CPU wait for them at once. The computed values only keep the compiler from removing the reads.
 
-// prefetchCommands has no branches in its loop, so the CPU can run ahead.
+// prefetchCommands reads the cache lines of the commands. Its loop has no branches, so the CPU can run ahead.
 //
 //go:noinline
 func prefetchCommands(requests []*Request) (meaningless int) {

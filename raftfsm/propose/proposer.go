@@ -112,8 +112,8 @@ func (p *Proposer) proposeNext() bool {
 	return true
 }
 
-// checkMayPropose also fails after a panic: a command that was logged behind it would be applied when the group resumes, perhaps
-// hours later.
+// checkMayPropose fails unless this replica leads and has not halted. A command that was logged behind a panic would be applied
+// when the group resumes, perhaps hours later.
 func (p *Proposer) checkMayPropose() error {
 	if err := p.fsm.HaltedErr(); err != nil {
 		return err
@@ -142,7 +142,7 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 	return next
 }
 
-// packUntil queues again the requests that do not fit. It skips nil elements.
+// packUntil packs requests until the entry has this much work or lacks the bytes, and queues the rest again. It skips nil elements.
 func (p *Proposer) packUntil(next *entry, requests []*Request, work int) {
 	for i, r := range requests {
 		if r == nil {
@@ -179,8 +179,8 @@ func (p *Proposer) pack(next *entry, r *Request) {
 	next.requests = append(next.requests, r)
 }
 
-// park lets a claim wait for its rival. Entries are decided in order, so it is enough to wait for the newest entry that can
-// contain the rival.
+// park lets a claim wait for its rival, the earlier claim of one of its seats. Entries are decided in order, so it is enough to
+// wait for the newest entry that can contain the rival.
 func (p *Proposer) park(next *entry, r *Request) {
 	awaited := next
 	if len(next.requests) == 0 { // the rival is in flight

@@ -190,7 +190,8 @@ func (r *Request) Await(ctx context.Context) error {
 	return r.withdrawn
 }
 
-// abandon returns false if the request has already completed. A request that has not been taken yet never will be.
+// abandon ends the wait for a request, and returns false if it has already completed. A request that has not been taken yet never
+// will be, so its outcome is NotApplied.
 func (r *Request) abandon(why error) bool {
 	withdrawn := &outcome.Error{Outcome: outcome.NotApplied, Err: why}
 	if !r.state.CompareAndSwap(requestQueued, requestAbandoned) {

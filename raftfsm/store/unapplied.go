@@ -15,7 +15,7 @@ import (
 // during the replay at startup proves nothing: another binary may have applied and acknowledged the entry.
 //
 // A panic at an entry that arrived after this process started is such a proof, and is saved in a file. If the entry is applied
-// after all, the file is removed before anybody can see its effects.
+// after all, the file is removed before anybody can see the entry's effects.
 
 // UnappliedFile is the name of the file in a group's directory.
 const UnappliedFile = "unapplied.json"

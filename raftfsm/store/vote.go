@@ -56,7 +56,8 @@ func (v *atomicVotes) Set(key, val []byte) error {
 	return nil
 }
 
-// Get still reads the stored candidate and reports its errors, because corruption there may also affect the term in the same file.
+// Get returns the candidate from memory. It still reads the stored one and reports any error but ErrNotFound, because corruption
+// there may also affect the term in the same file.
 func (v *atomicVotes) Get(key []byte) ([]byte, error) {
 	val, err := v.StableStore.Get(key)
 	if string(key) != voteCandidateKey {

@@ -239,7 +239,8 @@ func (m *walMeta) Close() error {
 	return db.Close()
 }
 
-// walLog returns the cause of a failed rotation. raft-wal only logs it, and fails the next append with "segment is sealed".
+// walLog is raft-wal's log, but returns the cause of a failed rotation, in which a full segment is sealed and the next is
+// created. raft-wal only logs the cause, and fails the next append with "segment is sealed".
 type walLog struct {
 	*wal.WAL
 	meta  *walMeta

@@ -19,8 +19,8 @@ import (
 // sectorBytes is the least that a disk writes or loses.
 const sectorBytes = 512
 
-// isTorn reports whether the tail, data, may end in a torn append after its intact ones, which end at start. The rest is corrupt
-// instead if an intact append follows, or if it differs from an intact append in only one bit.
+// isTorn reports whether the tail may end in a torn append. data is the tail, and start is the end of its intact appends. The
+// rest is corrupt instead if an intact append follows, or if it differs from an intact append in only one bit.
 //
 // The flip may have broken a frame's header, so besides the append that readAppend finds, the whole rest is tried as one append.
 func isTorn(data []byte, start int) bool {
@@ -30,7 +30,7 @@ func isTorn(data []byte, start int) bool {
 	return !hasLaterAppend(data, start) && !hasFlippedBit(data, start)
 }
 
-// hasLaterAppend relies on an append beginning only when the one before it is on the disk.
+// hasLaterAppend reports whether an intact append follows. An append begins only when the one before it is on the disk.
 func hasLaterAppend(data []byte, start int) bool {
 	for at := max(start, walFileHeader) + walFrameHeader; at < len(data); at += walFrameHeader {
 		if _, _, ok := readAppend(data, at); ok {

@@ -14,9 +14,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// The files of raft-wal are verified before the library opens them. It verifies only the last append, takes a corrupt frame for
-// the end of the log, and deletes the segments that its list lacks. The last segment is the tail. The others are sealed, and end
-// with an index.
+// The files of raft-wal are verified before the library opens them. The library itself verifies only the last append, takes a
+// corrupt frame for the end of the log, and deletes the segments that its list lacks. The last segment is the tail. The others
+// are sealed, and end with an index.
 
 // A segment (raft-wal's format 0) is a file header followed by frames. An append writes one frame for each entry, and ends with a
 // commit frame.
@@ -62,7 +62,7 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	return nil
 }
 
-// verifySegment erases a torn append at the end of the log, unless readOnly is set.
+// verifySegment verifies every append to a segment. Unless readOnly is set, it erases a torn append at the end of the log.
 func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 	path := filepath.Join(dir, segment.FileName(info))
 	isTail := info.SealTime.IsZero()

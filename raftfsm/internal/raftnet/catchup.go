@@ -50,7 +50,8 @@ func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 	c.behind.Store(true)
 }
 
-// notePipelined updates only followers that are tracked already, because Raft also uses the pipeline for all that are up to date.
+// notePipelined records a follower's progress only if it is tracked already, because Raft also uses the pipeline for all
+// followers that are up to date.
 func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesRequest) {
 	if !c.behind.Load() {
 		return

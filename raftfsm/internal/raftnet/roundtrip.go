@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// riseDivisor limits how fast an estimate rises: it doubles in about seven seconds. A heartbeat can also wait for a CPU or a
-// disk, so only the fastest ones tell about the network.
+// riseDivisor limits how fast an estimate rises with each heartbeat. An estimate doubles in about seven seconds. A heartbeat can
+// also wait for a CPU or a disk, so only the fastest ones tell about the network.
 const riseDivisor = 64
 
 // roundTrips estimates the round-trip time to each peer from heartbeats. The zero value is ready, and safe for concurrent use.

@@ -32,7 +32,7 @@ func LeadsOthers(r *raft.Raft) bool {
 	return n > 1
 }
 
-// IsOnlyVoter goes by the node's own log.
+// IsOnlyVoter reports whether a node is the only voter, according to its own log.
 func IsOnlyVoter(r *raft.Raft, node string) bool {
 	voters := Voters(r)
 	return len(voters) == 1 && voters[0] == node

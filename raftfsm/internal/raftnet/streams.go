@@ -23,7 +23,7 @@ func newStreams(layer raft.StreamLayer) *streams {
 	return &streams{StreamLayer: layer, conns: map[*streamConn]struct{}{}}
 }
 
-// Accept keeps waiting after cut, until Close.
+// Accept waits for a connection. After cut it closes each new one and keeps waiting, until Close.
 func (s *streams) Accept() (net.Conn, error) {
 	for {
 		c, err := s.StreamLayer.Accept()

@@ -72,8 +72,8 @@ func (g *voteGate) admitPreVote() error {
 	return nil
 }
 
-// admitVote marks the request as a transfer if this replica has given up on the leader. Without that mark, Raft rejects a
-// candidate while it knows a leader.
+// admitVote returns an error while the vote is withheld. If this replica has given up on the leader, it marks the request as a
+// transfer. Without that mark, Raft rejects a candidate while it knows a leader.
 func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
