@@ -67,7 +67,7 @@ func (h *adjustments) init() {
 	h.ledger = newLedger(frameAdjustments, h.index, nil)
 }
 
-// index relies on records arriving in order, and being stored again only to drop them.
+// index counts a record. Records arrive in order, and are stored again only to drop them.
 func (h *adjustments) index(n uint32, r *Adjustment) {
 	if r.isDropped() {
 		return

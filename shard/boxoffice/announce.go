@@ -25,7 +25,7 @@ func (c *AnnounceBooking) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply skips a cancelled booking, so that the cancellation stays in the feed.
+// apply moves the booking unless it is cancelled, so that a cancellation stays in the feed.
 func (c *AnnounceBooking) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {

@@ -109,7 +109,7 @@ func (l *pagedLedger[R, P]) eviction(pageNo uint32, cells []cell[R, P]) frame.Pa
 	return eviction
 }
 
-// decodeCell can hash the stored bytes as they are, because this process has encoded them.
+// decodeCell reads a record of an evicted page. This process has encoded it, so its bytes can be hashed as they are.
 func decodeCell[R any, P record[R]](f *frame.Reader, n uint32, c *cell[R, P]) {
 	data := f.Str(maxRecord)
 	c.sum = recordSum(n, data)

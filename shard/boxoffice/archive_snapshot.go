@@ -40,8 +40,8 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	}
 }
 
-// isHistory reports whether a file in memory is written as blocks. One whose event is archived is not, because its summary might
-// load the event from disk.
+// isHistory reports whether a file in memory is old enough to be written as blocks. It is false if the event is archived, because
+// summarizing the file might load the event from disk.
 func (o *Office) isHistory(f *file) bool {
 	if o.seats.Archived(f.event) || !o.seats.IsHistory(f.event) {
 		return false

@@ -168,8 +168,8 @@ func (o *Office) IsCancelled(event uint32) bool {
 	return o.read(event).cancelled()
 }
 
-// cancelToo schedules the cancellation of a booking made after its event's, because its hold was not released yet, or another
-// group had already booked its bundle.
+// cancelToo schedules the cancellation of a booking that was made after its event was cancelled. That happens if its hold was not
+// released yet, or another group had already booked its bundle.
 func (f *file) cancelToo(booking uint32) {
 	if r := f.header.cancellation; r.Refund && booking > r.LastBooking {
 		r.LastBooking = booking

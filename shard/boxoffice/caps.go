@@ -190,7 +190,6 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	return types
 }
 
-// check accepts a nil c.
 func (c *issued) check() error {
 	if c == nil {
 		return nil
@@ -201,7 +200,8 @@ func (c *issued) check() error {
 	return nil
 }
 
-// addTerms counts only a hold that is still held. A late payment's hold is booked at once, and counted with the booking.
+// addTerms stores a new hold's terms, and counts its tickets if it is still held. A late payment's hold is booked at once, and
+// counted with the booking.
 func (o *Office) addTerms(f *file, r termsRecord) {
 	f.terms.add(o.gen, r)
 	if f.issued != nil && len(r.Types) > 0 {
@@ -227,8 +227,8 @@ func (o *Office) BookingChanged(event, booking uint32) {
 	}
 }
 
-// counting returns the file whose ticket counts the caller must update after a change, or nil. It reloads an archived file
-// instead, which counts anew.
+// counting returns the file whose ticket counts the caller must update after a change, or nil. For an archived file it returns
+// nil after reloading the file, which counts all tickets anew.
 func (o *Office) counting(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.issued != nil:

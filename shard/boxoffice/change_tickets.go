@@ -168,7 +168,7 @@ func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint
 	o.noteResold(now, o.write(c.Event), c.Booking, take)
 }
 
-// reseat expects places that are the booking's own or available.
+// reseat gives a booking the places of its exchanged tickets, which must be its own or available.
 func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 	kind := inventory.ChangeDetails
 	if seats := tickets.Seats(); !slices.Equal(seats, o.seats.Event(event).BookingSeats(booking)) {
@@ -245,7 +245,7 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 		return inventory.ErrTooManyHolds
 	case after.Check() != nil:
 		return inventory.ErrBadRequest
-	// Another system has taken an imported booking's money.
+	// The limit does not apply to an imported booking, whose money another system has taken.
 	case c.Refund > o.seats.RefundableFor(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
 	// A channel can have its own prices, so as many new places must come from it as the engine has priced.

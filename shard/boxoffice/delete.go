@@ -67,7 +67,8 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.changed = append(o.changed, event)
 }
 
-// dropFile trims empty slots from the end, so that o.slots is the same as on a replica restored from a snapshot.
+// dropFile removes an event's file and trims empty slots from the end, so that o.slots is the same as on a replica restored from
+// a snapshot.
 func (o *Office) dropFile(event uint32) {
 	o.setSlot(event, slot{})
 	for n := len(o.slots); n > 0 && o.slots[n-1] == (slot{}); n-- {

@@ -33,7 +33,7 @@ func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// publishEnded removes the event's offers and admissions from the feed, where they would be obsolete and stay in memory.
+// publishEnded notifies the feed, and removes the event's offers and admissions from it: they are obsolete, and would stay in memory.
 func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind) {
 	o.seats.Notify(now, event, kind, 0)
 	if len(o.read(event).waitlist.byHold) > 0 || o.seats.HasAdmissionNews(event) {

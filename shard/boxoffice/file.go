@@ -90,7 +90,7 @@ func (f *file) due() int64 {
 
 func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers) }
 
-// freeze must be followed by a new generation, so that later changes copy the shared pages.
+// freeze returns the file as it is now. The office must then begin a new generation, so that later changes copy the shared pages.
 func (f *file) freeze() *frozenFile {
 	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers)}
 }

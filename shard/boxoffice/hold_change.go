@@ -167,7 +167,7 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 		return err
 	}
 
-	// The waiting list chooses among the free seats before any are added.
+	// Check that this kind of hold allows the change. The waiting list chooses among the free seats before any are added.
 	old, _ := o.seats.Event(newTerms.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(old.Seats, c.Seats)
 	isOffer := o.read(newTerms.Event).waitlist.byHold[c.Hold] != 0

@@ -186,7 +186,7 @@ func (c *ImportBookings) check(o *Office) error {
 	return nil
 }
 
-// importOne does not count a refusal of the item as an error.
+// importOne takes the step of one item. A refusal of the item is not an error.
 func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shard.Result) (inventory.Granted, error) {
 	// A reserved booking has passed the checks, and the rest of its order may be imported already.
 	if b.Reserved != 0 && o.seats.ReleaseImport(now, first, b.Reserved) {

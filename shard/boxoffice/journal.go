@@ -235,7 +235,7 @@ func (t *sellers) check(e *inventory.Event) error {
 	return nil
 }
 
-// noteSeller relies on sales coming in the order of their bookings.
+// noteSeller stores who has made a sale. Sales must come in the order of their bookings.
 func (o *Office) noteSeller(sale shard.Sale) {
 	if seller := o.seats.SellerOf(sale); seller != o.Seller(sale.Event, sale.Booking) {
 		o.write(sale.Event).sellers.add(o.gen, sellerRun{From: sale.Booking, Seller: seller})

@@ -139,7 +139,8 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	f.Bytes(&c.Entries, math.MaxUint8)
 }
 
-// apply stores nothing if the order has no address, which may have been erased while the message was in flight.
+// apply logs the message, unless it repeats the last accepted one or the order has no address. The address may have been erased
+// while the message was in flight.
 func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
 		log := o.MailLog(c.Event, c.Booking)
@@ -198,7 +199,7 @@ func (c *QueueMail) Fields(f *fields.Fields) {
 // Work implements [opcode.Costly].
 func (c *QueueMail) Work() int { return 1 + 2*len(c.Bookings) }
 
-// apply skips cancelled bookings unless it resends, because their cancellation is in the feed.
+// apply moves the bookings that have an address. Unless Resend is set, it skips cancelled ones, whose cancellation is in the feed.
 func (c *QueueMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		for _, booking := range c.Bookings {

@@ -34,7 +34,8 @@ func (p *Payment) list(f *fields.Fields) {
 	f.Text(&p.Seller, shard.MaxJournalName)
 }
 
-// beginPayment stores the tickets with their next revision, so that completeMove can tell whether they have changed during the payment.
+// beginPayment begins the move for an exchange. It stores the tickets with their next revision, so that completeMove can tell
+// whether they have changed during the payment.
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
 	_, take := TicketDifference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)

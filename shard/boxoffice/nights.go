@@ -172,7 +172,8 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	return o.refuseToBegin(now, c.Event, c.Booking, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
 
-// isOutdated counts a bundle over several groups as outdated, since it has no revision.
+// isOutdated reports whether the booking has another revision than the command requires. A bundle over several groups has none,
+// and counts as outdated.
 func (c *ChangeNights) isOutdated(o *Office) bool {
 	if c.Revision == 0 {
 		return false

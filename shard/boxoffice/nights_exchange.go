@@ -124,12 +124,14 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	to := c.recordFor(o, now, c.To, aside)
 	target := o.seats.NightOf(to.Event, to.Booking)
 
+	// The surcharge and the value of the old tickets go to the new night.
 	o.recordForNight(now, target, extra, shard.JournalShare, to.Payment.Amount, to.Tax)
 	transfer := min(c.To.Transfer, o.seats.RefundableFor(from.Event, from.Booking)) // imported tickets may be worth more than was paid
 	o.recordTax(now, from.Event, from.Booking, JournalRecord{Tax: from.Tax})
 	o.recordForNight(now, source, c.Booking, shard.JournalTransferOut, transfer, "")
 	o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, transfer, c.To.Tax)
 
+	// End the old tickets, and issue the new ones.
 	from.leave(o, now, shard.NightExchanged)
 	if len(c.To.Origins) > 0 {
 		o.recordDepartures(from)
@@ -138,6 +140,7 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	first := c.To.arrive(o, now, &to)
 	arrived := o.Tickets(to.Event, to.Booking).List[first:]
 
+	// Move the attendees' names to the new tickets.
 	record := o.read(c.Event).orders.of(c.Booking)
 	if len(record.Order.Names) == 0 {
 		return

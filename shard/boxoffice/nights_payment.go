@@ -57,7 +57,7 @@ func (c *ChangeNights) clone() *ChangeNights {
 	return &d
 }
 
-// holdAside returns 0 unless the change is an exchange.
+// holdAside holds what a night gains in an exchange, and returns the hold. It returns 0 for other actions.
 func (c *ChangeTickets) holdAside(o *Office, now int64, holder []byte, before, after TicketList, until int64) uint32 {
 	if c.Action != ActionExchange {
 		return 0
@@ -97,6 +97,7 @@ func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.Checkou
 		return
 	}
 
+	// Release the held seats, so that the change can take them, and check it as if it were new.
 	aside := o.stateOfAside(move)
 	o.keepAsideUntil(now, move, now)
 	for _, night := range change.all() {

@@ -78,7 +78,7 @@ func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
 	return revision
 }
 
-// refuseStay expects that Nights have passed their own checks.
+// refuseStay returns why a stay cannot change, or nil. The elements of Nights have passed their own checks.
 func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error {
 	out.Event = c.Event
 	if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
@@ -283,7 +283,7 @@ func (o *Office) OnPasses(event, booking uint32) []uint32 {
 	return o.read(event).paid.of(booking).OnPasses
 }
 
-// copyNames copies no names if the order would become too large.
+// copyNames gives a night's new tickets the names on their models, unless the order would become too large.
 func (c *ChangeNights) copyNames(o *Office, added *AddedNight, target shard.Night, tickets TicketList) {
 	record := o.read(c.Event).orders.of(c.Booking)
 	var names []SeatName

@@ -41,7 +41,6 @@ func (s *Stay) listEdits(f *fields.Fields) {
 	}
 }
 
-// hasEdits accepts a nil s.
 func (s *Stay) hasEdits() bool {
 	return s != nil && slices.ContainsFunc(s.Added, func(a AddedNight) bool { return a.Edit != nil })
 }
@@ -98,7 +97,7 @@ func (a *AddedNight) refuseEdit(o *Office, out *shard.Result) error {
 	return a.ending().refuseToLeave(o, out)
 }
 
-// refuseEdited lets what an edited night gives up make room for what it gains.
+// refuseEdited checks the tickets that an edited night ends up with. What it gives up makes room for what it gains.
 func (a *AddedNight) refuseEdited(o *Office, now int64, command *ChangeNights, out *shard.Result) error {
 	night := &a.Night
 	e := o.seats.Event(night.Event)

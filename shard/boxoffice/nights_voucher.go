@@ -57,7 +57,8 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	return o.vouchersCover(uses)
 }
 
-// vouchersCover does not check uses in a series, because the booking already counts as one, and a further night adds none.
+// vouchersCover reports whether the vouchers' limits leave room for the new tickets. Uses in a series are not checked, because
+// the booking already counts as one, and a further night adds none.
 func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	exceeds := func(count, limit uint32) bool { return limit > 0 && count > limit }
 	var seriesTickets uint32

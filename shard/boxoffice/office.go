@@ -170,6 +170,7 @@ func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 func (o *Office) After(now int64) {
 	o.followRenewals()
 
+	// Record each new booking. tooLate collects the sales for a night that was cancelled meanwhile.
 	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
@@ -206,7 +207,8 @@ func (o *Office) After(now int64) {
 	o.serveFreed(now)
 }
 
-// paidHold differs from the sale's hold after a late payment, which is booked with a new hold.
+// paidHold returns the hold that was paid for in a sale. A late payment is booked with a new hold, which must get the paid hold's
+// terms.
 func (o *Office) paidHold(e *inventory.Event, sale shard.Sale) uint32 {
 	checkout, known := o.seats.Checkout(e.Booking(sale.Booking).Checkout)
 	if known && e.Booking(sale.Booking).Bundle == 0 { // a bundle's checkout names only the first event's hold

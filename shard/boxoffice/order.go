@@ -104,7 +104,7 @@ func (r *Order) HasPersonalData() bool {
 	return r.Email != "" || r.BuyerName != "" || r.Language != "" || len(r.Names) > 0 || len(r.Free) > 0
 }
 
-// erased keeps the terms, which belong to the sale and say nothing about the buyer.
+// erased returns the order without personal data. The terms stay: they belong to the sale, and say nothing about the buyer.
 func (r *Order) erased() Order {
 	return Order{Reference: r.Reference, Terms: r.Terms, TermsAt: r.TermsAt}
 }

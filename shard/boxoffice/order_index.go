@@ -24,7 +24,7 @@ func (o *Office) initOrderIndexes() {
 	o.orderIndexes.fragments = o.seats.NewBookingIndex(ordersInFragmentFilter, o.Archived, o.fragmentKeys)
 }
 
-// hasEvictedOrders makes the index of words leave an event out, so that every search asks the event's own index.
+// hasEvictedOrders reports whether the index of words must leave an event out, so that every search asks the event's own index.
 func (o *Office) hasEvictedOrders(event uint32) bool {
 	return o.Archived(event) || len(o.read(event).orders.words.evicted) > 0
 }

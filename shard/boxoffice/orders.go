@@ -94,7 +94,7 @@ func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.Text(&c.Change.Order.BuyerName, MaxOrderName)
 }
 
-// apply leaves a change that changes nothing out of the feed.
+// apply updates the order, and tells the feed only if that has changed it.
 func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {
@@ -217,7 +217,8 @@ func (s *orders) store(gen uint64, r orderRecord) {
 	s.put(gen, n, r)
 }
 
-// storeOrder finds the unpaid order by its checkout, because a late payment is booked with another hold.
+// storeOrder moves an unpaid order to its booking. It finds the order by the checkout, because a late payment is booked with
+// another hold.
 func (o *Office) storeOrder(sale shard.Sale) {
 	if len(o.unpaid.byCheckout) == 0 || !o.seats.BookingIsShown(sale.Event, sale.Booking) {
 		return

@@ -113,7 +113,8 @@ func inArea(code uint32) bool {
 	return is
 }
 
-// paidRecord has slices that snapshots share, so they are clipped or cloned before a change.
+// paidRecord holds the tickets and the extra payments of a booking. Snapshots share its slices, so they are clipped or cloned
+// before a change.
 type paidRecord struct {
 	Booking  uint32
 	Listed   bool     // the prices are in Places, the older form. Despite the name, it is false once Tickets is in use

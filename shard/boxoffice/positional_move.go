@@ -111,7 +111,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 		}
 		o.rebook(now, c.Event, c.Booking, &c.Exchange)
 		_, take := c.Seats()
-		o.noteResold(now, o.write(c.Event), c.Booking, take)
+		o.noteResold(now, o.write(c.Event), c.Booking, take) // the new seats may have been listed for resale
 		e := o.seats.Event(c.Event)
 		e.AnswerBooking(c.Booking, &out.Outcome)
 	})
@@ -170,7 +170,7 @@ func (o *Office) refuseNewHold(e *inventory.Event, booking uint32) error {
 	return nil
 }
 
-// rebook expects an exchange that fits the booking, and whose seats are available.
+// rebook makes an exchange that fits the booking. The seats to take must be available.
 func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
 	o.seats.Own(event).Rebook(now, booking, SeatsOf(x.Places))
 	f := o.write(event)
@@ -222,7 +222,7 @@ func SeatsOf(places []Place) (codes []uint32) {
 	return codes
 }
 
-// moveNames drops the names that move to places in areas.
+// moveNames gives the names on a booking's seats to their replacements. Places in areas have no names.
 func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 	r := s.of(booking)
 	var names []SeatName

@@ -129,7 +129,7 @@ type subscriberRef struct {
 	from     Subscription
 }
 
-// renewals span events, so they are in no event's file. They are kept forever.
+// renewals stores a group's campaigns and renewals forever. They span events, so they are in no event's file.
 type renewals struct {
 	ledger[Renewal]
 	campaigns    ledger[Campaign]
@@ -313,7 +313,8 @@ func (o *Office) followRenewals() {
 	o.renewals.ended = o.renewals.ended[:0]
 }
 
-// noteLateRenewal finds the renewal through the checkout, because a late payment is booked with another hold.
+// noteLateRenewal marks a renewal as paid by a late payment. That is booked with another hold, so the renewal is found through
+// the checkout.
 func (o *Office) noteLateRenewal(sale shard.Sale) {
 	if len(o.renewals.byHold) == 0 {
 		return

@@ -214,7 +214,7 @@ func (t *resale) restore(tickets TicketList, records []uint32) TicketList {
 	return tickets.Restore(indexes, others)
 }
 
-// withdraw expects open records, ascending.
+// withdraw marks open records, which must ascend, as taken back.
 func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 	seats := make(map[uint32]bool)
 	for _, n := range records {

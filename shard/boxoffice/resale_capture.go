@@ -38,7 +38,7 @@ func (o *Office) isPaidElsewhere(event, record uint32) bool {
 	return o.seats.BundleOf(event, record).Home != 0
 }
 
-// mayBeUncaptured is true for a payment in another group, which is unknown here.
+// mayBeUncaptured reports whether a record's payment is only authorized, or is in another group and so unknown here.
 func (o *Office) mayBeUncaptured(event, record uint32) bool {
 	paid, _ := o.seats.Checkout(o.checkoutOf(event, record))
 	return paid.State == shard.CheckoutBooked || o.isPaidElsewhere(event, record)
@@ -66,7 +66,7 @@ func (o *Office) followResales(now int64, checkout uint32) {
 	}
 }
 
-// settleResales relies on a booking being cancelled when its capture fails.
+// settleResales ends the wait for a buyer whose payment is no longer open. A booking whose capture has failed is cancelled.
 func (o *Office) settleResales(now int64, event, buyer uint32) {
 	for _, n := range slices.Clone(o.read(event).resale.awaiting[buyer]) {
 		if o.isBooked(event, buyer) {
@@ -89,6 +89,7 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 	listing.Buyer = 0
 	f.resale.put(o.gen, n, listing)
 
+	// If the place is no longer free, the listing goes straight to whoever has it now.
 	e := o.seats.Event(f.event)
 	area, _, inArea := inventory.SplitCode(listing.Seat)
 	switch {

@@ -12,8 +12,8 @@ import (
 // the booking although nobody has bought anything. Outcome.Conflicts has the seat or the area.
 var ErrOwnListing = errors.New("usher: the booking has listed this place for resale")
 
-// refuseOwnListings is not repeated after a payment. The booking can list nothing meanwhile, and if others buy the rest of an
-// area, its listing is rightly sold.
+// refuseOwnListings rejects a change that would sell a listing of its own booking. The check is not repeated after a payment: the
+// booking can list nothing meanwhile, and if others buy the rest of an area, its listing is rightly sold.
 func (o *Office) refuseOwnListings(changes []placeChange, out *shard.Result) error {
 	if o.seats.Version() < shard.GuardedChangesVersion {
 		return nil

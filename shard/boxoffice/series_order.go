@@ -79,7 +79,7 @@ func (s *OrderSeen) arrivals(o *Office) (events []uint32) {
 
 const dateLength = len("YYYY-MM-DD")
 
-// mayCoverDateOf reads the local date from an event's id, venue:date….
+// mayCoverDateOf reports whether the local date in an event's id, venue:date…, is from FirstDate to LastDate.
 func (s *OrderSeen) mayCoverDateOf(id string) bool {
 	_, at, _ := strings.Cut(id, ":")
 	date := at[:min(len(at), dateLength)]

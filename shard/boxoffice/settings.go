@@ -263,7 +263,7 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 	return out.Err != nil
 }
 
-// refuseChannels requires that general sale keeps what a waiting room has promised. Read-only.
+// refuseChannels checks the new channels. Without Override, general sale must keep what a waiting room has promised. Read-only.
 func (c *ChangeEvent) refuseChannels(e *inventory.Event, now int64, out *shard.Result) error {
 	if err := e.RefuseChannels(c.Channels, &out.Outcome); err != nil {
 		return err

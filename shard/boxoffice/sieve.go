@@ -139,7 +139,7 @@ func (s *Sieve) Load() {
 	}
 }
 
-// mayMatch returns true if the index cannot be read, because the event itself may be intact.
+// mayMatch reports whether an index's event may match. An unreadable index counts as a match, because the event itself may be intact.
 func (s *Sieve) mayMatch(x unreadIndex) bool {
 	data, err := x.stored.Load()
 	if err != nil {

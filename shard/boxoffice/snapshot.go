@@ -220,7 +220,7 @@ func (o *Office) checkGroup(withHistory bool) error {
 	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkSeriesCounts())
 }
 
-// checkNights is not part of checkFile, which runs before the office has the file.
+// checkNights verifies the money of the file's bundles. It is not part of checkFile, which runs before the office has the file.
 func (o *Office) checkNights(f *file) error {
 	for payment := range f.journal.byPayment {
 		if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {

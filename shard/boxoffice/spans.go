@@ -63,7 +63,7 @@ func (o *Office) PendingSpans() (spans []Span) {
 	return spans
 }
 
-// openNights expects a booking that is all in this group.
+// openNights returns the events of a booking's nights that have not ended. The booking must be all in this group.
 func (o *Office) openNights(event, booking uint32) []uint32 {
 	if parts := o.seats.BundleOf(event, booking).Parts; len(parts) > 0 {
 		return openEvents(parts)

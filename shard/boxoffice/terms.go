@@ -118,7 +118,7 @@ func readShare(f *fields.Fields) *PackageShare {
 	return new(p)
 }
 
-// isLater accepts a nil p.
+// isLater reports whether a hold is a later night of a package or a span. p may be nil.
 func (p *PackageShare) isLater() bool { return p != nil && !p.First }
 
 // CounterSale says that a hold has the fees of a sale at the counter. It needs shard.TaxVersion, and never changes.
@@ -268,7 +268,7 @@ func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inv
 	return o.refuseTypes(now, t.Event, t.Types, owned, t.Instead == 0, out)
 }
 
-// refuseVoucher sets covered with ErrVoucherTooSmall.
+// refuseVoucher checks the settings' version and the voucher. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
 func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	switch {
 	case o.seats.Event(t.Event) == nil:
@@ -387,7 +387,7 @@ func (c *ChannelSeats) AddPlaces(area, places uint32) {
 	}
 }
 
-// channelOf relies on a claim having at most one channel's key.
+// channelOf returns the seats of a hold that a channel keeps now. A claim has at most one channel's key.
 func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 	if e.Channels() == 0 {
 		return c

@@ -149,7 +149,8 @@ func (t *terms) note(n uint32, r *termsRecord) {
 
 func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
-// termsOf derives the terms of a plain span's night from its hold, which has no record until it is booked or replaced.
+// termsOf returns the terms of a hold. A plain span's night has no record until it is booked or replaced, so its terms follow
+// from the hold.
 func (o *Office) termsOf(event, hold uint32) (_ termsRecord, ok bool) {
 	if r := o.read(event).terms.of(hold); r != nil {
 		return *r, true
@@ -185,7 +186,7 @@ func (t *terms) typesOf(hold uint32) []TicketType {
 	return nil
 }
 
-// noteSaleInTerms is needed because the hold is forgotten before the booking.
+// noteSaleInTerms stores which booking a hold has become, because the hold is forgotten before the booking.
 func (o *Office) noteSaleInTerms(sale shard.Sale) {
 	r, ok := o.termsOf(sale.Event, sale.Hold)
 	if !ok {
@@ -228,7 +229,8 @@ func (t *terms) nextRecheck() int64 {
 	return t.rechecks[0].at
 }
 
-// forgetEnded checks up to limit records, and returns how many it checked.
+// forgetEnded empties the records of forgotten holds that made no booking. It checks up to limit records, and returns how many it
+// checked.
 func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
 	for t.nextRecheck() <= now && done < limit {
 		next := heap.Pop(&t.rechecks).(recheck)

@@ -121,7 +121,7 @@ func (l *vouchers) init() {
 
 func (l *vouchers) find(code string) *Voucher { return l.get(l.byCode[code]) }
 
-// change reports whether the code has become valid or invalid.
+// change adds, replaces or withdraws an entry, and reports whether the code has become valid or invalid.
 func (l *vouchers) change(gen uint64, v Voucher) bool {
 	n := l.byCode[v.Code]
 	wasValid := v.InSettings // without an entry, the settings decide

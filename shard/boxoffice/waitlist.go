@@ -355,7 +355,7 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 	delete(w.byHold, r.Hold)
 }
 
-// merge keeps the parties' turns, which follow from their numbers.
+// merge moves waiting parties to their merged categories. They keep their turns, which follow from their numbers.
 func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	clear(w.queues) // filling them in order is faster than inserting into them
 	for _, n := range w.waiting {
@@ -369,7 +369,7 @@ func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	}
 }
 
-// noteSale is needed because the hold is forgotten before the booking.
+// noteSale stores which booking an offer has become, because the hold is forgotten before the booking.
 func (w *waitlist) noteSale(gen uint64, hold, booking uint32) {
 	if n := w.byHold[hold]; n != 0 {
 		r := *w.get(n)

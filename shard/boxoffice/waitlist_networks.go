@@ -21,7 +21,7 @@ func (w *waitlist) networkIsFull(m network.Mark, e *inventory.Event) bool {
 	return uint32(len(w.byNetwork[m.Network()])) >= w.networkShare(e).For(m)
 }
 
-// mayBeOffered expects that expired holds have been ended.
+// mayBeOffered reports whether the rules for guests and networks allow an offer. The caller has ended expired holds.
 func (r *partyRecord) mayBeOffered(e *inventory.Event) bool {
 	return e.HoldLimits().Guests.Allow(r.Mark) && e.RefuseNetwork(&inventory.Terms{Holder: r.Holder, Mark: r.Mark}, r.Wish.Quantity) == nil
 }

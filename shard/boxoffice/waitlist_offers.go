@@ -36,7 +36,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	return err
 }
 
-// suits expects that expired holds have been ended.
+// suits reports whether free seats meet the criteria. The caller has ended expired holds.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
 	items, _ := w.items(e, inventory.Reach{}, allowanceOf(e, holder))
 	return slices.ContainsFunc(items, func(it inventory.Item) bool {
@@ -62,7 +62,7 @@ func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 	}
 }
 
-// noteOffer drops a voucher that can no longer be used.
+// noteOffer stores a party's new hold with its terms, and notifies the feed. It drops a voucher that can no longer be used.
 func (o *Office) noteOffer(now int64, f *file, party uint32, record partyRecord) {
 	asked := record.terms()
 	asked.Settings = 0 // the party may have joined under older settings
@@ -93,7 +93,7 @@ func (r *partyRecord) terms() (t EventTerms) {
 	return t
 }
 
-// refusePartyTerms sets out.Number and out.Count with an error.
+// refusePartyTerms checks the terms that a party asks for. With an error, it sets out.Number and out.Count.
 func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *partyRecord, out *shard.Result) error {
 	if len(terms.Events) == 0 {
 		return nil
@@ -170,7 +170,6 @@ func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// refuseChange accepts a nil r.
 func (r *partyRecord) refuseChange(e *inventory.Event, now int64) error {
 	if r == nil {
 		return ErrUnknownParty

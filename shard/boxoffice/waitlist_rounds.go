@@ -171,6 +171,7 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 	}
 	progress.Skipped = slices.Clone(progress.Skipped)
 
+	// Give each party its turn, the earliest first. next holds the first remaining party of each queue.
 	next := o.firstInQueues(f, progress.Next, skipped)
 	limit := o.worked + work
 	for first := true; len(next) > 0; first = false {

@@ -56,7 +56,7 @@ func (w *Wish) choices() []uint32 {
 	return all
 }
 
-// accepts takes categories numbered from 1, whereas a plan's areas number them from 0.
+// accepts reports whether a category satisfies a choice. Both count from 1, whereas a plan's areas number categories from 0.
 func (w *Wish) accepts(choice, category uint32) bool {
 	if choice == category {
 		return true
