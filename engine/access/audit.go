@@ -87,7 +87,7 @@ func (acc *Access) Carry(entry AuditEntry) Carried {
 	return nil
 }
 
-// beginCommand expects the session's id in entry.KeyID for a call in a session.
+// beginCommand returns the command that stores an entry. For a call in a session, entry.KeyID must hold the session's id.
 func (a *service) beginCommand(entry *AuditEntry) directory.BeginAudit {
 	action := record{KeyID: entry.KeyID, Name: entry.Name, Address: entry.Address, Action: entry.Action, Reason: entry.Reason, Holder: entry.HolderID, Privilege: entry.Privilege, Note: entry.Note}
 	if IsSessionID(entry.KeyID) {
@@ -170,7 +170,7 @@ func (acc *Access) Reject(number uint32, status int) {
 	}
 }
 
-// end ignores a failure: an entry without a status counts as a change.
+// end stores a result. It ignores a failure: an entry without a status counts as a change.
 func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()

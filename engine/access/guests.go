@@ -27,7 +27,8 @@ var errReservedSubject = errors.New("the token's sub is reserved for Usher's own
 
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
 
-// applyIssuer finds the organizer of the cluster's own tokens through the venue's shops, since no API key signs them.
+// applyIssuer applies the rules that depend on who signed a token. No API key signs the cluster's own tokens, so their organizer
+// is found through the venue's shops.
 func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	signedByShop := !strings.HasPrefix(i.KeyID, guests.KeyPrefix)
 	if signedByShop {
@@ -56,7 +57,7 @@ type venueShops struct {
 	until     int64 // when the last key expires, in unix ms
 }
 
-// shopsOf lists keys that are valid for all venues under "".
+// shopsOf summarizes the signing keys by venue, with those for all venues under "".
 func shopsOf(keys []*directory.Key) map[string]venueShops {
 	shops := map[string]venueShops{}
 	for _, k := range keys {

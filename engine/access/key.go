@@ -148,7 +148,7 @@ func roleList(roles []Role) string {
 	return strings.Join(all, ", ")
 }
 
-// idIn does not verify the secret.
+// idIn extracts the id from a secret, which it does not verify.
 func idIn(prefix, secret string) (id string, ok bool) {
 	rest, ok := strings.CutPrefix(secret, prefix)
 	if !ok || len(rest) <= idLength || rest[idLength] != '_' {

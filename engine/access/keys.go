@@ -173,7 +173,7 @@ func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)
 	return a.view(read)
 }
 
-// propose requires a command that is safe to retry.
+// propose runs a directory command, which must be safe to retry.
 func (a *service) propose(ctx context.Context, c command.Command) (shard.Result, error) {
 	return a.replicas.Commit(ctx, directoryGroup, c)
 }

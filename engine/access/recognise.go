@@ -96,7 +96,7 @@ func (a *service) use(k *directory.Key) error {
 		return err
 	}
 
-	// A busy key is written only once a second.
+	// Record whole seconds, so that a busy key's time is written only once a second.
 	at, ok := a.used.Load(k.ID)
 	if !ok {
 		at, _ = a.used.LoadOrStore(k.ID, new(atomic.Int64))

@@ -114,7 +114,7 @@ func (x staffState) byID(id string) *directory.Staff {
 	return x.find(func(p *directory.Staff) bool { return p.ID == id })
 }
 
-// hasSessions counts unused links and ended sessions too.
+// hasSessions reports whether a person has any session, even an unused link or an ended one.
 func (x staffState) hasSessions(staffID string) bool {
 	return staffID != "" && slices.ContainsFunc(x.sessions, (&directory.Staff{ID: staffID}).Owns)
 }
@@ -231,7 +231,7 @@ func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
 	return a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID})
 }
 
-// revokeStaffInGroups spares the sessions that the person has started since the directory revoked the others.
+// revokeStaffInGroups tells the groups about a person's revoked sessions, and spares those started since.
 func (a *service) revokeStaffInGroups(ctx context.Context, p *directory.Staff) error {
 	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return p.Owns(s) && s.Revoked != 0 }))
 }

@@ -69,8 +69,8 @@ func (acc *Access) MailLink(ctx context.Context, r LinkByMail) error {
 	})
 }
 
-// sendFirstLink ignores errors, since the person is on the list by now and can ask for another link. It stores the link before it
-// returns, so that a retry finds it.
+// sendFirstLink mails a link to a new person. It ignores errors, since the person is on the list by now and can ask for another
+// link. It stores the link before it returns, so that a retry finds it.
 func (a *service) sendFirstLink(ctx context.Context, p *directory.Staff, length time.Duration) {
 	if expires := timeOf(p.Created).Add(MaxLinkValidity); a.post != nil && a.now().Before(expires) {
 		m, err := a.staffLink(ctx, p, expires, length, "")

@@ -53,7 +53,7 @@ func (t *texts) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*[]string)(t))
 }
 
-// malformed decodes the claims again with json/v2, whose errors say where they arose.
+// malformed says why a JWT cannot be decoded. It decodes the claims again with json/v2, whose errors say where they arose.
 func malformed(token string) string {
 	_, rest, _ := strings.Cut(token, ".")
 	encoded, _, _ := strings.Cut(rest, ".")

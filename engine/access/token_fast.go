@@ -50,7 +50,7 @@ func (s *signers) get(header string) *signer {
 	return nil
 }
 
-// learn may lose one of two concurrent calls, until the next token with that header.
+// learn notes a verified token's header. Of two concurrent calls one may be lost, until the next token with that header.
 func (s *signers) learn(token string, k *directory.Key) {
 	header, _, _ := strings.Cut(token, ".")
 	if known := s.get(header); known != nil && known.signing == k.Signing {

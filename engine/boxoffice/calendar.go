@@ -54,7 +54,8 @@ type CalendarEntry struct {
 	Price   *engine.Money `json:"price,omitempty"`
 	PlusTax bool          `json:"plus_tax,omitempty"` // a tax is added to Price
 	// Categories breaks Left down by category, in chart order. Two nights may have no free seat in common although both have
-	// seats left: [engine.Spans.Availability] counts those. It is a pointer so that entries can be compared with ==.
+	// seats left: [engine.Spans.Availability] counts the seats that are free on both. It is a pointer so that entries can be
+	// compared with ==.
 	Categories *[]CategoryCount `json:"categories,omitempty"`
 
 	ResaleClosed bool `json:"resale_closed,omitempty"` // as in engine.Event

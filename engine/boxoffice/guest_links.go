@@ -90,7 +90,8 @@ func isUnknownLinkTarget(err error) bool {
 	return slices.ContainsFunc(unknown, func(target error) bool { return errors.Is(err, target) })
 }
 
-// readLinkTarget retries the read and verify after a catch-up, if verify fails on a replica that lags.
+// readLinkTarget reads the target that id names, and passes it to verify. If verify fails on a replica that lags, both are
+// retried after a catch-up.
 func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
 	if ticket, holder, email, ok := guests.ParseTurnID(id); ok {
 		room, n, err := e.Queues.RoomOfTicket(ctx, ticket)
@@ -129,8 +130,8 @@ func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	return err
 }
 
-// reachedOrders reads as the empty Caller, because the guest has no token yet. More than one page of bookings at an event makes
-// the link invalid.
+// reachedOrders returns the guest's bookings at a link's events. It reads as the empty Caller, who may read everything, because
+// the guest has no token yet. More than one page of bookings at an event makes the link invalid.
 func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []engine.Booking, _ error) {
 	for _, id := range t.scope.Events {
 		own, err := e.engine.Bookings(engine.WithCaller(ctx, engine.Caller{}), engine.BookingQuery{EventID: id, HolderID: t.HolderID})
@@ -209,8 +210,8 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, entr
 	return target, err
 }
 
-// turnLinkTarget rejects the link if the admission has ended, unless the guest still has a hold or has just booked. email comes
-// from the link, and is not verified yet.
+// turnLinkTarget returns the target of a link to queue ticket n. It rejects the link if the admission has ended, unless the guest
+// still has a hold or has just booked. email comes from the link, and is not verified yet.
 func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, ticket, holder, email string) (target linkTarget, _ error) {
 	position, err := e.engine.QueuePlace(ctx, ticket)
 	if err != nil {

@@ -127,7 +127,8 @@ func correctLedger(ctx context.Context, booking uint32, plan func(txn.View, *acc
 	}
 }
 
-// withMoney reads this replica. A record that is hidden from callers, such as a later part of a bundle, counts as an unknown booking.
+// withMoney calls fn with a booking's payments and journal, as this replica has them. A record that is hidden from callers, such
+// as a later part of a bundle, counts as an unknown booking.
 func withMoney(ctx context.Context, ref *catalog.Event, booking uint32, fn func(txn.View, *account.Booking) error) error {
 	return txn.Local(ctx, ref, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {

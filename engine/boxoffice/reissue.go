@@ -83,7 +83,8 @@ func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32)
 		return false, nil
 	}
 
-	// If separate nights of a series were reissued one by one, a retry would also reissue the tickets that an exchange has added since.
+	// Separate nights of one series are reissued at once too. One by one, a retry would also reissue the tickets that an exchange
+	// has added since.
 	err = txn.WithNights(engine.WithConsistency(ctx, engine.Linearizable), first, booking, nil, func(v txn.View) error {
 		atOnce = billing.ExtentOf(v, booking) == billing.OneSeries
 		return nil
@@ -118,8 +119,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		partVersion, err := e.ChangeTickets(ctx, bookings.Reissue(part), checkRest, op)
 		switch {
 		case err != nil && i > 0:
-			// Shops must learn of the parts that are already reissued. With the request's idempotency key, the announcement of a
-			// later retry would count as a duplicate.
+			// Shops must learn of the parts that are already reissued. This announcement has no idempotency key: with the
+			// request's, that of a later retry would count as a duplicate.
 			_ = e.announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:

@@ -73,7 +73,7 @@ func (w *walk) joinChains() {
 	}
 }
 
-// runsBackwards lets the majority of a path's steps decide, and in a tie its ends.
+// runsBackwards reports whether a path runs against the row's current order. The majority of its steps decides, and in a tie its ends do.
 func runsBackwards(order []int) bool {
 	rising := 0
 	for k := 1; k < len(order); k++ {
@@ -128,7 +128,7 @@ func (w *walk) appendChain(order []int, start int) []int {
 	return order
 }
 
-// next prefers seats from which the path does not turn back.
+// next returns the seat in left that is closest to end, preferring those from which the path does not turn back.
 func (w *walk) next(end int, left []int) int {
 	best := left[0]
 	bestDistance := math.Inf(1)

@@ -2,7 +2,7 @@ package chart
 
 import "github.com/usherhq/usher/internal/jsonread"
 
-// drawingFields ignores failures of LongColor, which leaves an invalid colour for validation to report.
+// A failure of LongColor is ignored here, because it leaves the invalid colour for validation to report.
 var drawingFields = []jsonread.Field[Drawing]{
 	jsonread.Need("kind", func(r *jsonread.Reader, d *Drawing) { d.Kind = DrawingKind(r.Shared()) }),
 	jsonread.May("role", func(r *jsonread.Reader, d *Drawing) { d.Role = Role(r.Text()) }),

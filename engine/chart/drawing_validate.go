@@ -90,8 +90,8 @@ func (v *checker) drawing(p Place, d *Drawing) {
 	}
 }
 
-// drawingFields returns false if the kind is unknown. A number other than x and y counts as absent if it rounds to 0, because
-// Chart.Encode then omits it.
+// drawingFields checks that a drawing has just the fields of its kind, and returns false for an unknown kind. A number other than
+// x and y counts as absent if it rounds to 0, because Chart.Encode then omits it.
 func (v *checker) drawingFields(p Place, d *Drawing) bool {
 	kind, known := kindFields[d.Kind]
 	if !known {

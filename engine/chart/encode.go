@@ -141,7 +141,7 @@ func (e *encoder) coordinate(key string, v *float64) {
 	*e = strconv.AppendFloat(*e, Round(*v), 'f', -1, 64)
 }
 
-// key does not escape the key.
+// key begins a field. The key is not escaped.
 func (e *encoder) key(key string) {
 	e.comma()
 	*e = append(*e, '"')

@@ -184,7 +184,7 @@ func withNew(names, more []string) []string {
 	return append(slices.Clone(names), slices.DeleteFunc(more, func(name string) bool { return known[name] })...)
 }
 
-// known includes removed seats and areas. x must be the result of g.Index.
+// known returns the numbers of seats and areas by id, including removed ones. x must be the result of g.Index.
 func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	seats = make(map[string]uint32, g.Seats)
 	areas = make(map[string]uint32, g.Areas)

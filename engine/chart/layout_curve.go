@@ -21,6 +21,7 @@ func (c curve) along(s, d float64) float64 {
 	return straight + (s-straight)*(c.radius+d)/c.radius
 }
 
+// back is the inverse of along.
 func (c curve) back(t, d float64) float64 {
 	straight := max(-c.half, min(c.half, t))
 	return straight + (t-straight)*c.radius/(c.radius+d)

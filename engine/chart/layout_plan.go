@@ -5,8 +5,8 @@ type plan struct {
 	seats []*Seat
 	at    []Point
 	box   box
-	focus Point
-	inner box // a stadium's pitch; empty if there is none
+	focus Point // what the rows face
+	inner box   // a stadium's pitch; empty if there is none
 }
 
 func newPlan() *plan { return &plan{box: emptyBox(), inner: emptyBox()} }

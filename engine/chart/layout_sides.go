@@ -32,8 +32,8 @@ type stand struct {
 
 type stadium [4]stand
 
-// sides returns a nil around unless the names cover two opposite points of the compass, or there are at least 12 sections and
-// 5,000 seats. beside lists the sections whose names fit no side.
+// sides assigns sections to the sides of a stadium. around is nil unless the names cover two opposite points of the compass, or
+// there are at least 12 sections and 5,000 seats. beside lists the sections whose names fit no side.
 func sides(sections []*Section) (around *stadium, beside []*Section) {
 	around = new(stadium)
 	seats := 0

@@ -26,6 +26,7 @@ type pair struct {
 	slant    int // 0 for a pair drawn side by side, 1 for one above the other
 }
 
+// locate loads a row into h.at. It returns false if a seat has no coordinates.
 func (h *neighbourhood) locate(seats []Seat) bool {
 	h.at = h.at[:0]
 	for i := range seats {

@@ -20,7 +20,8 @@ type seatSlot struct {
 	end    [11]byte // the last bytes of the id
 }
 
-// newSeatTable skips nil seats, and lets the first of equal ids win. The ids must be valid. The load factor is at most three quarters.
+// newSeatTable numbers seats by their index, and skips nil ones. Of equal ids, the first wins. The ids must be valid. The load
+// factor is at most three quarters.
 func newSeatTable(seats []*Seat) *seatTable {
 	size := 1 << bits.Len(uint(len(seats)+len(seats)/3))
 	t := &seatTable{seed: maphash.MakeSeed(), seats: seats, slots: make([]seatSlot, size)}

@@ -156,7 +156,7 @@ func (v *checker) area(p Place, a *Area) {
 	}
 }
 
-// units have a namespace of their own, since no claim names them.
+// units checks the areas' units, which have their own namespace, since no claim names them.
 func (v *checker) units(c *Chart) {
 	taken := make(map[string]Place)
 	for i, a := range c.Areas {

@@ -62,7 +62,7 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 		return Draft{}, err
 	}
 
-	// A random key lets the command be proposed again if its result is lost.
+	// Without an idempotency key, a random one lets the command be proposed again if its result is lost.
 	cmd := &directory.SaveDraft{
 		ChartID: r.ChartID, By: s.venues(ctx), Revision: newRevision(), IfRevision: replaces, KeepPictures: r.Pictures == nil,
 		Key:          s.key(ctx, "save draft", r.IdempotencyKey).OrRandom(r.ChartID),

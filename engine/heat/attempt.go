@@ -5,7 +5,7 @@ package heat
 // attempt in an idle page.
 func (m *Map) Attempt(seats []uint32, won bool) { m.attempt(seats, won) }
 
-// attempt returns the claim's sampling weight as missed if there is no room for the page of one of its seats.
+// attempt counts a claim. If there is no room for the page of one of its seats, missed is the claim's sampling weight.
 func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
 	weight := m.weight()
 	if weight == 0 {

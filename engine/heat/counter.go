@@ -44,8 +44,8 @@ func (c *Counter) Attempts(claims int, seats []uint32, won bool) {
 	}
 }
 
-// attempts does not know which seats belong to one claim, so each seat without a page counts as a missed claim, up to the size of
-// the batch.
+// attempts counts a batch of claims. It does not know which seats belong to one claim, so each seat without a page counts as a
+// missed claim, up to the size of the batch.
 func (m *Map) attempts(claims int, seats []uint32, won bool) (missed uint32) {
 	weight := m.weight()
 	if weight == 0 {

@@ -9,7 +9,7 @@ import (
 const FrameSeats = 512
 
 // Frames computes which heat classes have changed, for one group of an event's subscribers. It remembers what it has sent, one
-// byte a seat. A subscriber that has a Snapshot and every Change after it has exactly those classes.
+// byte a seat. A subscriber that has a Snapshot and every Change after it has exactly the classes in sent and sections.
 type Frames struct {
 	shape    *Shape
 	sent     []uint8
@@ -56,9 +56,9 @@ func nibbles(classes []uint8) []byte {
 	return out
 }
 
-// next takes a nil m for a quiet event. If more seats have changed than fit, the hottest fill three quarters of the frame. The
-// rest goes to the sweep, which continues in seat order where the previous frame stopped, so that seats that have cooled are sent
-// too.
+// next returns a frame from m, which is nil for a quiet event. If more seats have changed than fit, the hottest fill three
+// quarters of the frame. The rest goes to the sweep, which continues in seat order where the previous frame stopped, so that
+// seats that have cooled are sent too.
 func (f *Frames) next(m *Map, limit int) Change {
 	if m != nil {
 		m.mu.Lock()

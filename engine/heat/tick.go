@@ -55,7 +55,8 @@ func (m *Map) addToSections(i int, p *page) {
 	}
 }
 
-// tickClaims decays m.seconds like the counts, so that dividing by it gives a rate.
+// tickClaims ages the counts of whole claims, and publishes the Pulse. m.seconds decays like the counts, so that dividing by it
+// gives a rate.
 func (m *Map) tickClaims(d decay, elapsed time.Duration) {
 	won, lost := m.takeClaims()
 	m.setSampling(won+lost, elapsed)

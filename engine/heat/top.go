@@ -28,7 +28,7 @@ type top struct {
 	n      int
 	list   []Ranked
 	full   bool
-	lowest float32 // a later seat with this score ranks lower
+	lowest float32 // the lowest score kept, once full; a later seat with this score ranks lower
 }
 
 func (t *top) add(r Ranked) {
