@@ -144,7 +144,7 @@ func (s *State) Loader(no uint32) frame.Loader {
 	return nil
 }
 
-// parser returns a function that does not read the state.
+// parser returns a function that parses an archived event's body without reading the state.
 func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.Event, error) {
 	plan := s.planOf(from)
 	return func(body []byte) (*inventory.Event, error) {

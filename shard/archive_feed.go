@@ -114,7 +114,8 @@ func firstChanges(changes []inventory.FeedEntry, limit int) []inventory.FeedEntr
 	return changes[:min(len(changes), limit)]
 }
 
-// entries parses the events itself if Load has not, and panics with a *frame.ArchiveError if the archive cannot be read.
+// entries returns the page's archived changes. It parses the events itself if Load has not, and panics with a *frame.ArchiveError
+// if the archive cannot be read.
 func (p *PastChanges) entries(s *State, events EventSet, seq uint64, limit int) []inventory.FeedEntry {
 	if !p.Prepare(s, events, seq, limit) {
 		p.collect(func(from pastSource) (any, error) { return s.load(from.no), nil })

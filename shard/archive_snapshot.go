@@ -12,9 +12,9 @@ import (
 // From HistoryVersion on, a snapshot holds an evicted event as a summary and the archive's three compressed blocks, so writing
 // and restoring only copy bytes. State.Check verifies the blocks' contents.
 
-// historyAge is the time in ms after the end of its sale from which a snapshot stores even an event in memory as blocks. It
-// equals the default age for eviction, so a node with the default can restore by copying blocks, even from a node that evicts
-// later or never.
+// historyAge is the time in ms after the end of its sale from which a snapshot stores an event as blocks, even if it is in
+// memory. It equals the default age for eviction, so a node with the default can restore by copying blocks, even from a node that
+// evicts later or never.
 const historyAge = 30 * 24 * 60 * 60 * 1000
 
 // CopiesHistory reports whether the state's snapshots may contain blocks. Releases before HistoryVersion cannot read them.
@@ -130,7 +130,7 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 		s.addArchived(f, a)
 	}
 
-	// This also drops a deleted event that was just parsed.
+	// Evicting also drops a deleted event that was just parsed.
 	if f.Err == nil && staysArchived {
 		s.archive.grow(len(s.events))
 		s.evict(uint32(len(s.events)-1), a)

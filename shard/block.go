@@ -200,7 +200,7 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// refuse takes the hash of the key that the channel would have.
+// refuse returns why the command cannot be applied. hash is that of the key that the channel would have.
 func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Result) error {
 	allots := !c.Unblock && c.Label.Channel != noChannel
 	isEmpty := len(c.Seats)+len(c.Places) == 0
@@ -251,7 +251,7 @@ func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes 
 	return out.Count > 0 || changesKey || c.changesLabel(e)
 }
 
-// countTaken relies on allotted seats having the status Blocked too.
+// countTaken counts what would leave general sale. Allotted seats have the status Blocked too.
 func (c *Restrict) countTaken(e *inventory.Event) (count uint32) {
 	for _, seat := range c.Seats {
 		if e.Status(seat) != inventory.Blocked {

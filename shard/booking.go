@@ -89,8 +89,8 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// book sells c.Hold and the rest of its bundle, and returns the booking's number. Every sale of a hold ends here. change may be
-// nil. fees are those of the whole booking, and are added to c.Amount.
+// book sells c.Hold and the rest of its bundle, and returns the booking's number. Every sale of a hold ends here. change, if not
+// nil, amends the records before they are published. fees are those of the whole booking, and are added to c.Amount.
 func (s *State) book(now int64, e *inventory.Event, c *Book, fees int64, kind inventory.ChangeKind, change func(*inventory.Booking)) uint32 {
 	c.Amount += fees
 	n := s.sell(now, e, c.Hold, c.sale())

@@ -172,7 +172,7 @@ func (s *State) replayCommit(r *bundle, out *Result) {
 	out.Replayed = true
 }
 
-// commit aborts the bundle instead if its Wait is over.
+// commit moves the open bundle r to BundleHeld, or aborts it if its Wait is over.
 func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	switch {
 	case c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL:

@@ -160,7 +160,7 @@ func (s *State) trim(now int64, e *inventory.Event, c *CancelSeats, left []uint3
 	s.noteChange(now, e, c.Booking, inventory.ChangeTrimmed, nil)
 }
 
-// cancelAndRefund is idempotent, and refunds all money that is neither refunded nor kept.
+// cancelAndRefund cancels a booking and its bundle, and refunds all money that is neither refunded nor kept. It is idempotent.
 func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	b := *e.Booking(n)
 	if b.State != inventory.BookingBooked {
@@ -181,7 +181,7 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	s.cancelPayment(now, e, n, why)
 }
 
-// cancelPayment requires that record n is booked.
+// cancelPayment cancels record n, which must be booked, and refunds or voids its payment.
 func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why RefundReason) {
 	b := *e.Booking(n)
 	left := s.refundable(e, n)

@@ -53,7 +53,7 @@ func (c *checker) check() error {
 	return nil
 }
 
-// checkIDs also checks each event in memory by itself, before other records are compared with it.
+// checkIDs verifies the index of event ids. It also checks each event in memory by itself, before other records are compared with it.
 func (c *checker) checkIDs() error {
 	live := 0
 	for no := range uint32(len(c.events)) {

@@ -171,7 +171,7 @@ func (r *checkout) timeProblem() string {
 	return ""
 }
 
-// problem accepts a nil p.
+// problem describes what is wrong with p, which may be nil, or returns "".
 func (p *pendingPayment) problem(r *checkout) string {
 	if p == nil {
 		return ""
@@ -217,8 +217,8 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
 
-	// A finished checkout may have been forgotten. The later records of a split bundle count as having none, because captures and
-	// refunds update only the first record.
+	// A finished checkout may have been forgotten. The later records of a split bundle count as having no checkout, because
+	// captures and refunds update only the first record.
 	r := s.checkouts.Get(b.Checkout)
 	isLaterNight := r != nil && s.splitOf(b) != nil && !s.bookingIsShown(e, n)
 	if r == nil || isLaterNight {

@@ -65,7 +65,8 @@ func (st CheckoutState) busy() bool {
 	return false
 }
 
-// pendingPayment is replaced, never changed in place. A declined checkout keeps its parts, because it may still be paid late.
+// pendingPayment is what a checkout needs until its payment has a result. It is replaced, never changed in place. A declined
+// checkout keeps its parts, because it may still be paid late.
 type pendingPayment struct {
 	ends    int64 // when the hold would have expired without the payment
 	parts   []int64

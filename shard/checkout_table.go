@@ -66,7 +66,7 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	stored := table.Put(&s.checkouts.checkoutTable, n, r, s.gen)
 	s.checkouts.indexState(n, stored)
 
-	// The leader's jobs call the provider, and the box office follows the checkouts that pay for a change of a booking.
+	// Log the change for the leader's jobs, which call the provider. The box office is told too if it follows the checkout.
 	s.changes.add(n)
 	if s.extra.followed[n] {
 		s.extra.changed = append(s.extra.changed, n)

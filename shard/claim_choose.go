@@ -116,8 +116,8 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 	return seats, nil
 }
 
-// freeOnAdjacent leaves out an event that was deleted, or that numbers its seats differently than first. The result is valid
-// until the next call.
+// freeOnAdjacent returns the free seats of each adjacent event. It leaves out an event that was deleted, or that numbers its
+// seats differently than first. The result is valid until the next call.
 func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) []seating.SeatSet {
 	n := 0
 	for _, no := range c.Adjacent {

@@ -90,7 +90,7 @@ func (c *SetAside) valid() bool {
 	return false
 }
 
-// addDeadLetter takes -1 as the index of a new subscriber.
+// addDeadLetter applies AsideSet. subscriberIndex is -1 for a new subscriber.
 func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *Result) {
 	var list []aside
 	deliveredUpTo := uint64(0)

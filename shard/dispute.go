@@ -198,6 +198,7 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		return
 	}
 
+	// A payment without a booking is unwanted as a whole.
 	if p.Booking == 0 {
 		next := *r
 		next.unwind(r.reason)

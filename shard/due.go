@@ -42,7 +42,8 @@ type block struct {
 	readAt int64  // unix ms
 }
 
-// isValid is false if the clock has gone back, because a waiting room's due time depends on when it was read.
+// isValid reports whether the cached times can still be used. A clock that has gone back makes them stale too, because a waiting
+// room's due time depends on when it was read.
 func (b *block) isValid(writes uint64, now int64) bool {
 	return b.writes == writes && b.readAt <= now && now+1 < min(b.Seats, b.Rooms, b.Office)
 }

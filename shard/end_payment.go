@@ -58,8 +58,9 @@ func (c *EndPayment) valid() bool {
 	return c.Step >= 0 && validName && validReason
 }
 
-// endPayment takes a copy of the checkout from before the change.
+// endPayment ends the current refund or void. r is a copy of the checkout from before the change.
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
+	// Advance the checkout as if the provider had sent the report.
 	report := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}
 	was := s.describe(c.Checkout, &r)
 	applyEffect := effects[r.state][report.Word]

@@ -31,8 +31,8 @@ type feedPosition struct {
 	event, booking uint32
 }
 
-// beginFeed is idempotent. The feed starts late because early releases had none. Only commands that were added since call
-// beginFeed, so a replay of an old log still produces the same state.
+// beginFeed starts the feed, unless it has begun. The feed starts late because early releases had none. Only commands that were
+// added since call beginFeed, so a replay of an old log still produces the same state.
 func (s *State) beginFeed() {
 	if s.feed.begun {
 		return
@@ -99,7 +99,7 @@ func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
 	return []Part{{Event: e.No(), Booking: n}}
 }
 
-// feedEnd returns the Seq that beginFeed would reach if the feed has not begun.
+// feedEnd returns the Seq of the newest change or, before the feed has begun, the Seq that beginFeed would reach.
 func (s *State) feedEnd() uint64 {
 	if s.feed.begun {
 		return s.feed.seq
@@ -218,8 +218,8 @@ func (s *State) isNewestPosition(p feedPosition) bool {
 	return s.events[p.event].Booking(p.booking).Seq == p.seq
 }
 
-// appendPosition gives a booking the position feed.seq. When the order is full, it removes the stale positions and at least
-// doubles the room, so that this cleanup is rare.
+// appendPosition gives a booking the position feed.seq. When the order is full, it removes the stale positions and makes room for
+// at least twice the rest, so that this cleanup is rare.
 func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f := &s.feed
 	const minLength = 256

@@ -56,7 +56,7 @@ func (f *feed) changeTime(now, before int64) int64 {
 	return min(max(now, before+1), maxStamp)
 }
 
-// firstSubscribers returns those that a snapshot stores in the feed's own frame.
+// firstSubscribers returns the subscribers that a snapshot stores in the feed's own frame.
 func (f *feed) firstSubscribers() []subscriber {
 	return f.subscribers[:min(len(f.subscribers), MaxSubscribers)]
 }

@@ -99,6 +99,7 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 		}
 	}
 
+	// Grant the seats, which expired holds may still occupy.
 	e = s.own(c.Event)
 	if e.Due() <= now {
 		s.endExpiredOn(e, now, c.Seats)

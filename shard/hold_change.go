@@ -48,9 +48,9 @@ func (c *Extend) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply fails if the hold is being paid. If the hold has ended, the error says how, or is ErrStaleFencingToken if one of its
-// seats has been granted again. With ErrNotExtendable, out.Expires is the hold's expiry, and out.Count its maximum lifetime in
-// seconds.
+// apply moves the hold's expiry, unless the hold is being paid. If the hold has ended, the error says how, or is
+// ErrStaleFencingToken if one of its seats has been granted again. With ErrNotExtendable, out.Expires is the hold's expiry, and
+// out.Count its maximum lifetime in seconds.
 func (c *Extend) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -207,7 +207,7 @@ func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
 	return e.CheckUsable(now, n, token)
 }
 
-// checkUsable ends the hold if it has expired, so that the state agrees with the result.
+// checkUsable is CheckUsable, but also ends the hold if it has expired, so that the state agrees with the result.
 func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint64, out *Result) error {
 	err := s.CheckUsable(now, e.No(), n, token)
 	if h, _ := e.Hold(n); err == inventory.ErrHoldExpired && h.State() == inventory.HoldHeld {

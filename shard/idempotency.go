@@ -16,7 +16,7 @@ type Keyed interface {
 	RequestKey() (event uint32, key *inventory.Key)
 }
 
-// keyField takes one byte for a zero key.
+// keyField encodes or decodes an optional key. A zero key takes one byte.
 func keyField(f *fields.Fields, k *inventory.Key) {
 	present := !k.IsZero()
 	f.Flags(&present)
@@ -40,8 +40,8 @@ func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Resu
 	return e, true
 }
 
-// refusePaymentKey gives the key of a sale extra room from network.Since on, so that other buyers cannot prevent a payment by
-// filling the table.
+// refusePaymentKey fails if the event has no room for the key of a sale. From network.Since on such keys have extra room, so that
+// other buyers cannot prevent a payment by filling the table.
 func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
 	if s.version < network.Since {
 		return e.RefuseKey(key)

@@ -35,7 +35,8 @@ func (s *State) SplitBooking(event, booking uint32) {
 
 	s.changeBundle(first.Bundle, func(b *bundle) { b.split.Sold = uint8(len(b.parts)) })
 
-	// From now on only the first record follows the payment, so a pending capture will not reach the others.
+	// From now on only the first record follows the payment, and a pending capture will not reach the others, so mark their money
+	// as taken.
 	if first.Money == inventory.MoneyReserved {
 		for _, part := range s.bundles.Get(first.Bundle).parts[1:] {
 			s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) { b.Money = inventory.MoneyTaken })
@@ -86,7 +87,7 @@ func (s *State) AddNight(now int64, first Night, event uint32, currency [3]byte)
 	newEvent := s.own(event)
 	firstRecord := firstEvent.Booking(first.Booking)
 
-	// Every booking record comes from a hold.
+	// Every booking record comes from a hold, so sell an empty one.
 	var hold inventory.Outcome
 	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: firstEvent.BookingHolder(first.Booking)}
 	newEvent.Grant(now, nil, &terms, firstRecord.Bundle, &hold)

@@ -19,7 +19,7 @@ type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
-// notifications does not store its derived fields in snapshots.
+// notifications holds the feed's notifications. Fields marked "derived" are not in snapshots.
 type notifications struct {
 	// list is ascending by Seq. Superseded notifications stay until they are the majority. Snapshots share the list, so it only
 	// grows or is replaced.
@@ -90,7 +90,7 @@ func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }
 
-// after includes superseded notifications.
+// after returns the notifications after seq, including superseded ones.
 func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	at, _ := slices.BinarySearchFunc(w.list, seq, func(f inventory.FeedEntry, seq uint64) int {
 		if f.Seq <= seq {

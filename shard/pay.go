@@ -100,6 +100,7 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		return
 	}
 
+	// Create the checkout, and keep the hold alive while it is being paid.
 	s.beginFeed()
 	e = s.own(c.Event)
 	h, _ := e.Hold(c.Hold)
@@ -131,7 +132,8 @@ func (c *Pay) valid() bool {
 	return validMethod && validSizes && partsAddUp && validAmount && validGrace
 }
 
-// checkPayable fills out and sets out.Replayed if the same request is already paying the hold.
+// checkPayable returns an error if the hold cannot be paid. If the same request is already paying it,
+// checkPayable fills out and sets out.Replayed.
 func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result) error {
 	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() {
 		return inventory.ErrTokenRequired
@@ -207,7 +209,7 @@ func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
 	return nil
 }
 
-// record takes the time at which the hold would expire without the payment.
+// record returns the new checkout. ends is when the hold would expire without the payment.
 func (c *Pay) record(now, ends int64) checkout {
 	return checkout{
 		state: CheckoutPaying, event: c.Event, hold: c.Hold, amount: c.Amount, currency: c.Currency,
@@ -221,7 +223,7 @@ func (s *State) postponeExpiry(e *inventory.Event, hold uint32, until int64) {
 	s.moveExpiry(e, hold, until)
 }
 
-// restoreExpiry requires that the hold's checkout is no longer paying.
+// restoreExpiry gives a hold its old expiry back, or ends it. Its checkout must no longer be paying.
 func (s *State) restoreExpiry(now int64, e *inventory.Event, hold uint32, ends int64) {
 	e.SetPaying(hold, false)
 	if ends > now {
@@ -257,8 +259,8 @@ func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	}
 }
 
-// replayKeptDecline replays the hold's latest payment if that was a kept decline. Otherwise a client that has missed the response
-// would ask the bank again with every retry.
+// replayKeptDecline replays the hold's latest payment to a retry, if that payment was a kept decline. Without the replay, a
+// client that has missed the response would ask the bank again with every retry.
 func (s *State) replayKeptDecline(e *inventory.Event, c *Pay, out *Result) bool {
 	n := s.checkouts.index[holdRef{e.No(), c.Hold}]
 	r := s.checkouts.Get(n)

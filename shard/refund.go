@@ -8,8 +8,8 @@ import (
 // addRefund journals a refund, queues it on the checkout of record n, and returns that checkout. It queues nothing, and returns
 // false, if the amount is 0 or another system took the money and so has to refund it.
 func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
-	// The other system may have taken less than the tickets are worth here. RefundOfKept is exempt, because refundable does not
-	// count kept money.
+	// The other system may have taken less than the tickets are worth here, so the refund is capped. RefundOfKept is exempt,
+	// because refundable does not count kept money.
 	elsewhere := e.Booking(n).Money.IsOutside()
 	if elsewhere && why != RefundOfKept {
 		amount = min(amount, s.refundable(e, n))
@@ -75,7 +75,7 @@ func (s *State) PaidAmount(b *inventory.Booking) int64 {
 	return total
 }
 
-// record divides a refund for money.EveryNight, which is never stored, into one journal entry for each night.
+// record adds an entry to the journal. A refund for money.EveryNight, which is never stored, becomes one entry for each night.
 func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
 	entry.At = now
 	switch {

@@ -38,8 +38,8 @@ func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	s.moveExpiry(e, hold, until)
 }
 
-// endRenewals stops once limit holds have ended, counting those in other events, and returns their number. It adds the number of
-// renewals to out.Count.
+// endRenewals ends an event's expired renewals until limit holds have ended, counting those in other events, and returns the
+// number of holds. It adds the number of renewals to out.Count.
 func (s *State) endRenewals(now int64, e *inventory.Event, limit int, out *Result) (done int) {
 	if limit <= 0 || e.RenewalsDue() > now {
 		return 0

@@ -174,7 +174,7 @@ func (s *State) addRestored(f *frame.Reader, e *inventory.Event) {
 	s.addEvent(e)
 }
 
-// archiveRead checks the event first, because Restore checks only the events in memory.
+// archiveRead archives an event that was just read. It checks the event first, because Restore checks only the events in memory.
 func (s *State) archiveRead(f *frame.Reader, e *inventory.Event) {
 	if err := e.Check(); err != nil {
 		f.Fail("event %s: %v", e.ID(), err)

@@ -181,8 +181,8 @@ func (s *State) finishVoided(t *transition) {
 	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money = inventory.MoneyReturned })
 }
 
-// finishUnpaid ignores the report as outdated if the checkout has a payment ID: money has arrived, and the leader is trying to
-// reserve the seats again.
+// finishUnpaid ends an expired checkout after a decline or a failure. It ignores the report as outdated if the checkout has a
+// payment ID: money has arrived, and the leader is trying to reserve the seats again.
 func (s *State) finishUnpaid(t *transition) {
 	if t.checkout.payment == "" {
 		s.finishVoided(t)
@@ -206,7 +206,7 @@ func (s *State) returnUnwanted(t *transition) {
 	s.setMoney(t, inventory.ChangeCancelled, func(b *inventory.Booking) { b.Money = inventory.MoneyReturning })
 }
 
-// finishRefunded does not count covered money as refunded.
+// finishRefunded ends a checkout that is fully refunded. Money that a chargeback has covered does not count as refunded.
 func (s *State) finishRefunded(t *transition) {
 	t.checkout.returned = max(t.checkout.returned, t.checkout.amount-s.disputes.Totals(t.checkout.disputeKey()).Covered)
 	t.checkout.finish(t.now, CheckoutRefunded)

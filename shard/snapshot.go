@@ -89,6 +89,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		z.writeEvent(f, no)
 	}
 
+	// Write the group's own records. A section that the state does not use is left out.
 	if z.bundles.Last > 0 {
 		f.Begin(frameBundles)
 		f.U32(z.bundles.Last) // written first, because the newest pages may have been dropped
@@ -118,7 +119,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	return f.Written(), f.Err
 }
 
-// versionFor takes nil for an archived event.
+// versionFor returns the oldest snapshot version that can hold this content. An archived event is nil in events.
 func versionFor(events []*inventory.Event, f *feed, hasBlocks bool) uint16 {
 	anySaleEnds := slices.ContainsFunc(events, func(e *inventory.Event) bool { return e == nil || e.OffsaleAt() != 0 })
 	switch {

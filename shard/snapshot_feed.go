@@ -2,8 +2,8 @@ package shard
 
 import "github.com/usherhq/usher/shard/frame"
 
-// write leaves the positions to the bookings, and the subscribers beyond MaxSubscribers to writeKey. It stores the number of
-// checkouts ever created, because the newest may have been forgotten.
+// write writes the feed's frame. Each booking stores its own position, and writeKey writes the subscribers beyond MaxSubscribers.
+// The frame has the number of checkouts ever created, because the newest may have been forgotten.
 func (s *feed) write(f *frame.Writer, checkouts uint32) {
 	f.Begin(frameFeed)
 	f.U64(s.seq)

@@ -97,7 +97,7 @@ const CapturedResaleVersion = 18
 // another group has reissued.
 const AcrossGroupsVersion = 18
 
-// KeptDeclineVersion replays a decline that keeps its hold to a retry.
+// KeptDeclineVersion replays a kept decline to a retry.
 const KeptDeclineVersion = 18
 
 // GuaranteeVersion lets commands override the guarantee of a waiting room.

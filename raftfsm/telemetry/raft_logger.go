@@ -18,7 +18,8 @@ import (
 
 const levelTrace = slog.LevelDebug - 4
 
-// slogBridge is safe for concurrent use. The slog handler decides which levels are written, so SetLevel is ignored.
+// slogBridge is an hclog.Logger over slog, and is safe for concurrent use. The slog handler decides which levels are written, so
+// SetLevel is ignored.
 type slogBridge struct {
 	base    *slog.Logger // without the attribute "component"
 	logger  *slog.Logger // base with name as "component"
