@@ -12,6 +12,7 @@
 //	engine/claims      claims through every entry point against a model, on one engine and on three
 //	engine/features    all features of a box office at once, against a record of every ticket and every cent; reports
 //	engine/stays       changes of stays, against a plain table of nights
+//	engine/units       the rooms of a small hotel: no unit has two stays on a night
 //	engine/restore     restores of a continuous backup to random moments; stores that fail
 //	engine/highdemand  four typical sales; a steady sale within Stripe's limits
 //

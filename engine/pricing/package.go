@@ -68,7 +68,7 @@ func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	return s.off
 }
 
-// withShare keeps the fees per booking only for the first night.
+// withShare returns the list for one night of a sale. Only the first night keeps the fees per booking.
 func (s *List) withShare(night *share, first bool) *List {
 	l := *s
 	l.share = night

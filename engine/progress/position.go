@@ -59,7 +59,7 @@ func (l *Lane) dueBy(at int64) int64 {
 
 type mark struct{ tickets, waiting int64 }
 
-// rank counts from 1, and only the tickets that still wait in the lane.
+// rank returns the rank of a drawn position among the tickets that still wait in its lane, from 1.
 func (d *Document) rank(lane, drawn int) int64 {
 	d.indexed.Do(d.index)
 	marks := d.marks[lane]

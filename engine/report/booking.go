@@ -172,7 +172,8 @@ func (a *adder) addItem(h heading, s *sums) {
 	}
 }
 
-// setTickets counts the booking itself with its first ticket that is not cancelled, or with its first ticket if all are.
+// setTickets fills a.tickets with what each ticket adds. The booking itself counts with its first ticket that is not cancelled,
+// or with its first ticket if all are.
 func (a *adder) setTickets(b *booking, figures []account.TicketFigures) {
 	a.tickets = a.tickets[:0]
 	for i := range figures {

@@ -82,7 +82,8 @@ func (svc *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 	return s.reportFor(ctx, q.By, q.Top, tallies), nil
 }
 
-// reportFor hides the codes of vouchers in the report, since the tallies are shared by all callers.
+// reportFor adds the tallies up. All callers share them, so it hides the codes of vouchers only in the report, for a caller who
+// may not read them.
 func (s *service) reportFor(ctx context.Context, by By, top int, tallies []*tally) Report {
 	r := newReport(by, top, tallies)
 	if by == ByVoucher && !s.catalog.Identity(ctx).May(access.Run) {

@@ -17,8 +17,8 @@ func TaxKey(k tax.Key) string {
 	return k.Name + " " + k.Percent.String() + "% added"
 }
 
-// taxSums is kept apart from the other sums, and untaxed money is derived as the rest of a sum, so that bookings without tax cost
-// nothing.
+// taxSums holds the tax of each heading. Tax is kept apart from the other sums, and untaxed money is derived as the rest of a
+// sum, so that bookings without tax cost nothing.
 type taxSums map[heading]*tax.Breakdown
 
 func (all *taxSums) add(h heading, more *tax.Breakdown, sign int64) {
@@ -118,7 +118,7 @@ func (r *row) addTax(more *tax.Breakdown) {
 	r.tax.Add(more, 1)
 }
 
-// addTax can add a row, because a tax adjustment may be all that happened on a day.
+// addTax adds one tax sum of tally t. It can add a row, because a tax adjustment may be all that happened on a day.
 func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 	if h.by == "" {
 		s.total.addTax(sum)

@@ -62,7 +62,7 @@ func (pi *intent) refusesAsDisputed(amount int64) bool {
 	return isLost && amount > pi.amount-pi.refunded()-pi.dispute.amount
 }
 
-// disputeObject takes the value of the field payment_intent: an id, or the expanded object.
+// disputeObject returns the dispute as JSON. intent is the value of payment_intent: an id, or the expanded object.
 func (pi *intent) disputeObject(intent any) map[string]any {
 	return map[string]any{
 		"id": "dp_" + pi.id, "object": "dispute", "amount": pi.dispute.amount, "currency": pi.currency, "status": pi.dispute.status,

@@ -40,7 +40,7 @@ func (d *decoder) Step() {
 	}
 }
 
-// More reads the closing bracket if the open object or list has ended.
+// More reports whether the open object or list goes on. If not, it reads the closing bracket.
 func (d *decoder) More() bool {
 	if kind := d.Peek(); kind == '}' || kind == ']' {
 		d.Step()

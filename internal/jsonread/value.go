@@ -43,7 +43,7 @@ func (r *Reader) Numbered() uint32 {
 
 func (r *Reader) Texts() []string { return r.texts }
 
-// Label is Name with the sharing of Shared.
+// Label reads a string or a number like Name, and shares memory like Shared.
 func (r *Reader) Label() string {
 	if r.in.Peek() == '"' {
 		return r.Shared()

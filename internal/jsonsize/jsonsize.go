@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
+// The usual lengths in JSON, in bytes.
 const (
-	nameSize   = 14
+	nameSize   = 14 // with quotes, colon and comma
 	scalarSize = 6
 	timeSize   = 26
 )
@@ -39,7 +40,7 @@ func sizeOf(v reflect.Value) (n int) {
 		for i := range v.NumField() {
 			switch field := v.Field(i); {
 			case field.IsZero():
-				n += scalarSize
+				n += scalarSize // most are left out
 			case field.CanInterface() || field.Kind() == reflect.Struct: // an embedded struct need not be exported
 				n += nameSize + sizeOf(field)
 			}
@@ -50,7 +51,7 @@ func sizeOf(v reflect.Value) (n int) {
 	return n + 2
 }
 
-// textSize allows for encoding/json, which writes control characters, <, > and & as six bytes.
+// textSize estimates the length of a quoted string. encoding/json writes control characters, <, > and & as six bytes.
 func textSize[Text string | []byte](text Text) int {
 	n := len(text) + 2
 	for i := range len(text) {

@@ -439,7 +439,8 @@ func (j *judge) lostPayment() Verdict {
 	return Verdict{}
 }
 
-// callRejected looks the payment up next, because another node, possibly a deposed leader, may have made the same call before.
+// callRejected handles a permanent rejection. A lookup follows, because another node, possibly a deposed leader, may have made
+// the same call before.
 func (j *judge) callRejected(ask Ask, err error) Verdict {
 	if ask == Lookup {
 		return j.lookUpAgain("")

@@ -148,7 +148,7 @@ func (m *Memory) putOff(now Times, after time.Duration) {
 	m.notBefore(now, after)
 }
 
-// notBefore adds jitter to the delay, so that not all drivers return at once.
+// notBefore delays the next call by at least after, plus jitter so that not all drivers return at once.
 func (m *Memory) notBefore(now Times, after time.Duration) {
 	m.At = max(m.At, now.Run+after+time.Duration(now.Jitter*float64(after)/4))
 }

@@ -31,7 +31,7 @@ type LineView interface {
 // LocalLine is a line of an engine in this process, for the benchmarks and the demo.
 type LocalLine[Place any] interface {
 	Line[Place]
-	// Number returns false for a forged ticket, and for one of another line.
+	// Number returns a ticket's number, or false if it is forged or of another line.
 	Number(ticket string) (n uint32, ok bool)
 	Ticket(n uint32) string
 	Inspect(fn func(v LineDetails)) error
@@ -44,9 +44,9 @@ type LineDetails interface {
 	LineView
 	// Crowd counts the holders who wait for the draw, and those in line.
 	Crowd() (lobby, line int)
-	// Inside includes the admitted holders who have not begun their session.
+	// Inside counts the admitted holders, even those who have not begun their session.
 	Inside() int
-	// Drawn is also true if nobody took part in the draw.
+	// Drawn reports whether the draw is done, or had no participants.
 	Drawn() bool
 	// ETA is nil if ticket n does not wait in line, or the wait is unknown.
 	ETA(n uint32) *Wait

@@ -42,8 +42,8 @@ type Node[Place any] interface {
 	// ReservedTypes returns an event's setting, which is shared and must not be changed. It reads only this replica, and returns
 	// nil for an event that is unknown there.
 	ReservedTypes(ctx context.Context, eventID string) map[string]eventspec.ReservedType
-	// HoldEvent returns the first event for which a hold's id was issued, without reading state, so the hold may be forgotten.
-	// Error: ErrUnknownHold.
+	// HoldEvent returns the event, or the first event, for which a hold's id was issued. It reads no state, so it also works for
+	// a forgotten hold. Error: ErrUnknownHold.
 	HoldEvent(ctx context.Context, holdID string) (eventID string, err error)
 	// BookingOwner cheaply returns a booking's HolderID, and its own and its items' EventIDs. It has the errors of Engine.BookingByID.
 	BookingOwner(ctx context.Context, bookingID string) (holderID string, eventIDs []string, err error)
@@ -60,8 +60,9 @@ type Node[Place any] interface {
 	LineOf(ctx context.Context, eventID string) (LocalLine[Place], error)
 	// LineUpdate returns what has happened in a queue ticket's line since it had a version. It has the errors of Line.
 	LineUpdate(ctx context.Context, ticket string, since uint64) (LineUpdate, error)
-	// DrawChunk returns a chunk for progress.DrawnPlace, which never changes. It is empty if the waiting room has another draw,
-	// or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, read errors.
+	// DrawChunk returns one chunk of a draw's result, for progress.DrawnPlace. drawID comes from the progress document. A chunk
+	// never changes. It is empty if the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent,
+	// ErrNoWaitingRoom, ErrDrawNotDone, read errors.
 	DrawChunk(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)
 
 	// TrustsCaller reports whether a method is a payment.Believer, and so only for operators.

@@ -15,8 +15,8 @@
 // The lines with - and those without a sign are the code to find: an expression, or a list of statements, cases or elements of a
 // literal. The search compares syntax, so layout, comments and file names do not matter.
 //
-// Names match other names at the same place, and the new code gets the source's names. So a mutant survives moves and renames,
-// but not a change of the code itself. [Module.find] describes which place is used if there are several.
+// Names match other names at the same place, and the new code gets the source's names. So a mutant still applies after moves and
+// renames, but not after a change of the code itself. [Module.find] describes which place is used if there are several.
 //
 // Begin at the program proptest/mutants, then read [Module.Apply].
 package mutation
