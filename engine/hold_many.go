@@ -229,7 +229,7 @@ func (call *holdCall) addReady(slab *claimSlab) {
 	}
 }
 
-// propose starts a goroutine to wait for the previous batch. The last batch is left to the caller of start.
+// propose proposes b, and starts a goroutine to wait for the previous batch. The last batch is left to the caller of start.
 func (call *holdCall) propose(b *claims.Batch) {
 	if !b.Propose(call.ctx) {
 		return

@@ -180,7 +180,8 @@ func holdItem(p records.Part) HoldItem {
 	return it
 }
 
-// setHold leaves HoldID, the payment and the price to the caller, and SeatIDs if it is set. now is log time, in unix ms.
+// setHold sets the fields that follow from the record, but not HoldID, the payment, the price, or SeatIDs if it is set. now is
+// log time, in unix ms.
 func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, version uint64, now int64) {
 	if h.SeatIDs == nil {
 		h.SeatIDs, h.Areas = placesOf(ref, info.Seats)

@@ -67,7 +67,8 @@ type HoldRequest struct {
 	Items []ItemRequest
 	// AnyOf asks for only one of the items: the first that is available.
 	AnyOf bool
-	// SameSeats asks for the best seats that are free at all the items' events, which must have the same Best and the same chart.
+	// SameSeats asks for the best seats that are free at all the items' events. All items must have the
+	// same Best, and all events the same chart.
 	SameSeats bool
 
 	// AtCounter is for staff who serve a customer in person: the claim needs no admission, and has the counter's fees. Never set
@@ -173,8 +174,8 @@ type Hold struct {
 	FencingToken uint64        `json:"fencing_token"` // grows with every grant of the event; below 2^53
 	HeldAt       time.Time     `json:"held_at"`
 	ExpiresAt    time.Time     `json:"expires_at,omitzero"` // if released or expired, when it ended; zero once booked
-	// ExtendableUntil is the latest ExpiresAt that this caller can get from Extend. It is zero without a limit, or unless the
-	// status is held.
+	// ExtendableUntil is the latest ExpiresAt that this caller can get from Extend. It is zero if there is no limit, or the
+	// status is not held.
 	ExtendableUntil time.Time      `json:"extendable_until,omitzero"`
 	ServerTime      time.Time      `json:"server_time"`     // log time of the response: a countdown runs from here to ExpiresAt
 	Version         uint64         `json:"version"`         // the event's version after this change
@@ -221,7 +222,7 @@ type HoldChange struct {
 	Tickets []TicketRequest
 	Voucher *string // an empty code removes the voucher
 
-	// Reprice accepts the current prices, even for a change that only gives seats back. Without it, a change fails with a
+	// Reprice applies the current prices, even to a change that only gives seats back. Without it, a change fails with a
 	// *PricesChangedError if the hold's seats cost more now than when it was made.
 	Reprice bool
 

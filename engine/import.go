@@ -97,8 +97,8 @@ type ImportResult struct {
 }
 
 // ImportBookings imports bookings from another system, and returns their results in order. Items with the same OrderReference are
-// imported whole or not at all, regardless of their events' limits and sale periods. Items that were already imported stay
-// unchanged, so the call can be retried after any error.
+// one order, which is imported whole or not at all, regardless of its events' limits and sale periods. Items that were already
+// imported stay unchanged, so the call can be retried after any error.
 //
 // Usher cannot refund these bookings: their ledgers say what the other system owes. They appear in the feed as booking.imported.
 // Imports are throttled to give claims priority.
@@ -181,7 +181,7 @@ func newImporter(e *instance, r *ImportRequest) *importer {
 	return m
 }
 
-// event catches up with each group's leader once, so that a lagging node rejects no item from old state.
+// event finds an event. It catches up with each group's leader once, so that a lagging node rejects no item from old state.
 func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, err error) {
 	ref = m.events[id]
 	if ref != nil {

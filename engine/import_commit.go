@@ -159,7 +159,8 @@ func (item *importing) setSeatsTaken(ref *catalog.Event, conflicts []inventory.C
 	item.fail(rejection(ref, &shard.Result{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}, nil))
 }
 
-// setBooking records that the item's reference has the booking id. match compares the item with any earlier import of that reference.
+// setBooking stores the result of an item whose reference has a booking. match compares the item with any earlier import of that
+// reference.
 func (item *importing) setBooking(id string, match uint64) {
 	switch match {
 	case boxoffice.ImportOther:

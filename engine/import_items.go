@@ -18,6 +18,7 @@ import (
 
 // prepare checks an item and converts it for the log. It decides an item that only the engine can recognize as imported.
 func (m *importer) prepare(ctx context.Context, item *importing) error {
+	// The events must be open, and have the item's seats and areas.
 	places, err := m.findNights(ctx, item)
 	if err != nil {
 		return err
@@ -33,6 +34,7 @@ func (m *importer) prepare(ctx context.Context, item *importing) error {
 		return placesErr
 	}
 
+	// The order needs a reference that no other item of the request has for these events.
 	booking := &item.booking
 	booking.Order, err = m.convertOrder(ctx, places, item.ImportItem)
 	if err != nil {
@@ -50,6 +52,7 @@ func (m *importer) prepare(ctx context.Context, item *importing) error {
 		booking.Override = booking.Override || m.request.Override && ref.Settings.Guarantees()
 	}
 
+	// Fill in the time of the booking, its holder and its payment.
 	first := item.nights[0]
 	now := m.e.replicas.Reader(first.Group).Now()
 	booking.BookedAt = item.BookedAt.UnixMilli()
@@ -75,7 +78,8 @@ func (it *ImportItem) hasInvalidEmail() bool {
 	return err != nil
 }
 
-// convertOrder moves an invalid address into the metadata, if there is room: the seats are sold whatever the address is.
+// convertOrder returns an item's order. An invalid address moves into the metadata, if there is room: the seats are sold whatever
+// the address is.
 func (m *importer) convertOrder(ctx context.Context, nights []ImportNight, it *ImportItem) (boxoffice.Order, error) {
 	details := billing.OrderDetails(it.OrderDetails)
 	seats := convert(nights, func(n ImportNight) billing.OrderSeats {

@@ -24,9 +24,10 @@ import (
 
 // A move to more expensive tickets is made only once the difference, the surcharge, has been paid.
 
-// MoveBooking gives tickets other seats or types, atomically. The changed tickets get new ids, and keep their names and
-// check-ins. They cost their current price, with the fees and the voucher of the sale, and the buyer pays or is refunded the
-// difference. If the old and the new place have the same current price, no money moves. An old place returns to its channel.
+// MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
+// changed ones get new ids, and keep their names and check-ins. They cost their current price, with the fees and the voucher of
+// the sale, and the buyer pays or is refunded the difference. If the old and the new place have the same current price, no money
+// moves. An old place returns to its channel.
 //
 // In an exchange for another night, the tickets keep the voucher, channel and fees of their sale, but have that night's taxes and
 // count against its limit per holder. The booking gains an item. Checked-in tickets give a *CheckedInError.

@@ -26,7 +26,7 @@ var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for co
 // surcharges is what a booking has recorded under a prepaid payment's method and reference.
 type surcharges struct {
 	boughtWithAnyAmount bool // a payment of any amount has bought a move
-	boughtWithAmount    bool // one with the receipt's amount has
+	boughtWithAmount    bool // a payment of the receipt's amount has bought a move
 	boughtBooking       bool // the sale's own payment matches the receipt
 	refunded            bool // the receipt's payment is refunded, because its move was not made
 }

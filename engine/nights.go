@@ -30,7 +30,7 @@ func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID strin
 	return pkg, nil
 }
 
-// checkSpanIsOpen must precede reading seats, because a night that sells no more may have been evicted.
+// checkSpanIsOpen fails if a night of a span sells no more. It must precede reading seats, because that night may have been evicted.
 func checkSpanIsOpen(pkg *catalog.Package) error {
 	if pkg.Closed == nil {
 		return nil

@@ -15,7 +15,7 @@ import (
 
 // A package has a price of its own, and a span costs what its nights do. c.parts[i] is the part for c.pkg.Nights[i].
 
-// quoteNights builds a claim, but does not commit it.
+// quoteNights prices a package or a span with a claim that it does not commit.
 func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (quote Quote, _ error) {
 	wanted := r.claim()
 	if err := wanted.checkNights(); err != nil {

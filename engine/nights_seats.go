@@ -121,7 +121,7 @@ type nightsStock struct {
 	now     int64 // log time, in unix ms
 	version uint64
 	reaches []inventory.Reach // by night
-	plan    *seating.Plan     // nil if the first night has no seats
+	plan    *seating.Plan     // nil if the first night has no seating plan
 	seats   seating.SeatSet
 	areas   []AreaCount // in chart order
 }

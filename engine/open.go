@@ -163,6 +163,7 @@ func (e *instance) open(ctx context.Context) error {
 		node.Tuning = *e.cfg.tuning
 	}
 
+	// Register the metrics.
 	var err error
 	addMetrics := e.registered.Add
 	e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames())
@@ -176,6 +177,7 @@ func (e *instance) open(ctx context.Context) error {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
 
+	// Open the replicas. A new node of a cluster waits here until it has joined.
 	cfg := replicas.NodeConfig{Node: node, Replicas: e.cfg.Replicas, Assembling: e.cfg.Assembling}
 	if c := e.cfg.Cluster; c != nil {
 		cfg.Cluster = &replicas.Cluster{
@@ -190,6 +192,7 @@ func (e *instance) open(ctx context.Context) error {
 		return ownError(err)
 	}
 
+	// Open the outbox and the continuous backup.
 	outbox := webhooks.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Catalog: e.catalog, Networks: e.cfg.WebhookNetworks,
 		Hooks:  convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }),
@@ -212,6 +215,7 @@ func (e *instance) settingsChanged(group int, events []uint32) {
 }
 
 func (e *instance) startJobs() {
+	// This work runs on every node.
 	e.warmer.Start()
 	for _, n := range e.replicas.Nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
@@ -231,6 +235,7 @@ func (e *instance) startJobs() {
 	e.jobs.Every(queue.SampleEvery, e.queues.Sample)
 	e.filer.WatchOutboxes(e.jobs)
 
+	// These jobs stop as soon as the engine does.
 	e.payments.Refunds.Watch(e.leaderJobs)
 	e.payments.WatchDisputes(e.leaderJobs)
 	e.erasures.Start(e.leaderJobs)
@@ -238,6 +243,7 @@ func (e *instance) startJobs() {
 		e.outbox.WatchVenues()
 	}
 
+	// These jobs run for each group while this node leads it.
 	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		e.replicas.KeepUpgraded(term, g)
 		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
@@ -290,6 +296,7 @@ func (e *instance) leaveCluster() {
 }
 
 func (e *instance) close() error {
+	// If a step below blocks, the node leaves its cluster anyway.
 	watchdog := time.AfterFunc(flushGrace, e.leaveCluster)
 	defer watchdog.Stop()
 
@@ -297,6 +304,7 @@ func (e *instance) close() error {
 	e.access.AwaitEnds()
 	e.shipper.Finish()
 
+	// Stop the background work.
 	watchdog.Reset(jobsGrace)
 	e.end(ErrClosed)
 	e.cancel()
@@ -305,6 +313,7 @@ func (e *instance) close() error {
 	e.queues.AwaitEnd()
 	e.outbox.Close()
 
+	// Close all nodes at once, and unlock the data directory.
 	errs := make([]error, len(e.replicas.Nodes()))
 	var wg sync.WaitGroup
 	for i, n := range e.replicas.Nodes() {
@@ -316,6 +325,7 @@ func (e *instance) close() error {
 		errs = append(errs, e.lock.Close())
 	}
 
+	// Free the caches, and wake the callers who still watch events.
 	e.registered.Forget()
 	e.forgetEvents()
 	e.watchers.WakeAll()

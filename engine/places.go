@@ -18,7 +18,7 @@ import (
 type itemBuilder struct {
 	ref     *catalog.Event
 	in      ItemRequest // a copy, because a pointer would make every request escape to the heap
-	found   []uint32    // of in.SeatIDs, kept by the item; nil if not looked up yet
+	found   []uint32    // the numbers of in.SeatIDs, kept by the item; nil if not looked up yet
 	mode    Mode
 	routed  bool // the engine chose the mode, so the request need not fit it
 	accept  Accept

@@ -58,7 +58,7 @@ type announcedAdmission struct {
 	mark       network.Mark
 }
 
-// announced returns the admission that a feed entry refers to as about, or nil if it has ended or its address was erased.
+// announced returns the admission that has the number about in a feed entry, or nil if it has ended or its address was erased.
 func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
 	var ticketRef waitroom.TicketRef
 	var contact *waitroom.Contact

@@ -61,6 +61,7 @@ type JoinRequest struct {
 func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	e := instanceOf(eng)
 
+	// Find the line to join, and the nights at which the caller may buy.
 	ref, room, err := e.eventRoom(ctx, r.EventID)
 	if err == nil {
 		r.Nights, err = e.allowedNights(ctx, ref, &r)

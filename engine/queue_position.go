@@ -32,10 +32,10 @@ const (
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
 
-// ReasonNetworkLimit is the Place.Reason of a guest beyond their network's share of the lobby or the line. The guest takes no
-// part in the draw, and gets a position once the network is below its share, or nobody else is waiting. In a room with a
-// guarantee, a guest is also deferred at their turn while the network may not hold the places that it would promise, and is then
-// next.
+// ReasonNetworkLimit is the Place.Reason of a guest who is deferred for being beyond their network's share of the lobby or the
+// line. The guest takes no part in the draw, and gets a position once the network is below its share, or nobody else is waiting.
+// In a room with a guarantee, a guest is also deferred at their turn while the network may not hold the places that it would
+// promise, and is then next.
 const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.

@@ -101,10 +101,11 @@ type AcceptRequest struct {
 	HolderID string // as in the JoinRequest
 }
 
-// AcceptHold gives a holder the hold that their admission has made, Place.HoldID, and begins their session. The waiting room
-// knows the holder only by a hash. Until the hold is accepted, it can only be read and released, and it ends with the admission.
-// Afterwards it is an ordinary hold, and lasts at least the event's HoldSeconds. A buyer need not call AcceptHold: reading,
-// extending, changing or booking the hold accepts it, and so does any claim with the admission. The call is safe to retry.
+// AcceptHold gives a holder the hold that their admission has made, Place.HoldID, and begins their session. This step is needed
+// because the waiting room knows the holder only by a hash. Until the hold is accepted, it can only be read and released, and it
+// ends with the admission. Afterwards it is an ordinary hold, and lasts at least the event's HoldSeconds. A buyer need not call
+// AcceptHold: reading, extending, changing or booking the hold accepts it, and so does any claim with the admission. The call is
+// safe to retry.
 //
 // Errors: ErrUnknownHold, also for another holder; ErrHoldExpired; ErrHoldReleased; *LimitError if the holder has got too many
 // other seats meanwhile, which releases the hold; *InvalidError; consensus errors.

@@ -86,11 +86,13 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 		}
 	}
 
+	// The cached codec is good if no event's settings have changed, and the room has no new names.
 	cached := &e.lineOf(room).codec
 	if c := cached.Load(); c != nil && slices.Equal(c.nights, nights) && c.names.Len() == info.Names.Len() {
 		return c, nil
 	}
 
+	// Build a new codec night by night, and collect the names that the room needs.
 	c := &requestCodec{channel: room.Channel, nights: nights, names: info.Names}
 	allNames := info.Names
 	for i, ref := range nights {
@@ -124,7 +126,7 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 	return c, nil
 }
 
-// addNight adds the event with the bit night, and returns the names that the room needs for it.
+// addNight adds an event, whose bit is night, and returns the names that the room needs for it.
 func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
 	c.existing |= night
 	if !rules.Hidden && !over {
@@ -161,8 +163,8 @@ func (c *requestCodec) addCategories(night uint64, ref *catalog.Event, rules *in
 			needed.Categories = append(needed.Categories, category.Name)
 		}
 
-		// A stored request has the number of its category's former name, which must unpack to the new name, unless another
-		// category now has the former one.
+		// A request that was stored before a category was renamed has the former name's number. That number must unpack to the
+		// new name, unless another category now has the former one.
 		mayTakeNumber := isCurrentName || c.categoryNames[number] == ""
 		if number != 0 && mayTakeNumber {
 			c.categoryNames[number] = name

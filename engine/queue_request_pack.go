@@ -193,7 +193,7 @@ func (c *requestCodec) unknownType(ref *catalog.Event, name string) error {
 	return input.Invalid("ticket_types."+name, "is not a ticket type of %s", ref.ID)
 }
 
-// unpack leaves out the names that no event has any more.
+// unpack reverses pack. It leaves out the names that no event has any more.
 func (c *requestCodec) unpack(n waitroom.Nights, p *waitroom.PackedRequest) *SeatRequest {
 	numbered := p.Unpack()
 	r := &SeatRequest{Quantity: int(numbered.Quantity), Accessible: int(numbered.Accessible), Companion: int(numbered.Companion), Apart: numbered.Apart}

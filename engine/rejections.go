@@ -52,7 +52,8 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	return queue.AdmissionError(res.Err)
 }
 
-// unavailable is fast for the usual case in a rush, a single seat whose id the caller has: one allocation, and no access to the chart.
+// unavailable builds the error for taken seats. The usual case in a rush, a single seat whose id the caller has, needs one
+// allocation and no access to the chart.
 func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnavailableError {
 	memory := new(struct {
 		SeatsUnavailableError

@@ -41,7 +41,8 @@ func (a laterAccess) compare(b laterAccess) int {
 	return 1
 }
 
-// repeatAccess only warns of a store whose end is unreadable, because that may be the very reason for restoring an earlier moment.
+// repeatAccess applies the stores' later decisions to state. A store whose end is unreadable only gives a warning, because that
+// may be the very reason for restoring an earlier moment.
 func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.State, stores []objectstore.Store) (report AccessReport, _ error) {
 	var all []laterAccess
 	for _, store := range stores {

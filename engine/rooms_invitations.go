@@ -26,8 +26,8 @@ const (
 type Invitation struct {
 	// Code is compared without regard to case, spaces and dashes. It has 4–40 letters, digits, and characters of "- ._/".
 	Code string `json:"code"`
-	// Seats, 1…1000, limits the places that the holder may have held and booked in each of the room's events. 0 leaves only the
-	// event's limit. A holder's invitations add up.
+	// Seats, 1…1000, limits the holder's places, held plus booked, in each of the room's events. 0 leaves only the event's limit.
+	// A holder's invitations add up.
 	Seats int `json:"seats,omitempty"`
 
 	// The next two fields are set only in the results of Invitations.

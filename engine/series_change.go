@@ -24,8 +24,8 @@ import (
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
 	MaxChangedNights = 20_000
-	// MaxSeriesChange bounds the size of a result. Up to this many events each report up to 50 differences and 50 warnings. If
-	// more are selected, each reports fewer.
+	// MaxSeriesChange bounds the size of a result. If a change selects up to this many events, each reports up to 50 differences
+	// and 50 warnings. If it selects more, each reports fewer.
 	MaxSeriesChange = 1000
 )
 

@@ -157,8 +157,8 @@ func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, re
 	return err
 }
 
-// movedWithStart keeps t's distance from an event's start. It goes by the venues' wall clocks, so noon stays noon across a change
-// of daylight saving time.
+// movedWithStart shifts t from one event to another, at the same distance from the start. It goes by the venues' wall clocks, so
+// noon stays noon across a change of daylight saving time.
 func movedWithStart(t time.Time, from, to *settings.Spec) time.Time {
 	startMinute := func(s *settings.Spec) int64 {
 		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event's date and time are valid

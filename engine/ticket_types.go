@@ -184,7 +184,7 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 	in := &b.in
 	resolved := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
 
-	// In the log's form, Seat is a seat's number or an area's code, if OfSeat is set.
+	// Find what the type applies to. In the log's form, Seat is a seat's number or an area's code, if OfSeat is set.
 	seatIndex := -1
 	areaIndex := t.areaOf(in)
 	places := 1
@@ -209,6 +209,7 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 		return b.invalid("ticket_types", "must name a seat or an area")
 	}
 
+	// Accept the type if the caller may have it, and enough of those places are still without a type.
 	untyped := places
 	for _, other := range b.terms.Types {
 		if other.OfSeat == resolved.OfSeat && other.Seat == resolved.Seat {

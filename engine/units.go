@@ -87,7 +87,7 @@ func (eng *Engine) Assign(ctx context.Context, r AssignRequest) (Booking, error)
 	})
 }
 
-// unitError allows for ErrTooFewUnits about an area of a new chart, which ref lacks.
+// unitError explains ErrUnitUnavailable and ErrTooFewUnits. The latter can be about an area of a new chart, which ref lacks.
 func unitError(ref *catalog.Event, res *shard.Result) error {
 	areas := ref.Chart.Areas()
 	units := catalog.UnitsOf(ref.Chart)

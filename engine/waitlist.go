@@ -213,7 +213,8 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 			cmd.Wish, err = waitCriteria(ref, &r) // Command needs this too
 			return r.fingerprint(holder, cmd.Contact.Email, fmt.Sprint(cmd.Wish.Category)), err
 		},
-		// A wrong code must cost no log entry, and a retry must get its first response even if the code was withdrawn since.
+		// Optimistic ensures that a wrong code costs no log entry, and that a retry gets its first response even if the code was
+		// withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
 			checkJoin := func(v txn.View) error {

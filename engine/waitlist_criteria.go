@@ -96,7 +96,7 @@ func entryChoices(ref *catalog.Event, party *boxoffice.Party) *WaitChoices {
 	return choices
 }
 
-// checkParty rejects a party that the event could not seat even if all its seats were free.
+// checkParty rejects a party that the event's limits do not allow, or that it could not seat even if all its seats were free.
 func checkParty(v txn.View, r *WaitRequest, wish *boxoffice.Wish) error {
 	if err := cmp.Or(checkClaimSize(v.Event, r.Quantity), checkCompanions(v.Event, r.Accessible, r.Companion)); err != nil {
 		return err

@@ -144,9 +144,9 @@ func (a *Admin) FailedMessages(ctx context.Context, q FailedMessageQuery) (Faile
 	return page, nil
 }
 
-// RetryMessages resends dead-lettered messages once each, waiting for an unreachable receiver. Those rejected again return to the
-// list. It returns how many will be sent, without those that are unlisted or already being sent, so it can be retried. Errors:
-// *InvalidError, consensus errors.
+// RetryMessages resends dead-lettered messages once each. While a receiver is unreachable, Usher keeps trying. Messages that are
+// rejected again return to the list. The result counts those that will be sent, and not those that are unlisted or already being
+// sent, so the call can be retried. Errors: *InvalidError, consensus errors.
 func (a *Admin) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
 	return instanceOf(a.eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
 }
