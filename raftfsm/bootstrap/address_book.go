@@ -198,8 +198,8 @@ func (b *AddressBook) Hints() []string {
 // NewHint returns a channel that gets a value when Hints has gained an address. It is for one receiver.
 func (b *AddressBook) NewHint() <-chan struct{} { return b.newHint }
 
-// toShare passes on claims before they are believed, so that two nodes that have moved soon find each other. Other hints are not
-// shared, or they would circulate forever.
+// toShare returns the addresses to mention to others. It includes unconfirmed claims, so that two nodes that have moved soon find
+// each other, but no other hints, which would circulate forever.
 func (b *AddressBook) toShare() []string {
 	addrs := slices.Collect(maps.Values(b.LastAddrs()))
 	b.mu.Lock()

@@ -79,7 +79,8 @@ func (c *Config) check() error {
 	return nil
 }
 
-// assembleOnce, like joinCluster, askToJoin and bootstrap, says what is missing if it returns neither a cluster nor an error.
+// assembleOnce asks all addresses once. If it returns neither a cluster nor an error, the text says what is missing. The same
+// holds for joinCluster, askToJoin and bootstrap.
 func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why string, err error) {
 	addrs := slices.Compact(slices.Sorted(slices.Values(cfg.Join)))
 	if len(addrs) == 0 {

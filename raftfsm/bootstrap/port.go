@@ -208,8 +208,8 @@ func (p *Port) meet(a Answer) {
 	}
 }
 
-// serveHello gets the caller's Hello too, since this node may not have the caller's address. The connection has already checked
-// the caller's certificate against from.
+// serveHello responds to CallWho. The call carries the caller's Hello too, since this node may not have the caller's address. The
+// connection has already checked the caller's certificate against from.
 func (p *Port) serveHello(_ context.Context, from string, body []byte) ([]byte, error) {
 	var caller Hello
 	if err := json.Unmarshal(body, &caller); err != nil || caller.Self.NodeID != from {

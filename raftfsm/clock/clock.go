@@ -106,6 +106,7 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		return
 	}
 
+	// Begin or extend the streak, and wait until it has lasted for followFor.
 	if l.ahead.minExcess == 0 {
 		l.ahead = aheadStreak{minExcess: excess, stamp: stamp, since: mono}
 	}
@@ -116,6 +117,7 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		return
 	}
 
+	// Set the clock back if the entries arrived at the pace of their stamps, within 20%.
 	paceError := max(elapsed-stamped, stamped-elapsed)
 	if 5*paceError <= elapsed {
 		now := current.at(mono) - l.ahead.minExcess

@@ -150,8 +150,9 @@ func (k *Keeper) run() {
 	}
 }
 
-// refresh writes the spare copy and syncs both files at its first call, and then every spareEvery. Otherwise a power loss could
-// bring back the previous run's file, which may be older than maxDowntime, and the group's time would fall behind.
+// refresh writes the file. At its first call, and then every spareEvery, it also writes the spare copy and syncs both. Otherwise
+// a power loss could bring back the previous run's file, which may be older than maxDowntime, and the group's time would fall
+// behind.
 func (k *Keeper) refresh() error {
 	if time.Now().Before(k.spareDue) {
 		return k.write(k.path, false)

@@ -87,6 +87,7 @@ func (r *Reader) hold(h *shard.Hold, number uint8) {
 // readShortHold decodes a hold and returns its length, or 0 to leave a holder of 255 bytes or more, or corrupt input, to the
 // general codec. It is one function because it is hot, and its steps are too large to be inlined.
 func readShortHold(data []byte, number uint8, h *shard.Hold) int {
+	// Find where the holder and the seats end.
 	const head = 4 + 4 + 1 // event, TTL, length of the holder
 	if len(data) < head || data[head-1] == 255 {
 		return 0
@@ -112,6 +113,7 @@ func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 	h.Seats = seats
 	at := seatsEnd
 
+	// Read the flags, Admitted and the mark, which the plain op lacks.
 	var flags, admitted byte
 	if number == opHoldFlags {
 		flags, admitted = data[at], data[at+1]
@@ -136,6 +138,7 @@ func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 		at += 4
 	}
 
+	// Read the idempotency key, if there is one.
 	h.Key = inventory.Key{}
 	hasKey := data[at]
 	at++

@@ -110,7 +110,7 @@ func (r *Reader) NextBlock() []Buffer {
 	return all
 }
 
-// next gives the command new memory if claim is nil, and otherwise reuses claim and r.block.
+// next decodes one command into b. The command gets new memory if claim is nil, and otherwise reuses claim and r.block.
 func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	if r.Err != nil {
 		return false
@@ -245,7 +245,7 @@ func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 		return &claim.Claim
 	}
 
-	// A block ends after one such command, so one slot for each op is enough.
+	// A block has at most one command that is not a claim, so one slot for each op is enough.
 	slot := &r.block.reused[wire.Bit(office, 1)][number]
 	if *slot != nil {
 		(*slot).Reset()

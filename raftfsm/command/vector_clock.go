@@ -42,7 +42,8 @@ func (c *VectorClock) Merge(v Vector) {
 	}
 }
 
-// raise ignores a repeated index, because the first report is the most likely to have the entry's own term. The caller holds c.mu.
+// raise moves a group's position forward. It ignores a repeated index, because the first report is the most likely to have the
+// entry's own term. The caller holds c.mu.
 func (c *VectorClock) raise(group int, p Position) {
 	for len(c.known) <= group {
 		c.known = append(c.known, Position{})

@@ -140,8 +140,8 @@ func (d *Directory) RestoreAuditEntries(c *AuditEntries) error {
 	return nil
 }
 
-// auditLog keeps the chunks that clusters below shard.IsolationVersion write, even after an upgrade. Records and entries use one
-// sequence of numbers.
+// auditLog holds the entries and, even after an upgrade, the chunks of records that clusters below shard.IsolationVersion write.
+// Records and entries use one sequence of numbers.
 type auditLog struct {
 	last    uint32 // the newest number, or 0
 	entries auditStore

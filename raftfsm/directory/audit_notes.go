@@ -63,7 +63,8 @@ func (n notes) remove(e *AuditEntry) {
 	}
 }
 
-// Notes ignores the seller's case. The entries are in no order, and one with several venues may appear more than once.
+// Notes implements Directory.AuditNotes, and ignores the seller's case. The entries are in no order, and one with several venues
+// may appear more than once.
 func (l *auditStore) Notes(seller string, venues []string) (found []*AuditEntry) {
 	selected := l.notes
 	if seller != "" {

@@ -318,8 +318,9 @@ func (c *DeleteChart) Fields(f *fields.Fields) {
 	f.Array(c.Key[:])
 }
 
-// apply is not blocked by another organizer's event, or that organizer could keep the caller from freeing quota. The document
-// then stays for that event, and counts towards its venue's quota. Errors: ErrForeignChart, ErrUnknownChart, ErrChartInUse.
+// apply deletes the chart. Another organizer's event does not block the deletion, or that organizer could keep the caller from
+// freeing quota. The document then stays for that event, and counts towards its venue's quota. Errors: ErrForeignChart,
+// ErrUnknownChart, ErrChartInUse.
 func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	out.Replayed = d.HasDeleted(now, c.Key)
 	if out.Replayed {

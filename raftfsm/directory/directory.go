@@ -221,7 +221,7 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Avoid matters only for choosing the group, so it is not stored.
+	// Choose the series' group, or else the emptiest. Avoid matters only for this choice, so it is not stored.
 	placement := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
 	placement.Create.Meta = bytes.Clone(c.Create.Meta)
 	placement.By = slices.Clone(c.By)
@@ -232,7 +232,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		placement.Group = first.Group
 	}
 
-	// Releases that could not delete events had no such check, and their logs must replay with the same results.
+	// Check the limit only once the group has deleted an event. Releases that could not delete events had no such check, and
+	// their logs must replay with the same results.
 	if d.removed[placement.Group] > 0 && d.placed(int(placement.Group)) >= shard.MaxEvents {
 		out.Err = ErrGroupFull
 		return
@@ -308,7 +309,7 @@ func (c *ActivateEvent) isFor(l *Listed) bool {
 	return c.Placement == [16]byte{} || c.Placement == l.Nonce
 }
 
-// setActive brings an evicted placement back into memory.
+// setActive replaces an event's summary and placement. An evicted placement is in memory again afterwards.
 func (d *Directory) setActive(l *Listed, active bool) {
 	p := *l.mustPlacement()
 	next := *l

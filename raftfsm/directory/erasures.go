@@ -126,7 +126,7 @@ type Erasure struct {
 	// Sequence is 0 while the erasure is open. It then counts from 1, in the order of finishing.
 	Sequence   uint32
 	FinishedAt int64 // when Sequence was set, unix ms
-	// Notes follow the erasure in a snapshot.
+	// Notes lists the records that were found. In a snapshot they follow the erasure.
 	Notes []*NoteErased
 }
 

@@ -124,7 +124,7 @@ func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 	stored.Webhooks[at] = new(c.Webhook)
 }
 
-// check takes the webhook's index in all, or -1.
+// check returns why the command cannot be applied. at is the webhook's index in all, or -1.
 func (c *PutWebhook) check(all []*Webhook, at int) error {
 	isNew := at < 0
 	isIncomplete := c.Venue == "" || c.URL == "" || c.Secret == ""

@@ -55,7 +55,7 @@ func (a Ancestry) Copy(own ClusterNames) Ancestry {
 	return Ancestry{CopyOf: joinAncestors(a.CopyOf, a.Replaced.public(), own.public())}
 }
 
-// joinAncestors keeps, beyond MaxAncestors, the oldest names, which all descendants share, and the newest.
+// joinAncestors concatenates lists. Beyond MaxAncestors it keeps the oldest names, which all descendants share, and the newest.
 func joinAncestors(lists ...[][16]byte) [][16]byte {
 	all := slices.Concat(lists...)
 	if len(all) > MaxAncestors {
@@ -85,8 +85,9 @@ func (a Ancestry) Lineage(own ClusterNames) Lineage {
 	}
 }
 
-// Verifies reports whether l has a proof made with a secret of the cluster with ancestry a and the names own, or of one that it
-// replaces. Such a proof takes a backup, so public names are not enough to stop a sale.
+// Verifies reports whether another cluster's lineage l is genuine. a and own are this cluster's ancestry and names. l needs a
+// proof made with a secret of this cluster, or of one that it replaces. Such a proof takes a backup, so public names are not
+// enough to stop a sale.
 func (a Ancestry) Verifies(own ClusterNames, l Lineage) bool {
 	return overlap(l.Proofs, own.proofs(l.At), a.Replaced.proofs(l.At))
 }

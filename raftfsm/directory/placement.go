@@ -171,8 +171,8 @@ func (p *voterPlan) balance(int) (int, []string) {
 
 const noVoter = ""
 
-// candidate returns the best node to replace from, or to add if from is noVoter, or "". It prefers a zone of its own, and then
-// the fewest votes.
+// candidate returns the best node to replace the voter from, or to add if from is noVoter. It prefers a node in a zone of its
+// own, and then the fewest votes. It returns "" if none is available.
 func (p *voterPlan) candidate(g int, from string) string {
 	best := ""
 	bestShares := false

@@ -106,7 +106,7 @@ func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) 
 	return 0, "", false
 }
 
-// transferableGroup returns −1 if there is none. It takes the directory last.
+// transferableGroup returns a group that from leads and to could lead, or −1. It takes the directory last.
 func (s *leaderPlan) transferableGroup(from, to string) int {
 	best := -1
 	for g := len(s.groups) - 1; g >= 0; g-- {

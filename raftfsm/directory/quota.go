@@ -158,7 +158,7 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 		after[Deletions]++ // reserve room for the record of its later deletion
 	}
 
-	// A venue that is over one limit can still use the others.
+	// Only a resource that grows is refused, so a venue that is over one limit can still use the others.
 	for r, limit := range d.Limits(venue) {
 		if limit == Default && len(by) > 0 {
 			limit = Defaults[r]
@@ -170,8 +170,8 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	return nil
 }
 
-// mayAddCharts lets the costly count of charts be skipped. An event's chart counts only if the event has switched to it, or if it
-// has no id any more.
+// mayAddCharts reports whether g can raise Charts or ChartBytes, which are costly to count. An event's chart counts only if the
+// event has switched to it, or if it has no id any more.
 func (d *Directory) mayAddCharts(g growth) bool {
 	if g.event == nil {
 		return true

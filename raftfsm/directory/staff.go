@@ -133,7 +133,8 @@ func (c *PutStaffLink) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Revision)
 }
 
-// apply stops at MaxOwnSessions, because anybody can ask for a staff link. The rest is reserved for the links that admins make.
+// apply refuses a link once there are MaxOwnSessions sessions, because anybody can ask for a staff link. The rest is reserved for
+// the links that admins make.
 func (c *PutStaffLink) apply(d *Directory, now int64, out *shard.Result) {
 	if at := d.findStaff(c.Session.Subject); at < 0 || d.staff[at].Revision != c.Revision || !c.Session.Link {
 		out.Err = ErrUnknownStaff

@@ -102,7 +102,7 @@ func (s *Space) refresh() {
 	s.report()
 }
 
-// shortage requires s.mu.
+// shortage returns why there is too little space, or "". It requires s.mu.
 func (s *Space) shortage() string {
 	want := s.wanted()
 	if s.shortageText != "" {
@@ -120,7 +120,7 @@ func (s *Space) shortage() string {
 	return ""
 }
 
-// wanted requires s.mu.
+// wanted returns the reserve in bytes. It requires s.mu.
 func (s *Space) wanted() uint64 {
 	switch {
 	case s.reserve < 0:

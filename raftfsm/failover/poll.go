@@ -93,7 +93,8 @@ func (p poll) electionHasBegun() bool {
 	return false
 }
 
-// bestCandidate considers only followers, because a Raft candidate cannot stand again before its timeout.
+// bestCandidate returns the follower with the most advanced log, or "". Only followers qualify, because a Raft candidate cannot
+// stand again before its timeout.
 func (p poll) bestCandidate() (best string) {
 	for _, voter := range p.voters {
 		report, responded := p.reports[voter]

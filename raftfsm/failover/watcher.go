@@ -91,7 +91,8 @@ func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 	}
 }
 
-// replace returns when the group has a leader again, or after Timeout.
+// replace gives up on the leader, and stands if this replica is the best candidate. It returns when the group has a leader again,
+// or after Timeout.
 func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause) {
 	w.Transport.GiveUp(last) // if this fails, the stance shows it
 	for end := time.Now().Add(w.Timeout); time.Now().Before(end); {

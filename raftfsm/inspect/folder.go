@@ -19,8 +19,9 @@ type Folder struct {
 	in       *inspection
 }
 
-// Replay locks one data directory, verifies its files, and replays each group's log, up to any entry at which the node had halted
-// with a panic. A problem in the data is an error that wraps disk.ErrDamaged. Other errors are as for Folders.
+// Replay locks one data directory, verifies its files, and replays each group's log. If the node had halted with a panic, the
+// state is the one before that entry. A problem in the data is an error that wraps disk.ErrDamaged. Other errors are as for
+// Folders.
 func Replay(ctx context.Context, dir string) (*Folder, error) {
 	in := &inspection{report: &Report{Problems: []string{}}, salvage: true}
 	folder, err := in.readFolder(ctx, dir)

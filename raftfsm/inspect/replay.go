@@ -46,7 +46,7 @@ func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, err
 	return g.replay(ctx, record.From()-1)
 }
 
-// restoreSnapshot returns in from the snapshot's last entry, or 0. If ok is false, it has recorded a problem.
+// restoreSnapshot restores the newest snapshot up to limit. from is its last entry, or 0. If ok is false, it has recorded a problem.
 func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uint64, ok bool) {
 	m = machine.NewOffline(g.no, g.groups)
 	for _, snapshot := range g.snaps {

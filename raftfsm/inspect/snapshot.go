@@ -29,7 +29,8 @@ func (g *storedGroup) readSnapshots() {
 	}
 }
 
-// verifySnapshot runs both checks: a wrong checksum shows that the data has changed, and the failed restore shows where.
+// verifySnapshot checks the checksums and tries a restore. It does both, because a wrong checksum shows that the data has
+// changed, and the failed restore shows where.
 func verifySnapshot(dir string, m machine.Machine) (*storedSnapshot, error) {
 	meta, err := store.ReadSnapshot(dir)
 	if err != nil {

@@ -132,7 +132,8 @@ func (b *Batch) Free() {
 
 func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error) []byte {
 	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
-		// A result can carry only an error that has a number. The command did reach the log, so NotApplied would be wrong.
+		// A result can carry only an error that has a number, so send this refusal in place of the result. The command did reach
+		// the log, so NotApplied would be wrong.
 		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
 	}
 	if err != nil {

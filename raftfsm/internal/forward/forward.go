@@ -32,8 +32,8 @@ type laneKey struct {
 
 const largeClasses = 8
 
-// classOf gives large claims lanes of their own, spread by API key, because a batch is answered as a whole and they may wait long
-// at the leader.
+// classOf returns which of a group's lanes a request takes. A batch is answered as a whole, and large claims may wait long at the
+// leader, so they have lanes of their own, spread by API key.
 func classOf(r *propose.Request) int {
 	if !propose.IsLarge(&r.Envelope) {
 		return 0
@@ -41,7 +41,7 @@ func classOf(r *propose.Request) int {
 	return 1 + int(r.APIKey%largeClasses)
 }
 
-// New takes the number of groups including group 0.
+// New returns a Forwarder. groups includes group 0.
 func New(calls *peer.Calls, groups int, vectorClock *command.VectorClock, m *Metrics) *Forwarder {
 	return &Forwarder{calls: calls, metrics: m, vectorClock: vectorClock, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
 }
@@ -58,7 +58,8 @@ func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int,
 	return err
 }
 
-// ProposeMany does not wait: the caller must call Batch.Await. A request that is unsent at until fails as NotApplied.
+// ProposeMany sends a batch to leader without waiting: the caller must call Batch.Await. A request that has not been sent by the
+// deadline until fails as NotApplied.
 func (f *Forwarder) ProposeMany(leader string, group int, b *propose.Batch, until time.Time) {
 	b.Failed = f.metrics.answered
 

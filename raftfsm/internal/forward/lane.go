@@ -85,7 +85,8 @@ func (l *lane) enqueue(until time.Time, span *trace.SpanContext, rs ...*propose.
 	return nil
 }
 
-// carry takes requests only once there is a connection. Until then they are certainly unsent, so their callers can try another node.
+// carry sends batches until nothing is pending. It takes requests only once there is a connection. Until then they are certainly
+// unsent, so their callers can try another node.
 func (l *lane) carry() {
 	var b outBatch
 	calls := l.forwarder.calls

@@ -9,7 +9,8 @@ import (
 	"net"
 )
 
-// connect takes a node's id as both node and addr, or "" and a host:port to reach whichever node listens there.
+// connect opens a connection for calls. For a known node, pass its id as both node and addr. To reach whichever node listens at a
+// host:port, pass "" as node.
 func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, error) {
 	self := cs.mux.identity()
 	dial := cs.mux.dialNode

@@ -51,7 +51,7 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 		if c.self == l.owner.mux.identity() && c.alive() {
 			return c, nil, nil
 		}
-		// This node's identity may have changed, as by joining a cluster. Calls in flight still complete.
+		// The connection has ended, or this node's identity has changed, as by joining a cluster. Calls in flight still complete.
 		l.conn = nil
 		c.retire()
 	}

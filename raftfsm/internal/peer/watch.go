@@ -61,8 +61,8 @@ func (c *callConn) reply(f *frame) error {
 	return nil
 }
 
-// watch pings a peer that is silent while calls are waiting, and then closes the connection, so that callers do not pile up until
-// their deadlines.
+// watch pings a peer that is silent while calls are waiting. If the silence goes on, it closes the connection, so that callers do
+// not pile up until their deadlines.
 func (c *callConn) watch() {
 	const ticksBeforePing = 3
 	s := silence{step: c.owner.quiet / ticksBeforePing}
