@@ -131,7 +131,7 @@ func (o *Office) MayWriteOff(event, booking uint32) bool {
 	})
 }
 
-// recordsOf requires a booking that is wholly in this group. It skips deleted events.
+// recordsOf returns the records of a booking that is wholly in this group, except those of deleted events.
 func (o *Office) recordsOf(event, booking uint32) (records []bookingRef) {
 	bundle := o.seats.BundleOf(event, booking)
 	if bundle.Number == 0 {
@@ -171,8 +171,8 @@ func (o *Office) bookedSeats(record bookingRef) []uint32 {
 	return o.seats.Event(record.event).BookingSeats(record.booking)
 }
 
-// appendFreed takes places that have returned to their channel out of it again, so that the channel loses them, and not the
-// general sale.
+// appendFreed appends the delta that writes off the freed places. Places that have returned to their channel leave it again, so
+// that the channel loses them, and not the general sale.
 func (o *Office) appendFreed(deltas []AreaDelta, sold soldPlaces) []AreaDelta {
 	freed := sold.places - inventory.PlacesIn(o.bookedSeats(sold.record), sold.area)
 	if freed == 0 {

@@ -104,7 +104,8 @@ func (f *Fields) number(v, limit uint64) uint64 {
 	return f.longNumber(v, limit)
 }
 
-// longNumber rejects an encoding that ends in a needless zero byte, so that each value has only one encoding.
+// longNumber is the slow path of number. It rejects an encoding that ends in a needless zero byte, so that each value has only
+// one encoding.
 func (f *Fields) longNumber(v, limit uint64) uint64 {
 	if !f.read {
 		f.Limit(v <= limit)

@@ -16,7 +16,7 @@ func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 		g.outbox.Add(e.Audit)
 	}
 
-	// The ID 0 means that the command names no key.
+	// Reject the command if its caller's API key is revoked. The ID 0 names no key.
 	if e.APIKey != 0 && g.rejectIfRevoked(now, e, &out.Result) {
 		return Applies(e.Cmd)
 	}
@@ -34,7 +34,8 @@ func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 
 func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 	switch cmd := e.Cmd.(type) {
-	// Claims return early, because applyClaim itself calls Office.After.
+	// A Hold is a claim for seats of one event, and a Claim is the general form. Both return early, because applyClaim itself
+	// calls Office.After.
 	case *shard.Hold:
 		// The fast path: a plain hold needs only the seats while the box office is unused.
 		atListPrices := e.Terms == nil
@@ -86,6 +87,7 @@ func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 		return false
 	}
 
+	// The command may have sold or freed seats, so let the box office react.
 	g.Office.After(now)
 	return true
 }

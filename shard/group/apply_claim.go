@@ -7,8 +7,10 @@ import "github.com/usherhq/usher/shard"
 //
 // Decided predicts the rejections of applyClaim with the same checks in the same order, so a change to a check belongs in both.
 
-// applyClaim never rejects a retry, which must get its first result even if its voucher or its admission has expired since.
+// applyClaim takes a claim through the box office, the waiting room and the seats, and writes the result to out. No phase rejects
+// a retry, which must get its first result even if its voucher or its admission has expired since.
 func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *shard.Result) {
+	// Only a new claim with terms, such as ticket types or a voucher, needs them checked.
 	mustCheckTerms := false
 	if e.Terms != nil {
 		isRetry := g.replayIfRetry(now, e, out)
@@ -30,7 +32,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		return
 	}
 
-	// Those offers may have used up the claim's voucher or ticket types.
+	// Check the terms again, because those offers may have used up the voucher or the ticket types.
 	if mustCheckTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
 		claim = g.reconsider(now, e, out)
 		if claim == nil {
@@ -39,7 +41,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		}
 	}
 
-	// Grant or refuse the seats. For a retry, State.Apply repeats the first result.
+	// Check the admission, if any, and grant or refuse the seats. For a retry, State.Apply repeats the first result.
 	if e.HasAdmission() {
 		knownToBeNew := mustCheckTerms
 		g.applyWithAdmission(now, e, claim, knownToBeNew, out)
@@ -55,7 +57,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		g.Office.NoteTerms(e.Terms, out)
 	}
 
-	// This comes last, so that the box office's offers count the claim's voucher as used.
+	// Let the box office react. This comes last, so that its offers count the claim's voucher as used.
 	hold, isHold := claim.(*shard.Hold)
 	isPlain := isHold && isPlainHold(hold)
 	if officeInUse || !isPlain {
@@ -63,7 +65,8 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 	}
 }
 
-// applyWithAdmission saves a lookup of the key if knownToBeNew, which means that the caller has ruled out a retry.
+// applyWithAdmission applies a claim that comes through a waiting room. knownToBeNew means that the caller has ruled out a retry,
+// which saves a lookup of the key.
 func (g *Group) applyWithAdmission(now int64, e *Envelope, claim shard.Command, knownToBeNew bool, out *shard.Result) {
 	isRetry := false
 	if !knownToBeNew {

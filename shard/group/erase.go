@@ -64,7 +64,7 @@ func (g *Group) erase(now int64, c *Erase, out *shard.Result) {
 	}
 }
 
-// eraseInEvent requires an event that exists.
+// eraseInEvent erases a record of an event, which must exist.
 func (g *Group) eraseInEvent(now int64, event uint32, item EraseItem) {
 	const (
 		keepReference      = ""
@@ -87,7 +87,7 @@ func (g *Group) eraseInEvent(now int64, event uint32, item EraseItem) {
 	}
 }
 
-// eraseBooking keeps the order's reference if newReference is empty.
+// eraseBooking replaces a booking's holder and erases its order. An empty newReference keeps the order's reference.
 func (g *Group) eraseBooking(now int64, event, booking uint32, pseudonym []byte, newReference string) {
 	e := g.State.Own(event)
 	if booking == 0 || booking > e.Bookings() {

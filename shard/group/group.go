@@ -30,7 +30,7 @@ func New() Group {
 	return join(seats, waitroom.New(seatsView{seats}), boxoffice.New(seats))
 }
 
-// join requires rooms and an office that were created over these seats.
+// join connects the components. The rooms and the office must have been created over these seats.
 func join(seats *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
 	view := seatsView{seats}
 

@@ -22,7 +22,7 @@ func setCriteria(attempt *boxoffice.QueueOffer, rules *inventory.OfferRules, tur
 		attempt.MaxPrice = &request.MaxPrice
 	}
 
-	// 0 is an unused element, or a name that the event does not know.
+	// Keep the wanted categories that this event has. 0 is an unused element, or an unknown name.
 	for _, wanted := range request.Categories {
 		category := rules.Category(turn.Names.Category(wanted))
 		if wanted != 0 && category != 0 {

@@ -24,7 +24,8 @@ const (
 	typesWork = 12 // of looking up a request's ticket types and their prices
 )
 
-// Offer holds seats at the first of a turn's events that has them. The room counts the work against its budget.
+// Offer tries a turn's events in the buyer's order of preference, and holds seats at the first that has them. The room counts the
+// work against its budget.
 func (s seller) Offer(now int64, turn *waitroom.Turn) (missed waitroom.Offer, work int) {
 	missed.Miss = waitroom.MissNotOnSale
 	for i, event := range turn.Events {
@@ -45,6 +46,7 @@ func (s seller) Offer(now int64, turn *waitroom.Turn) (missed waitroom.Offer, wo
 			return waitroom.Offer{Event: event, Hold: attempt.Hold, Pending: true, TypesLost: attempt.TypesLost}, work
 		}
 
+		// If all events miss, the buyer is told the reason with the highest number.
 		missed.Miss = max(missed.Miss, miss)
 	}
 	return missed, work
@@ -56,7 +58,7 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 		s.state.EndExpired(now, attempt.Event)
 	}
 
-	// byLine does not affect whether the sale has begun.
+	// The event must be on sale to this buyer, and take requests. byLine does not affect whether the sale has begun.
 	const byLine = false
 	event := s.state.Event(attempt.Event)
 	rules := event.HoldLimits().Offers

@@ -32,7 +32,7 @@ func (g *Group) changeWithRoom(now int64, c *boxoffice.ChangeEvent, out *shard.R
 	}
 	c.Room.ChangeOthers(g.Office, now)
 
-	// Buyers who take any event get them in this order, that of their creation.
+	// Give the events the room in the order of their creation, in which buyers who take any event get them.
 	events := c.RoomEvents()
 	slices.Sort(events)
 	open.Config.OpensAt = max(g.firstSale(events), 0)

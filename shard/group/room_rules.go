@@ -88,7 +88,7 @@ func (s stock) Places(event uint32, now int64) (free, limit uint32) {
 	return e.FreePlaces(), e.Rules().PerHolder
 }
 
-// PlacesOf writes nothing, because followRoom has completed the index of holders.
+// PlacesOf returns an entrant's held and booked places. It writes nothing, because followRoom has completed the index of holders.
 func (s stock) PlacesOf(event uint32, key *waitroom.EntrantKey, entrant [16]byte) uint32 {
 	return s.state.Event(event).SeatsByHash(entrantOf(*key), entrant)
 }

@@ -21,8 +21,8 @@ func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
 		defer g.followEvent(now, open.Event)
 	}
 
-	// A replica restored from a snapshot has no outdated deadlines, and all replicas must act alike. Logs from before
-	// RequestsVersion must apply without this step.
+	// Drop outdated deadlines before admitting: a replica restored from a snapshot has none, and all replicas must act alike.
+	// Logs from before RequestsVersion must apply without this step.
 	if _, ok := c.(*waitroom.Admit); ok && g.State.Version() >= shard.RequestsVersion {
 		const inAllRooms = true
 		g.Rooms.DropOutdated(now, inAllRooms)
@@ -68,7 +68,7 @@ func (g *Group) changeEvent(now int64, c *boxoffice.ChangeEvent, out *shard.Resu
 		return
 	}
 
-	// The change may resume the sale.
+	// Reload an archived room, because the change may resume the sale.
 	g.Rooms.Reload(c.Event)
 	if c.Room != nil {
 		g.changeWithRoom(now, c, out)

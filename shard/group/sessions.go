@@ -94,7 +94,7 @@ func (g *Group) partIsOpen(t shard.Txn) bool {
 	return b.State == shard.BundleOpen || b.State == shard.BundleHeld
 }
 
-// mayStillSell includes expired and declined checkouts, whose payment may arrive late.
+// mayStillSell reports whether a checkout may yet make a booking. An expired or declined one can, if its payment arrives late.
 func (g *Group) mayStillSell(number uint32) bool {
 	checkout, known := g.State.Checkout(number)
 	if !known {

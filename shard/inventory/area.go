@@ -25,7 +25,8 @@ func newAreas(plan *seating.Plan) []area {
 	return areas
 }
 
-// movePlaces counts only Held and Booked, because the free places are the remainder. Each call raises the event's version by one.
+// movePlaces moves an area code's places between statuses, and raises the event's version by one. Only Held and Booked are
+// counted, because the free places are the remainder.
 func (e *Event) movePlaces(code uint32, from, to Status) {
 	areaNo, quantity, _ := SplitCode(code)
 	a := &e.areas[areaNo]

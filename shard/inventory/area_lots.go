@@ -48,7 +48,7 @@ func (e *Event) ReleasePlaces(codes []uint32, label Label) (released uint32) {
 	return released
 }
 
-// endLots puts the free places of the matching lots on general sale. The others follow when they are freed.
+// endLots puts the free places of the matching lots on general sale. Held and booked places follow when they are freed.
 func (e *Event) endLots(match func(*Lot) bool) {
 	for _, areaNo := range e.lots.End(match) {
 		e.noteLotChange(areaNo)
@@ -56,7 +56,7 @@ func (e *Event) endLots(match func(*Lot) bool) {
 	}
 }
 
-// noteLotChange raises the event's version by one, so that live seat maps are updated.
+// noteLotChange recounts an area's kept places, and raises the event's version by one, so that live seat maps are updated.
 func (e *Event) noteLotChange(areaNo uint32) {
 	e.areas[areaNo].kept = e.lots.Kept(areaNo)
 	e.movePlaces(AreaCode(areaNo, 0), Available, Available)

@@ -77,7 +77,7 @@ func (e *Event) Vacate(n uint32, seats []uint32) {
 // KeepSeats replaces the list of seats in the record of booking n by another ascending list. It does not change the status of any
 // seat.
 func (e *Event) KeepSeats(n uint32, seats []uint32) {
-	// A snapshot may still read the old list.
+	// Append the new list, because a snapshot may still read the old one.
 	page, _ := e.ownBooking(n)
 	if len(page.seats)+len(seats) > cap(page.seats) {
 		page.compact(len(seats))

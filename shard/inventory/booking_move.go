@@ -5,12 +5,12 @@ import "github.com/usherhq/usher/shard/seating"
 // Rebook gives a booking other seats under a new hold, so that the seats' fencing tokens only grow, and returns that hold. The
 // caller has checked that the added seats are available, and has ended expired holds on them.
 func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
-	// The booking's share of a channel's places moves to the new hold first, so that it stays with the booking.
+	// Free the old seats. The booking's share of a channel's places moves to the new hold first, so that it stays with the booking.
 	oldSeats := e.BookingSeats(booking)
 	e.lots.Move(e.Booking(booking).Hold, e.lastHold+1)
 	e.Vacate(booking, oldSeats)
 
-	// A booked hold has its booking's number instead of an expiry.
+	// Store a hold that is booked from the start, with its booking's number instead of an expiry.
 	holder := e.BookingHolder(booking)
 	e.lastHold++
 	hold := e.lastHold
@@ -29,6 +29,7 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 		e.lowerDue(hold, now+Retention)
 	}
 
+	// Take the new seats, and return the channel's places that the booking no longer needs.
 	for _, seat := range seats {
 		if isAreaCode(seat) {
 			e.movePlaces(seat, Available, Booked)

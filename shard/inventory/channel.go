@@ -145,7 +145,8 @@ func (e *Event) ChannelOfPlaces(item *Item) uint8 {
 	return e.channelOf(item.Channel)
 }
 
-// seatsOfChannel looks the page up at each step, because the caller may remove the current seat from the channel.
+// seatsOfChannel yields a channel's seats, ascending. It looks the page up at each step, because the caller may remove the
+// current seat from the channel.
 func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		for page := range e.seatPages {
@@ -170,7 +171,7 @@ func (e *Event) hasSeats(channel uint8) bool {
 	return false
 }
 
-// setChannel does not change the seat's status.
+// setChannel allots a seat to a channel, or with 0 to none, without changing its status.
 func (e *Event) setChannel(seat uint32, no uint8) {
 	old := e.seatChannel(seat)
 	if old == no {

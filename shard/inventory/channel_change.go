@@ -180,7 +180,7 @@ func (e *Event) allotOptional(change *ChannelChange) {
 	}
 }
 
-// keeps applies only to a change that ends the channel or replaces its seats.
+// keeps reports whether a seat stays in the channel. The change must end the channel or replace its seats.
 func (c *ChannelChange) keeps(seat uint32) bool {
 	if c.End {
 		return false

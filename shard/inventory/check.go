@@ -119,7 +119,8 @@ func (c *checker) hold(page *holdPage, slot, n uint32) (ended int64, err error) 
 	return 0, fmt.Errorf("hold %d has state %d", n, page.state[slot])
 }
 
-// checkBooked returns when the hold was booked. A booking that was moved refers to a later hold.
+// checkBooked verifies that a booked hold and its booking refer to each other, and returns when it was booked. A booking that was
+// moved refers to a later hold.
 func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32) (int64, error) {
 	if booking <= 0 || booking > int64(c.e.lastBooking) {
 		return 0, fmt.Errorf("hold %d became booking %d, the newest is %d", hold, booking, c.e.lastBooking)

@@ -164,7 +164,7 @@ func (e *Event) refuseExactly(now int64, seats []uint32, terms *Terms, scratch *
 	return e.refuseRules(now, terms, seats, scratch, out)
 }
 
-// refuseSoldOut gives a version conflict precedence.
+// refuseSoldOut refuses a search for more seats than are available. A version conflict takes precedence.
 func (e *Event) refuseSoldOut(now int64, item *Item, out *Outcome) error {
 	if err := e.refuseChanged(item, out); err != nil {
 		return err
@@ -172,7 +172,8 @@ func (e *Event) refuseSoldOut(now int64, item *Item, out *Outcome) error {
 	return e.refuseUnavailable(now, item.Seats, Reach{}, out)
 }
 
-// refuseUnavailable may add no conflicts, because a search can fail although no seat was named.
+// refuseUnavailable returns ErrSeatsUnavailable with the conflicts. There may be none, because a search can fail although no seat
+// was named.
 func (e *Event) refuseUnavailable(now int64, seats []uint32, reach Reach, out *Outcome) error {
 	_ = e.conflicts(now, seats, reach, out)
 	return ErrSeatsUnavailable

@@ -151,7 +151,7 @@ func (e *Event) Own(gen uint64) *Event {
 	return e.clone(gen)
 }
 
-// clone hands the derived indexes over to the copy, because a frozen event does not use them.
+// clone copies the event for generation gen. The derived indexes pass to the copy, because a frozen event does not use them.
 func (e *Event) clone(gen uint64) *Event {
 	copied := *e
 	copied.gen = gen

@@ -5,7 +5,8 @@ import "github.com/usherhq/usher/shard/seating"
 // A claim is decided in two steps: Refuse looks for a reason to reject it, and Grant makes the hold. Commands are applied one at
 // a time, so no other claim can come between the two. That is why no seat is sold twice.
 //
-// A claim lists its seats in ascending order, followed by any area codes.
+// A claim lists its seats in ascending order, followed by any area codes. Claims that search for seats or present a channel's key
+// are checked in claim.go, and also end in Grant.
 
 // Refuse returns the reason why a claim for exactly these seats cannot be granted at the time now, or nil if it finds none.
 // Details, such as the seats that are taken, are written to out. key is the claim's idempotency key.
@@ -19,6 +20,7 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 	out.Event = e.no
 	out.Version = e.version
 
+	// The claim must be well-formed, and the sale must be open to its holder.
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
@@ -26,11 +28,13 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 		return err
 	}
 
+	// Every seat must be free and on general sale. The losers of a race for a seat are refused here.
 	generalSale := Reach{}
 	if err := e.conflicts(now, seats, generalSale, out); err != nil {
 		return err
 	}
 
+	// Even free seats can be refused by a limit, a table that is sold only whole, or a ban on orphan seats.
 	rulesApply := e.rules.needWholeEvent() || e.hasWhole() || terms.Buyer || e.limits.Products != nil
 	if rulesApply {
 		if err := e.refuseRules(now, terms, seats, scratch, out); err != nil {
@@ -44,7 +48,7 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 		}
 	}
 
-	// The event must have room to remember the result.
+	// The event must have room to remember the result, so that a retry gets the same response.
 	return e.RefuseKey(key)
 }
 
@@ -53,7 +57,7 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 //
 // bundle is the number of the hold's bundle, or 0. While a bundle is undecided, the caller gives its holds a TTL that never ends.
 func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, out *Outcome) {
-	// The waiting room must learn how many promised places the grant takes. A replacement was already counted.
+	// Arrange to tell the waiting room how many promised places the grant takes. A replacement was already counted.
 	mark := terms.Mark
 	if e.Guarantees(now) && !terms.Replaces {
 		mark = e.turnOf(now, terms.Holder).markFor(mark)
@@ -61,6 +65,7 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 		defer e.noteTaken(terms.Holder, freeBefore)
 	}
 
+	// Store the hold under the next number.
 	e.lastHold++
 	hold := e.lastHold
 	expires := now + terms.TTL
@@ -77,6 +82,7 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 	page.putBundle(slot, bundle)
 	page.active++
 
+	// Count the seats towards the limits of the buyer and of a guest's network.
 	if terms.Buyer {
 		page.flags[slot] |= HoldBuyer
 		e.countHeld(&e.buyerSeats, page, slot, countUp)
@@ -86,6 +92,7 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 		countForNetwork(&e.networkSeats, page, slot, countUp)
 	}
 
+	// Take the seats off sale, and count them for their holder. From here on, other claims conflict with them.
 	for _, seat := range seats {
 		if isAreaCode(seat) {
 			e.movePlaces(seat, Available, Held)
@@ -98,6 +105,7 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 	}
 	e.addToHolder(terms.Holder, seats)
 
+	// Add the hold to the digest, schedule its expiry, and report it.
 	e.sum += page.sum(slot, hold)
 	e.lowerDueOf(block, page, expires)
 

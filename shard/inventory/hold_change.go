@@ -50,7 +50,8 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	e.SetHoldHolder(n, terms.Holder)
 	e.setFlag(n, HoldPending, false)
 
-	// The stricter default life for a buyer's own extensions does not apply here.
+	// Give the holder the usual time to pay, within the event's limit on a hold's life. The stricter default for a buyer's own
+	// extensions does not apply.
 	if rules := e.limits.Offers; rules != nil {
 		until := now + msPerSecond*int64(rules.HoldSeconds)
 		if !IsLong(hold.Expires - hold.HeldAt) { // a long hold, such as a ballot's offer, is exempt from that limit

@@ -50,7 +50,7 @@ func (k *holdBlock) page(pageNo uint32) *holdPage {
 	return k.pages[pageNo]
 }
 
-// addPage requires a block that is not frozen.
+// addPage stores a new page. The block must not be frozen.
 func (k *holdBlock) addPage(pageNo uint32, page *holdPage) {
 	for uint32(len(k.pages)) <= pageNo {
 		k.pages = append(k.pages, nil)
@@ -123,7 +123,8 @@ func newHoldPage(gen uint64, before *holdPage) *holdPage {
 	return &holdPage{gen: gen, due: never, seats: make([]uint32, 0, seatsCap), text: make([]byte, 0, textCap)}
 }
 
-// ownHold lets a copied page share seats and text with the original. Neither is changed in place, and only the newest page appends.
+// ownHold returns a hold's page for writing. A copied page can share seats and text with the original, because neither is changed
+// in place, and only the newest page appends.
 func (e *Event) ownHold(n uint32) (*holdPage, uint32) {
 	blockNo, pageNo, slot := locateHold(n)
 	return e.ownBlock(blockNo).ownPage(pageNo), slot
@@ -138,7 +139,7 @@ func (e *Event) ownBlock(blockNo uint32) *holdBlock {
 	return block
 }
 
-// ownPage requires a block from ownBlock.
+// ownPage returns a page for writing. The block must come from ownBlock.
 func (k *holdBlock) ownPage(pageNo uint32) *holdPage {
 	page := k.pages[pageNo]
 	if page.gen != k.gen {

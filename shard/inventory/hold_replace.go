@@ -30,6 +30,7 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return err
 	}
 
+	// The added seats must be free.
 	dropped, added := Difference(held, item.Seats)
 	if len(dropped)+len(added) == 0 {
 		return nil
@@ -39,6 +40,7 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return err
 	}
 
+	// The new hold must not mix two channels.
 	kept, _ := Without(held, dropped)
 	keptChannel := e.ChannelIn(kept)
 	addedChannel := e.ChannelIn(added)
@@ -106,7 +108,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 		defer e.noteTaken([]byte(old.Holder), e.FreePlaces())
 	}
 
-	// Free only the numbered seats that the new hold does not have.
+	// Release the old hold, but free only the numbered seats that the new hold does not have.
 	page, slot := e.hold(n)
 	flags := page.flags[slot]
 	mark := e.turnOf(now, []byte(old.Holder)).markFor(page.mark(slot))
@@ -123,6 +125,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	}
 	e.finishHold(now, n, HoldReleased, now)
 
+	// Grant the new hold as of the old one's time, so that it gains none.
 	terms := Terms{
 		TTL:      old.Expires - old.HeldAt,
 		Holder:   []byte(old.Holder),

@@ -37,7 +37,7 @@ func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlo
 	return nil
 }
 
-// add requires a key that is not in the index.
+// add adds a record whose key is not in the index yet.
 func (x *hashIndex) add(hash, record uint32) {
 	x.used++
 
@@ -100,7 +100,8 @@ var keySeeds = [2]uint64{maphash.String(indexSeed, "low"), maphash.String(indexS
 
 func hashHolder(holder []byte) uint32 { return uint32(maphash.Bytes(indexSeed, holder)) | occupiedBit }
 
-// hashKey costs a fraction of a call of maphash, which matters because a claim looks its key up several times.
+// hashKey returns the index's hash of a Key.Hash. It is much cheaper than maphash, which matters because a claim looks its key up
+// several times.
 func hashKey(key *[16]byte) uint32 {
 	h := frame.Mix(binary.LittleEndian.Uint64(key[:])^keySeeds[0], binary.LittleEndian.Uint64(key[8:])^keySeeds[1])
 	return uint32(frame.Mix(h, frame.K3)) | occupiedBit

@@ -40,7 +40,7 @@ func (e *Event) Replay(now int64, key *Key, out *Outcome) bool {
 		return false
 	}
 
-	// To any other request, a link's key is unknown.
+	// Follow a link only for a retry of the same request. To any other request, its key is unknown.
 	if record.count == isLink {
 		record = e.recordOf(now, record.target())
 		if record == nil || !record.key.SameRequest(key) {

@@ -54,7 +54,7 @@ func (e *Event) refuseGuestKey(mark network.Mark) error {
 	ofBuyer, _ := keyShares(e.maxKeys)
 	share := e.limits.Guests.Share(e.maxKeys, 2*ofBuyer)
 
-	// With one buyer's share each, it takes over a hundred networks to use up the rest.
+	// Once guests have half of the table, a network gets one buyer's share. It then takes over a hundred networks to use up the rest.
 	if keys.ofGuests >= e.maxKeys/2 && share != network.Unbounded {
 		share = network.Share(ofBuyer)
 	}
@@ -103,14 +103,15 @@ func (e *Event) Charge(now int64, key *Key) {
 		return
 	}
 
-	// The fingerprint names the buyer. The hash is unique, and matches no request's key.
+	// Store a record without a result. Its fingerprint names the buyer, and its hash matches no request's key.
 	receipt := Key{Print: key.Print}
 	copy(receipt.Hash[:], buyerMark)
 	binary.LittleEndian.PutUint64(receipt.Hash[8:], e.keys.next)
 	e.Remember(now, &receipt, &Outcome{})
 }
 
-// countShare leaves links out of the buyer's own share, so that they do not reduce the number of calls that a buyer can make.
+// countShare counts a record that enters or leaves the table. Links stay out of the buyer's own share, so that they do not reduce
+// the number of calls that a buyer can make.
 func (t *keyTable) countShare(record *keyRecord, sign int) {
 	buyer := record.key.Buyer()
 	if buyer == 0 {

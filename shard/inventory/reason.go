@@ -32,7 +32,8 @@ func (e *Event) Until(seat uint32) int64 {
 	return 0
 }
 
-// setReason also removes the seat's end time, which belonged to the block or allotment that is being replaced.
+// setReason sets or, with "", removes a seat's reason. It removes the seat's end time, which belonged to the block or allotment
+// that is being replaced.
 func (e *Event) setReason(seat uint32, reason string) {
 	e.setUntil(seat, 0)
 	old := e.Reason(seat)

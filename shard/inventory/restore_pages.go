@@ -176,7 +176,8 @@ func (p *holdPage) readMarks(f *frame.Reader) {
 	}
 }
 
-// wantSeats allows an empty list: a booking can put all its seats up for resale, and a hold can exist only for a payment.
+// wantSeats fails f if a list of seats is invalid. It may be empty: a booking can put all its seats up for resale, and a hold can
+// exist only for a payment.
 func (e *Event) wantSeats(f *frame.Reader, seats []uint32) {
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); f.Err == nil && err != nil && len(seats) > 0 {
 		f.Fail("%d seats: %v", len(seats), err)

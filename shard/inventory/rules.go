@@ -15,6 +15,7 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		return err
 	}
 
+	// The holder must stay within the event's limits, and a buyer within further ones.
 	if err := e.RefuseLimit(terms, countPeople(seats), out); err != nil {
 		return err
 	}
@@ -33,6 +34,7 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		return err
 	}
 
+	// The claim must leave no orphans, if its own policy or the event's forbids them.
 	policy := max(e.rules.Orphans, terms.Orphans)
 	seats = seatsOnly(seats)
 	if policy == seating.OrphansAllow || len(seats) == 0 {
@@ -123,7 +125,7 @@ func (e *Event) limitOf(terms *Terms) uint32 {
 	return e.rules.PerHolder
 }
 
-// refuseSplitWhole adds the other seats of a split table or box to out.Conflicts.
+// refuseSplitWhole refuses a part of a table or box that is sold whole, and adds its other seats to out.Conflicts.
 func (e *Event) refuseSplitWhole(seats []uint32, out *Outcome) error {
 	if !e.hasWhole() {
 		return nil

@@ -78,7 +78,7 @@ func (e *Event) growRing() {
 	}
 }
 
-// changeAt relies on the ring's length being a power of two.
+// changeAt returns the ring's entry for a version. The ring's length is a power of two.
 func (e *Event) changeAt(version uint64) *uint32 { return &e.ring[version&uint64(len(e.ring)-1)] }
 
 func (e *Event) ringHas(version uint64) bool {
