@@ -192,7 +192,7 @@ func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, er
 	return all, nil
 }
 
-// id returns the zero id, which no webhook has, for a malformed WebhookID.
+// id decodes WebhookID. If that is malformed, it returns the zero id, which no webhook has.
 func (r Ref) id() (id [10]byte) {
 	digits, ok := strings.CutPrefix(r.WebhookID, webhooks.WebhookPrefix)
 	if b, err := publicid.Encoding.DecodeString(digits); ok && err == nil && len(b) == len(id) {

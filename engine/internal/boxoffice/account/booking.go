@@ -183,7 +183,7 @@ func (p *Payment) hasOpenDispute() bool {
 	return slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open })
 }
 
-// IsBooked requires the night to be loaded.
+// IsBooked reports whether the night has neither ended nor been cancelled. It must be loaded.
 func (n *Night) IsBooked() bool { return n.End == 0 && !n.Cancelled }
 
 // Admits reports whether the night's tickets that have not ended are valid. The night must be loaded.

@@ -52,7 +52,7 @@ func (c Charges) bookingItems(tickets []Ticket) []pricing.Line {
 	return c.BookingLines(nil, sum)
 }
 
-// BookingFees includes the taxes on the fees.
+// BookingFees returns the fees per booking, with their taxes.
 func (c Charges) BookingFees(tickets []Ticket) int64 { return c.Gross(c.bookingItems(tickets)...) }
 
 // Ticket is a ticket that a booking has or had, with the terms of its sale.
@@ -100,7 +100,7 @@ func (t *Ticket) SetPrice(full, discount int64) {
 // items returns the ticket's own line first, then its fees.
 func (t *Ticket) items() []pricing.Line { return t.Charges.TicketLines(nil, t.Price(), t.Type) }
 
-// Fees includes the taxes on the fees.
+// Fees returns the ticket's fees, with their taxes.
 func (t *Ticket) Fees() int64 {
 	if len(t.Charges.Fees) == 0 {
 		return 0

@@ -14,7 +14,7 @@ import (
 func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
 
-	toOffset := int64(0) // less the refunds already recorded as replaced
+	toOffset := int64(0) // what the bank has taken, less the refunds already recorded as replaced
 	isOpen := false
 	for _, d := range p.Disputes {
 		k.Disputes = append(k.Disputes, d)

@@ -28,7 +28,7 @@ type future struct {
 	givenBack int64 // what it refunds or keeps, before chargebacks replace any of that
 }
 
-// future shares the booking's journal, but clips it so that an append copies it.
+// future returns a copy that can be changed. The journal is shared, but clipped so that an append copies it.
 func (b *Booking) future() *future {
 	f := &future{Booking: Booking{
 		Nights:   slices.Clone(b.Nights),
@@ -137,7 +137,8 @@ func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival)
 	f.refund(source, leave.Refund, shard.RefundForExchange)
 }
 
-// changeStay mirrors boxoffice.ChangeNights.changeStay.
+// changeStay mirrors boxoffice.ChangeNights.changeStay. The edited and the dropped nights transfer money out, the added nights
+// receive it, and the remaining nights refund any new discount.
 func (f *future) changeStay(c *boxoffice.ChangeNights) {
 	sale := f.Sale().Number
 	f.Nights[0].PackageFees += c.Stay.Fees

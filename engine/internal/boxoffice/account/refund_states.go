@@ -18,7 +18,7 @@ type refunds struct {
 	rows     []row
 	returned int64 // how much the checkout has refunded
 
-	// What has no row yet.
+	// These amounts have no row yet.
 	done    int64 // of returned
 	pending int64 // of what the checkout is still refunding
 	covered []covered
@@ -48,7 +48,7 @@ func (b *Booking) newRefunds(earlier row) refunds {
 	return r
 }
 
-// coveredRefunds leaves out the refunds whose chargeback was reversed.
+// coveredRefunds returns the refunds that chargebacks have replaced, less those whose chargeback was reversed.
 func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
 	stillCovered := int64(0)
 	for i := range p.Disputes {

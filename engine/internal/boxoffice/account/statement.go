@@ -299,7 +299,7 @@ func (k *books) addTaxAdjustments() {
 	}
 }
 
-// figuresOfPayment does not set a chargeback of one payment off against another.
+// figuresOfPayment sums one payment alone, so a chargeback of one payment is not set off against another.
 func (b *Booking) figuresOfPayment(p *Payment) (sums Figures, rows []row) {
 	k := books{Booking: b}
 	k.addPayment(p)

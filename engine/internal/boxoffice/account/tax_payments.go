@@ -14,7 +14,8 @@ import (
 // The adjustments depend only on the refund's own night and on the journal up to the refund. So a report can compute them without loading
 // the other nights, and they never change a till that is closed.
 
-// evenOutSurcharges must run before addTax, which uses up the refunds' sources.
+// evenOutSurcharges returns the adjustments for the refunds of surcharges. It must run before addTax, which uses up the refunds'
+// sources.
 func (k *books) evenOutSurcharges() (adjustments []row) {
 	sale := k.Sale()
 	if k.taxes.byRecord == nil || sale.Entry.State == ledger.Cancelled {

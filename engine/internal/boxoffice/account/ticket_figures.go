@@ -79,7 +79,8 @@ func (b *Booking) feesPerBooking(night int) int64 {
 	return 0
 }
 
-// refundedByExchanges reads the journal, because the ledger gives these refunds the same reason as those for moves.
+// refundedByExchanges returns a night's refunds for tickets that went to cheaper nights. It reads the journal, because the ledger
+// gives them the same reason as refunds for moves.
 func (b *Booking) refundedByExchanges(night int) (sum int64) {
 	for i := range b.Journal {
 		if r := &b.Journal[i]; r.Reason == shard.RefundForExchange && int(r.Night) == night {
@@ -256,7 +257,8 @@ func (d division) weigh(weight weigher) (sum int64) {
 	return sum
 }
 
-// spread rounds the running total, and not each share, so that no minor unit is lost.
+// spread divides amount by the weights that weigh has set. It rounds the running total, and not each share, so that no minor unit
+// is lost.
 func (d division) spread(amount, sum int64, give giver) {
 	if amount == 0 {
 		return

@@ -162,7 +162,7 @@ func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, pr
 	return total, price, amounts, nil
 }
 
-// AppendPlaces takes codes from eachPlace, and leaves the places' channels empty.
+// AppendPlaces appends the places with these codes, which come from eachPlace. It leaves their channels empty.
 func AppendPlaces(places []pricing.Place, index *chart.Index, codes []uint32) []pricing.Place {
 	for _, code := range codes {
 		if area, _, ok := inventory.SplitCode(code); ok {

@@ -9,7 +9,7 @@ import (
 // hiddenCode stands for every voucher's code. Codes can be short, so anything derived from one would give it away.
 const hiddenCode = "(hidden)"
 
-// maySeeCodes includes buyers, because a buyer can read only their own holds and bookings.
+// maySeeCodes reports whether a caller gets vouchers' codes. Buyers do, because they can read only their own holds and bookings.
 func maySeeCodes(i *access.Identity) bool { return i.May(access.Run) || i.Role == access.Buyer }
 
 // HideInLedger removes what the caller may not see. l may be nil.

@@ -121,7 +121,7 @@ func (all *importedPlaces) describe(field string, ticket *ImportedTicket, order 
 	return nil
 }
 
-// checkImportedAmount takes an empty currency if the booking's is not known yet.
+// checkImportedAmount validates a ticket's amount. currency is the booking's, or empty if that is not known yet.
 func checkImportedAmount(field string, amount payment.Money, currency string) error {
 	isInRange := amount.Amount >= 0 && amount.Amount <= pricing.MaxAmount
 	isOtherCurrency := currency != "" && amount.Currency != currency

@@ -77,7 +77,7 @@ func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 	return b, nil
 }
 
-// newBooking has room for one night and one payment, which saves reports two allocations per booking.
+// newBooking preallocates one night and one payment, which saves reports two allocations per booking.
 func newBooking() *account.Booking {
 	memory := new(struct {
 		account.Booking
@@ -151,7 +151,7 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 	}
 
 	// Most records store the refunded total. An imported or confirmed booking stores none, and in a bundle that is not split the
-	// total stops at the first night's share. Covered refunds were never made.
+	// total stops at the first night's share. Refunds that a chargeback has covered were never made.
 	journaled, kept := b.Journaled(&payment)
 	isCapped := bundle.Number != 0 && !bundle.IsSplit()
 	switch {

@@ -14,7 +14,8 @@ const (
 	UnrelatedEvents               // it can only be cancelled as a whole
 )
 
-// ExtentOf can return OneSeries only if all the booking's events are loaded in v, as txn.WithNights ensures.
+// ExtentOf returns the extent of record n's booking. It can be OneSeries only if all the booking's events are loaded in v, as
+// txn.WithNights ensures.
 func ExtentOf(v txn.View, n uint32) Extent {
 	bundle := v.Bundle(n)
 	if bundle.Number == 0 {

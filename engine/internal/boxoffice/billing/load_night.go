@@ -87,7 +87,7 @@ func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.
 	return prices.Currency, nil
 }
 
-// chargesOfSale needs the price list from the time of the sale's hold.
+// chargesOfSale returns a sale's fees and taxes. list must be the price list of the sale's hold.
 func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) account.Charges {
 	var places []pricing.Place
 	if terms.Package.IsNamed() { // a package's fees per booking depend on all the places that were sold
@@ -152,8 +152,8 @@ func addChannels(event *inventory.Event, hold uint32, terms *boxoffice.PriceTerm
 	}
 }
 
-// addMoves cannot go by a ticket's Code, which reissuing changes too. The types with which imported tickets were sold are
-// unknown, so only their places count.
+// addMoves marks the tickets whose place or type has changed since the sale. It cannot go by a ticket's Code, which reissuing
+// changes too. The types with which imported tickets were sold are unknown, so only their places count.
 func addMoves(record *inventory.Booking, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
 	codes := eachPlace(terms.Seats)
 	sold := make([]pricing.Place, len(codes))

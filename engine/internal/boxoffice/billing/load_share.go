@@ -66,7 +66,7 @@ func (s *Share) Find(state *shard.State, event *catalog.Event) {
 	link := s.Link
 	bundle, _ := state.Bundle(link.bundle)
 
-	// The hold must match too, because after a recovery another booking may have the bundle's number.
+	// The part's hold must match as well as its event, because after a recovery another booking may have the bundle's number.
 	night := slices.IndexFunc(bundle.Parts, func(p shard.Part) bool {
 		group := int(p.Group)
 		if group == 0 {

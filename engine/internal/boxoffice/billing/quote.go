@@ -15,7 +15,8 @@ import (
 const nextHold = math.MaxUint32
 
 // Quote returns what a hold of these seats would cost now. The Bill is nil if nothing costs anything. In an area, the channel's
-// prices apply to as many places as it has free, plus those that it gave to the hold replaced, which may be 0.
+// prices apply to as many places as it has free, plus those that it gave to the hold that is being replaced. replaced is that
+// hold's number, or 0.
 func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string, replaced uint32) (Sale, error) {
 	priceTerms := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
 	for _, seat := range SeatsOf(seats) {

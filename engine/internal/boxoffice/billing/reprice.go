@@ -85,7 +85,7 @@ func (g Granted) add(old, changed *account.Ticket) {
 	}
 }
 
-// newPricer takes the view of any of the booking's nights.
+// newPricer returns the pricer of a night. v may be the view of any of the booking's nights.
 func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 	n := &b.Nights[night]
 	v = v.At(n.Event)

@@ -94,8 +94,9 @@ func (p *pricer) soldThrough(place, key uint32) string {
 	return ""
 }
 
-// costsAsMuch reports whether the current price of ticket i's place equals today. For a ticket that was sold through a channel,
-// the channel's and the general price both count. For one that has moved into a channel, only the channel's does.
+// costsAsMuch reports whether the current price of ticket i's place equals today, the current price of another place. For a
+// ticket that was sold through a channel, the channel's and the general price both count. For one that has moved into a channel,
+// only the channel's does.
 func (p *pricer) costsAsMuch(i int, today int64) bool {
 	ticket := &p.tickets[i]
 	channels := p.channels[i]

@@ -41,7 +41,8 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 		return err
 	}
 
-	// Tickets that need a new price are priced together afterwards, because they may share a voucher.
+	// Give each new ticket its fees and its price. Those that need a new price are priced together afterwards, because they may
+	// share a voucher.
 	changes := exchange.Arrival.Night.Changes
 	old := make([]account.Ticket, len(changes))
 	arrived := make([]account.Ticket, len(changes))
@@ -74,6 +75,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 		return err
 	}
 
+	// Transfer the old tickets' money, and charge or refund the difference.
 	var oldTotal, newTotal int64
 	for i := range changes {
 		changes[i].Amount = arrived[i].Amount
@@ -95,7 +97,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	return nil
 }
 
-// pricerOfTarget also works for a night that the booking does not have yet.
+// pricerOfTarget returns the pricer of the new night, which the booking may not have yet.
 func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 	if night := p.booking.NightOf(to.No); night >= 0 {
 		return p.pricerOf(night)
@@ -189,7 +191,7 @@ func (p *pricer) withOwnTaxes(fees map[string]pricing.Fee) map[string]pricing.Fe
 	return fees
 }
 
-// feesNote gives equal fees equal notes, because JSON sorts the keys of a map.
+// feesNote encodes fees for Origin.Fees. Equal fees have equal notes, because JSON sorts the keys of a map.
 func feesNote(fees map[string]pricing.Fee) string {
 	text, _ := json.Marshal(fees) // it cannot fail for an event's settings
 	return string(text)

@@ -58,7 +58,8 @@ func (s *stayPricer) settle() {
 	}
 }
 
-// completeEdit returns what a night's old tickets are worth, and the exchanged tickets that must be paid for anew.
+// completeEdit puts a night's edited tickets and their reversed tax into the command. It returns what the old tickets are worth,
+// and the exchanged tickets that must be paid for anew.
 func (s *stayPricer) completeEdit(added *boxoffice.AddedNight, edited []account.Ticket) (worth int64, exchanged []account.Ticket) {
 	b := s.first.booking
 	index := b.NightOf(added.Night.Event)

@@ -16,8 +16,8 @@ func (s *stayPricer) droppedUses() (nights []uint8) {
 	return nights
 }
 
-// voucherNights decides which tickets of an added night get the voucher: the first len(result), each counting as a use on the
-// night given.
+// voucherNights decides which tickets of an added night get the voucher. Element i of the result is the night on which ticket i
+// counts as a use, and later tickets get no voucher.
 //
 // A new ticket takes over the use of a dropped one if it can, so that shifting a stay keeps the voucher and frees no uses. With a
 // fixed amount, further tickets count on night 0. With a percentage, each costs the organizer more, so the added night must offer

@@ -39,7 +39,7 @@ type Change struct {
 
 	// Resolve, which may be nil, sets Selection.Places or Best from an event's chart.
 	Resolve func(*catalog.Event) error
-	// Night is an output: after an error, it is the event that caused it.
+	// Night is an output of PlanChange: the event that caused its error.
 	Night *catalog.Event
 
 	// Keep is what the organizer does not refund in a cancellation.
@@ -61,7 +61,7 @@ type Change struct {
 	Channel string
 
 	Buyer    bool
-	Override bool // break the event's rules; buyers cannot
+	Override bool // lets staff break the event's rules
 
 	booking *account.Booking // nil in a reissue
 	granted billing.Granted  // shared by the plans of all nights
@@ -198,7 +198,7 @@ func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets,
 	return p, cmd, err
 }
 
-// plan leaves the money of a cancellation to the caller.
+// plan completes the command for one night, except for the money of a cancellation.
 func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
 	if err := p.pick(cmd); err != nil {
 		return err

@@ -19,7 +19,7 @@ func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32)
 	return taken
 }
 
-// checkChannel gives buyers, who may use no channel, the same error as for an unknown one.
+// checkChannel rejects an unknown channel. Buyers may use no channel, and get the same error.
 func (p *planner) checkChannel() error {
 	if p.Channel == "" {
 		return nil
@@ -41,7 +41,7 @@ func (p *planner) channelsFor(vacated []uint32) []string {
 	return nil
 }
 
-// withChannelsOfSales adds the channels through which vacating tickets from other nights were first sold.
+// withChannelsOfSales adds, for each ticket from another night that vacates its place, the channel through which it was first sold.
 func (p *planner) withChannelsOfSales(channels []string, vacated []uint32) []string {
 	for _, t := range p.booking.Nights[p.booking.NightOf(p.No)].Tickets {
 		vacates := !t.Ended && slices.ContainsFunc(vacated, func(code uint32) bool { return boxoffice.TicketPlace(code) == t.Seat })

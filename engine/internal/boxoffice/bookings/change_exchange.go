@@ -24,7 +24,7 @@ const plannedIssueStep boxoffice.IssueStep = 1
 // exchanged is keyed by the ticket's index.
 type exchanged map[uint32]*boxoffice.TicketChange
 
-// of adds a change with the ticket's current values if there is none yet.
+// of returns a ticket's change, which it adds with the current values if there is none yet.
 func (x exchanged) of(t *candidate) *boxoffice.TicketChange {
 	if x[t.number] == nil {
 		x[t.number] = &boxoffice.TicketChange{Index: t.number, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off}
@@ -209,7 +209,7 @@ func (c *candidates) changeTypes(byTicket exchanged) error {
 	return nil
 }
 
-// toRetype does not pick the ticket, because the same request may also move it.
+// toRetype finds a ticket without picking it, because the same request may also move it.
 func (c *candidates) toRetype(field, id string) (*candidate, error) {
 	if isTicketID(id) {
 		return c.byID(id)

@@ -268,7 +268,7 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 		}
 	}
 
-	// The money is dropped too, since it is settled once for all nights.
+	// Drop the tickets and places of other nights, and the money, which is settled once for all nights.
 	isForOtherNight := func(id string) bool {
 		if isTicketID(id) {
 			return !s.hasTicket(id)

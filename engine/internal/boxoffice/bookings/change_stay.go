@@ -190,7 +190,7 @@ func (s *Stay) ends(ctx context.Context, first *catalog.Event) (firstID, lastID 
 	return slices.MinFunc(events, catalog.InOrder).ID, slices.MaxFunc(events, catalog.InOrder).ID, nil
 }
 
-// openNights returns at least one night, by date. It rejects a booking that is no stay.
+// openNights returns a stay's open nights by date, at least one. It rejects a booking that is no stay.
 func (r *Change) openNights(v txn.View) ([]Night, error) {
 	if !v.Seats().BookingIsShown(v.No, r.Booking) {
 		return nil, inventory.ErrUnknownBooking

@@ -255,7 +255,7 @@ func (p *stayPlanner) checkNight(w *wantedNight, d difference) error {
 	return nil
 }
 
-// checkType lets a buyer keep a reserved type, but not ask for it.
+// checkType rejects a type that a night lacks. A buyer may keep a reserved type, but not ask for it.
 func (p *stayPlanner) checkType(w *wantedNight, t *wantedTicket) error {
 	offered := w.Prices.Settings
 	if p.Buyer && t.typeField != "" {

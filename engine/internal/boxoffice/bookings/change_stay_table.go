@@ -349,7 +349,7 @@ func (p *stayPlanner) findPlaces(w *wantedNight) (err error) {
 	return nil
 }
 
-// placeIDOn recognizes a renamed place by its earlier ids, or by its label.
+// placeIDOn returns the id of a ticket's place on another night. A renamed place is recognized by its earlier ids, or by its label.
 func (p *stayPlanner) placeIDOn(other *catalog.Event, t *ownTicket) string {
 	if same, found := t.night.SamePlaceIn(other, t.Seat); found {
 		return other.PlaceID(same)

@@ -116,7 +116,7 @@ func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err
 	return owners, nil
 }
 
-// addExact counts a match in one event of a bundle for the whole booking.
+// addExact records a match, which in a bundle counts for the whole booking.
 func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 	if !s.Scope.Reaches(r.Event.ID) {
 		return nil

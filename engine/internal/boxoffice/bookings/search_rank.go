@@ -63,7 +63,7 @@ func parseCursor(text string, list []string) (rank, error) {
 // lateSales is how long after the end of its sale an event's bookings still sort by their own times, in milliseconds.
 const lateSales = 24 * 60 * 60 * 1000
 
-// maxSortTime needs no archived event to be loaded, so a search for the newest bookings can skip old events cheaply.
+// maxSortTime bounds an event's sortTime without loading the event, so a search can skip old events cheaply.
 func maxSortTime(event shard.EventFacts) int64 {
 	if event.OffsaleAt == 0 {
 		return math.MaxInt64

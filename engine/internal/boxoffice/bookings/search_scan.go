@@ -143,7 +143,7 @@ func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
 	return nil
 }
 
-// searchCandidate has passed the filters, but not yet the text.
+// searchCandidate has passed the filters, and has yet to be compared with the text.
 type searchCandidate struct {
 	rank
 	order  boxoffice.Order
@@ -200,7 +200,7 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 	return cmp.Or(first, excluded), nil
 }
 
-// addMatches returns the rank of the batch's first match, or the zero rank.
+// addMatches adds a batch's matches to found. It returns the first one's rank, or the zero rank.
 func (s *searcher) addMatches(ctx context.Context, batch []searchCandidate, found *topRanks) (first rank, _ error) {
 	had := len(found.ranks)
 	for i := range batch {
@@ -240,7 +240,7 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 	return true
 }
 
-// mayOwe saves building the ledgers of most bookings, which have never had a refund.
+// mayOwe is a prefilter. It saves building the ledgers of most bookings, which have never had a refund.
 func mayOwe(o *boxoffice.Office, ev *inventory.Event, booking uint32) bool {
 	for range o.Journal(ev.No(), booking) {
 		return true
@@ -249,7 +249,7 @@ func mayOwe(o *boxoffice.Office, ev *inventory.Event, booking uint32) bool {
 	return b.State != inventory.BookingBooked || b.Refunded > 0 || len(o.PaymentsOf(ev.No(), booking)) > 0
 }
 
-// matches returns false for an exact match, which highest has already ranked.
+// matches reports whether a booking's order contains the text. It skips exact matches, which highest has already ranked.
 func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error) {
 	if s.Text == "" {
 		return true, nil

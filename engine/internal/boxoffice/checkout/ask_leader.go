@@ -93,7 +93,7 @@ func (w *worker) respond(request leaderRequest) leaderResponse {
 	return leaderResponse{Driven: true, Buyer: d.buyer}
 }
 
-// countStuckRefunds leaves out refunds that are in flight, or held back by an open dispute.
+// countStuckRefunds counts an event's refunds with an alarm, except those in flight or held back by an open dispute.
 func (w *worker) countStuckRefunds(event uint32) (n int) {
 	var troubled []uint32
 	w.mu.Lock()

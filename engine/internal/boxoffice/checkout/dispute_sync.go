@@ -77,7 +77,7 @@ func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) 
 	return all, nil
 }
 
-// syncDispute reports whether the dispute is about a payment of this shop.
+// syncDispute records a dispute. ours means that it is about a payment of this shop.
 func (s *Service) syncDispute(ctx context.Context, method string, reported *payment.Dispute) (ours bool, err error) {
 	ref, hold, try, err := s.holdOfCharge(ctx, reported.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {

@@ -47,7 +47,7 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	layout.DropEnded()
 	parts, err := records.Parts(ctx, &layout, nil)
 
-	// The setting "open" also covers a lost dispute.
+	// CancelOnDispute "open" also covers a lost dispute.
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute
@@ -140,7 +140,7 @@ func DisputeReport(v txn.View, booking uint32, request *ledger.DisputeRequest) (
 	return report, nil
 }
 
-// DescribeDispute takes the number of the booking that callers see, or 0.
+// DescribeDispute converts a stored dispute. booking is the one that callers see, or 0.
 func DescribeDispute(ref *catalog.Event, booking uint32, r *dispute.Record) ledger.Dispute {
 	d := ledger.Dispute{
 		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: disputeStatusNames[r.Status], Reason: r.Reason,

@@ -180,6 +180,7 @@ func (d *driver) rest() bool {
 // step makes the next call, or waits for its turn. It returns false if there is nothing to do
 // before mem.At. It sets report.due if the response must be recorded.
 func (d *driver) step(info *shard.CheckoutInfo) bool {
+	// Choose the next call, and wait until the rate limits allow it.
 	if !d.findNames(info) {
 		d.mem.Later(d.now())
 		return false
@@ -272,7 +273,7 @@ func (d *driver) findNames(info *shard.CheckoutInfo) bool {
 	return true
 }
 
-// ask reports false if the provider is not configured.
+// ask calls the provider. asked is false if that is not configured.
 func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, asked bool) {
 	s := d.w.s
 	p, ok := s.Providers[info.Method]

@@ -130,7 +130,7 @@ func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
 	return found, err
 }
 
-// cached clears outdated, so that an invalidation during the caller's query is not lost.
+// cached returns the last response. It clears outdated, so that an invalidation during the caller's query is not lost.
 func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -68,7 +68,7 @@ func (d *driver) watch(info *shard.CheckoutInfo) {
 	}
 }
 
-// add makes the next list reach back by unseen, the age of a payment that began under another leader.
+// add adds a driver, and makes the next list reach back by unseen, the age of a payment that began under another leader.
 func (p *pendingPayments) add(d *driver, unseen time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -18,7 +18,7 @@ type providerWait struct {
 	counted bool
 }
 
-// beginWait requires mu.
+// beginWait notes that a buyer waits. The caller holds mu.
 func (w *worker) beginWait(d *driver) {
 	if _, waits := w.waits[d.number]; !waits {
 		w.waits[d.number] = providerWait{event: d.event, slowAt: w.s.Jobs.Now() + pace.SlowPayment}
@@ -39,7 +39,7 @@ func (w *worker) noteResponse(checkout uint32, err error) {
 	delete(w.waits, checkout)
 }
 
-// countWait requires mu.
+// countWait counts a wait. The caller holds mu.
 func (w *worker) countWait(wait providerWait, now time.Duration) {
 	counts := w.waitCounts[wait.event]
 	counts.Requests++

@@ -64,7 +64,7 @@ func (r *recorder) take() (batch []*driver, newest time.Time) {
 	return batch, r.newest
 }
 
-// record waits until this process has applied the batch.
+// record proposes a batch, and waits until this process has applied it.
 func (r *recorder) record(batch []*driver, deadline time.Time) {
 	s, group := r.w.s, r.w.group
 	ctx, cancel := context.WithDeadline(context.WithoutCancel(s.ctx), deadline)

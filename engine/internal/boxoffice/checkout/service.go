@@ -121,7 +121,7 @@ func (s *Service) Open() {
 	})
 }
 
-// providerQueueOf requires mu.
+// providerQueueOf finds or adds a queue. The caller holds mu.
 func (s *Service) providerQueueOf(method string) *providerQueue {
 	q := s.providers[method]
 	if q == nil {

@@ -129,7 +129,7 @@ func (w *worker) sendGone(gone []uint32) {
 	}
 }
 
-// updateOf requires mu.
+// updateOf builds an update. The caller holds mu.
 func (w *worker) updateOf(info *shard.CheckoutInfo) Update {
 	u := Update{Info: *info}
 	if d := w.drivers[info.Number]; d != nil && info.State == shard.CheckoutPaying {

@@ -99,7 +99,8 @@ func (s *Service) handlePaymentChange(ctx context.Context, method string, provid
 	return c.record(ctx, report)
 }
 
-// findCheckout is done after an error, if this shop does not have the payment, or if the webhook has been handled before.
+// findCheckout reads the checkout. done is true after an error, if this shop does not have the payment, or if the webhook has
+// been handled before.
 func (c *paymentChange) findCheckout(ctx context.Context) (done bool, err error) {
 	c.result = WebhookResult{}
 	c.ref, c.checkout, err = c.s.checkoutOf(ctx, c.method, c.notice.Charge)
@@ -115,7 +116,7 @@ func (c *paymentChange) findCheckout(ctx context.Context) (done bool, err error)
 	return err != nil || seen, err
 }
 
-// checkAgain is done after an error, or if the webhook no longer needs a lookup here.
+// checkAgain rereads the checkout. done is true after an error, or if the webhook no longer needs a lookup here.
 func (c *paymentChange) checkAgain(ctx context.Context) (done bool, err error) {
 	if done, err := c.findCheckout(ctx); done {
 		return true, err
@@ -188,7 +189,7 @@ func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provide
 	return got.Charge, nil
 }
 
-// alarmIfSumsDiffer does not compare old sales, because their checkouts are forgotten.
+// alarmIfSumsDiffer compares a webhook's amount with the booking's. It skips old sales, whose checkouts are forgotten.
 func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
 	due := billing.Money(c.Amount, c.Currency)
 	isPaidBooking := c.Number != 0 && c.Booking != 0 && due != nil

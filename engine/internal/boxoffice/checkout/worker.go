@@ -129,7 +129,7 @@ func (w *worker) poll() {
 	w.resumeDue()
 }
 
-// checkLeadership reports whether a new term has begun.
+// checkLeadership updates w.last, and reports whether a new term has begun.
 func (w *worker) checkLeadership() (gained bool) {
 	g := w.s.Replicas.Leader(w.group)
 	state := &w.last
@@ -277,7 +277,7 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 	}
 }
 
-// startDriver requires mu. beganHere says that the checkout began while this process led the group.
+// startDriver gives a checkout a driver. beganHere says that it began while this process led the group. The caller holds mu.
 func (w *worker) startDriver(info *shard.CheckoutInfo, beganHere bool) {
 	d := &driver{
 		w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began,
@@ -298,7 +298,7 @@ func (w *worker) startDriver(info *shard.CheckoutInfo, beganHere bool) {
 	w.s.begin(d)
 }
 
-// notifyDriver requires mu.
+// notifyDriver reports a change to a driver. The caller holds mu.
 func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
 	if info.State != shard.CheckoutPaying {
 		delete(w.waits, d.number)
@@ -332,7 +332,7 @@ func (w *worker) noteUpdate(d *driver, paymentID string) {
 	}
 }
 
-// resume requires mu.
+// resume starts a resting driver. The caller holds mu.
 func (w *worker) resume(d *driver) {
 	heap.Remove(&w.resting, d.heapIndex)
 	w.s.begin(d)
