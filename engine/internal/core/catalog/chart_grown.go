@@ -33,7 +33,7 @@ func (s *ChartStore) grown(group int, sum, plan ChartSum) (*grown, error) {
 	return cached(s, &s.numbered, numberedBy{sum, plan}, "numbers %x", func() (*grown, error) { return s.number(group, sum, plan) })
 }
 
-// number uses chart order if there is no plan, or if the plan has no numbers of its own.
+// number combines a chart with a plan's seat numbers. If there are none, it uses chart order.
 func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	shown, err := s.Index(sum)
 	if err != nil {

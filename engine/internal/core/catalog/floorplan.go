@@ -42,7 +42,7 @@ type planMaker struct {
 	apart    []bool
 }
 
-// row adds the next n seats. Those of a row that is sold whole, such as a table, count as adjacent despite any gaps.
+// row adds the next n seats as one row. If the row is sold whole, as a table is, its seats count as adjacent despite any gaps.
 func (m *planMaker) row(section uint16, n uint32, whole bool) {
 	from := uint32(len(m.spec.Seats))
 	for i := from; i < from+n; i++ {

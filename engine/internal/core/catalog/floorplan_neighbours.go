@@ -55,7 +55,7 @@ type seatGroup struct {
 	otherFloor bool
 }
 
-// compare puts another floor farther than any seat of the wanted one, although it may lie right above.
+// compare orders groups from near to far. Another floor is farther than any seat of the wanted one, although it may lie right above.
 func (g seatGroup) compare(h seatGroup) int {
 	switch {
 	case g.otherFloor == h.otherFloor:

@@ -62,7 +62,7 @@ func (s *Scale) convertOne(v float64) int32 {
 	return int32(min(math.Round(v*s.factor), seating.MaxCoordinate))
 }
 
-// ConvertNearest first moves a point outside the chart to the nearest point inside.
+// ConvertNearest converts a point, or the chart's nearest point if it lies outside.
 func (s *Scale) ConvertNearest(x, y float64) (int32, int32) {
 	return s.convert(min(max(x, s.left), s.right), min(max(y, s.top), s.bottom))
 }

@@ -87,7 +87,8 @@ func (c *Catalog) index() (*index, error) {
 	return x, nil
 }
 
-// indexOfGroup does not wait for the locks of the other groups, whose events may be out of date in the result.
+// indexOfGroup returns an index for listing one group. It does not wait for the locks of the other groups, whose events may be
+// out of date in the result.
 func (c *Catalog) indexOfGroup(group int) (*index, error) {
 	x := c.listed.Load()
 	if x == nil {
@@ -267,7 +268,7 @@ func changedInGroup(was, now stamp) (ids []string, _ error) {
 	return ids, err
 }
 
-// listingsOf reuses the listings that are still current.
+// listingsOf returns the events' listings, and reuses those that are still current.
 func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list []*Listing, _ error) {
 	byGroup := make([][]*directory.Listed, len(stamps))
 	for _, p := range placed {

@@ -20,7 +20,7 @@ type Filter struct {
 	Stocks          bool // selects stocks, which are otherwise left out
 }
 
-// Selects ignores After.
+// Selects applies the filter to an event, ignoring After.
 func (f Filter) Selects(ref *Event) bool {
 	return f.matchesSeriesAndVenue(ref.Settings.Series, ref.Settings.VenueID) && f.matchesDate(ref.Settings.EventDate)
 }

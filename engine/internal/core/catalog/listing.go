@@ -29,7 +29,7 @@ type Listing struct {
 	summary atomic.Pointer[Summary]
 }
 
-// listingOf returns old, which may be nil, if it is still current. A new listing has no Key yet.
+// listingOf returns an event's listing: old, which may be nil, if that is still current, or else a new one without a Key.
 func listingOf(office *boxoffice.Office, entry *directory.Listed, old *Listing) *Listing {
 	no, found := office.Seats().Find(entry.ID)
 	if !found {

@@ -31,7 +31,8 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 			return nil, err
 		}
 
-		// The call gave up its turn while Finish waited for the log. Loading takes work for each seat, so wait for a turn again.
+		// The server runs a limited number of calls at once, and this one gave up its turn while Finish waited for the log.
+		// Loading takes work for each seat, so wait for a turn again.
 		if err := replicas.Resume(ctx); err != nil {
 			return nil, err
 		}
@@ -39,7 +40,7 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 	return c.load(ctx, placement)
 }
 
-// load starts again if the event's settings change meanwhile.
+// load reads and caches an event. It starts again if the settings change meanwhile.
 func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, error) {
 	for {
 		ref := &Event{Replicas: c.Replicas, Catalog: c, ID: p.Create.ID, Group: int(p.Group), Nonce: p.Nonce(), SeriesNo: p.SeriesNo}

@@ -128,7 +128,7 @@ func (o *seriesOrder) nearest(index, step int, except string) *Listing {
 	return nil
 }
 
-// neighbours skips incomplete events. Either result may be nil.
+// neighbours returns the completely created events before and after a rank. Either may be nil.
 func (o *seriesOrder) neighbours(r rank) (previous, next *Listing) {
 	index, _ := o.search(r)
 	return o.nearest(index-1, -1, r.id), o.nearest(index, +1, r.id)
@@ -175,7 +175,7 @@ func (x *index) forgetOrder(l *Listing) {
 	}
 }
 
-// orderFrom leaves out the events before a date, so that a series does not get slower as it ages.
+// orderFrom returns a series' order from a date on. Earlier events are left out, so that a series does not get slower as it ages.
 func (c *Catalog) orderFrom(s Series, date string) (*seriesOrder, error) {
 	x, err := c.indexOfGroup(s.Group)
 	if err != nil {

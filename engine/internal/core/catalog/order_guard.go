@@ -114,7 +114,7 @@ func (c *orderChange) passesAnother(order *seriesOrder) bool {
 	})
 }
 
-// spansAt loads the event if it was evicted.
+// spansAt returns the spans that have an event, which it loads if it was evicted.
 func (c *Catalog) spansAt(group int, id string) (spans []boxoffice.Span, _ error) {
 	replica := c.Replicas.Reader(group)
 	var no uint32

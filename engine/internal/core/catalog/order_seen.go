@@ -13,8 +13,8 @@ import (
 )
 
 // PlanReschedule checks new settings against the spans of the event's series, with the errors of CheckSpansAllow. It also rejects
-// settings that would reorder a span. The result lets the log reject the change if the check no longer holds. It is nil if the
-// event stays where it is, or the cluster is too old.
+// settings that would reorder a span that has the event. The result lets the log reject the change if the check no longer holds.
+// It is nil if the event stays where it is, or the cluster is too old.
 func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings.Settings) (*boxoffice.Reschedule, error) {
 	series := was.Series()
 	if series.Name == "" {
@@ -75,7 +75,7 @@ func RelyOn(seen *boxoffice.OrderSeen, span []*Event) {
 	setDates(seen)
 }
 
-// setDates exists because the state machine knows no calendar. From and To may be unbounded.
+// setDates derives the dates from From and To, which may be unbounded, because the state machine knows no calendar.
 func setDates(seen *boxoffice.OrderSeen) {
 	const maxZoneOffset = 14 * 60 * 60 // seconds
 	const earliest = -62135596800      // 0001-01-01, in unix seconds

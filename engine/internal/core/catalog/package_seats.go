@@ -130,7 +130,7 @@ func (p *Package) Sells(seatID, areaID string) bool {
 	return found && p.seats().seats.Has(no)
 }
 
-// Seats returns a copy.
+// Seats returns a copy of the seats that the package sells.
 func (p *Package) Seats() seating.SeatSet { return slices.Clone(p.seats().seats) }
 
 // NumbersOn returns each seat's number on night i, or nil if that night numbers its seats as the first does. Only the numbers of the

@@ -92,7 +92,8 @@ func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
 	return p.AtCounter(t.Counter.Waived)
 }
 
-// ForSpan is For for a night of a span. In the usual case, an online sale whose share has no amounts, a cached list fits.
+// ForSpan returns the list for a hold that is a night of a span. In the usual case, an online sale whose share has no amounts, a
+// cached list fits.
 func (p *PriceList) ForSpan(t *boxoffice.HoldTerms) *pricing.List {
 	share := t.Package
 	switch {

@@ -31,7 +31,7 @@ func (ref *Event) SeriesListingsIn(ctx context.Context, p Period) ([]*Listing, e
 	return ref.Catalog.seriesListings(ctx, ref.Group, ref.Settings.Series, ref.SeriesNo, p)
 }
 
-// seriesListings leaves out incomplete events, and has the consistency level of ctx.
+// seriesListings returns a series' completely created events, at the consistency level of ctx.
 func (c *Catalog) seriesListings(ctx context.Context, group int, series string, no uint32, p Period) (all []*Listing, _ error) {
 	if series == "" {
 		return nil, nil

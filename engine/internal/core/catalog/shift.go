@@ -28,8 +28,8 @@ func (c *Catalog) Offsets(events []*Event) (map[uint32]int, error) {
 	return offsets, nil
 }
 
-// SamePlaceIn returns the code that a place has in another event. If the place was renamed in one of the events, it is found by
-// an id that it had for earlier holds.
+// SamePlaceIn returns the code that a seat, or one place in an area, has in another event. If the place was renamed in one of the
+// events, it is found by an id that it had for earlier holds.
 func (ref *Event) SamePlaceIn(other *Event, code uint32) (uint32, bool) {
 	id := ref.PlaceID(code)
 	if same, found := findPlace(other.Chart, id); found {

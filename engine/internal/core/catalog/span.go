@@ -261,12 +261,12 @@ func (o *seriesOrder) inTwoVenuesAtOnce(span []ranked) (a, b *ranked) {
 	return nil, nil
 }
 
-// isHiddenFrom relies on sortSeries having read the summary.
+// isHiddenFrom reports whether the caller may not see the event. sortSeries has read its summary.
 func (e *ranked) isHiddenFrom(caller *access.Identity) bool {
 	return e.summary.Load().Unpublished && !caller.IsStaffOf(e.ID)
 }
 
-// SpanOf needs at least one event, all of one series.
+// SpanOf returns the span of one or more events of one series.
 func SpanOf(nights []*Event) *Package { return newPackage("", 0, nights) }
 
 func (p *Package) IsSpan() bool { return p.Name == "" }

@@ -12,13 +12,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// ListedVersion counts in Events only those on this version.
+// ListedVersion is a chart's version in a list. Its Events are only those on this version.
 type ListedVersion struct {
 	ListedChart
 	Current bool
 }
 
-// ChartVersions returns a page of a chart's versions, the newest first. The cursor after is a hex SHA-256.
+// ChartVersions returns a page of a chart's versions, the newest first. The cursor after is the hex SHA-256 of the previous
+// page's last version.
 func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limit int) (list []ListedVersion, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {

@@ -17,7 +17,8 @@ func (c *Catalog) Visible(ctx context.Context, id string) (*Event, error) {
 	return ref, c.CheckVisible(ctx, ref)
 }
 
-// CheckVisible asks the leader before it rejects an unpublished event, which may just have been published through another node.
+// CheckVisible rejects an event that the caller may not see. It first asks the leader, because the event may just have been
+// published through another node.
 func (c *Catalog) CheckVisible(ctx context.Context, ref *Event) error {
 	if !ref.Settings.Unpublished {
 		return nil

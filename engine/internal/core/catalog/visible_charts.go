@@ -11,8 +11,8 @@ import (
 )
 
 // A chart must not give away an unpublished event. A caller sees a version if it may see an event on that version, or may replace
-// the chart. A version without events may be a near copy of the one that an unpublished event uses, so it is hidden as long as
-// any version with events is.
+// the chart. A version without events may be a near copy of the one that an unpublished event uses, so it is hidden from a caller
+// who cannot see every version with events.
 
 // VisibleChart returns the version with hexSum, or else the newest that the caller may see. private means that other callers may
 // get another result. A hidden version is reported as unknown.

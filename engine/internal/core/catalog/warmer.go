@@ -21,7 +21,7 @@ const (
 	// warmSeats bounds the seats of all warm charts, and so their memory and the time that they add to a start. The largest chart fits.
 	warmSeats = 1_000_000
 
-	// A build may fail because this replica of the directory does not have the chart yet.
+	// These bound the backoff after a failed build, as when this replica of the directory lacks the chart.
 	minWarmBackoff, maxWarmBackoff = 50 * time.Millisecond, 5 * time.Minute
 )
 
@@ -133,7 +133,7 @@ func (w *Warmer) run(ctx context.Context) {
 	}
 }
 
-// readChanges skips a halted group, which reports all its events when it resumes.
+// readChanges updates sales. It skips a halted group, which reports all its events when it resumes.
 func (w *Warmer) readChanges() {
 	w.mu.Lock()
 	changed, reset := w.changed, w.reset
@@ -162,7 +162,7 @@ func (w *Warmer) readChanges() {
 	}
 }
 
-// hasLargeChart never reads the archive.
+// hasLargeChart reports whether an event is in memory and worth warming. It never reads the archive.
 func hasLargeChart(o *boxoffice.Office, no uint32) bool {
 	s := o.Seats()
 	inMemory := int(no) < s.Events() && !s.Archived(no) && !s.Deleted(no)

@@ -104,8 +104,8 @@ func (b *Batch) Add(block []Claim) {
 	}
 }
 
-// Propose does not block. It returns false if all claims are done, and the batch must then not be used again. Otherwise the
-// caller must call Wait.
+// Propose proposes the claims that do not wait, without blocking. It returns false if all claims are done, and the batch must
+// then not be used again. Otherwise the caller must call Wait.
 func (b *Batch) Propose(ctx context.Context) bool {
 	b.check.Count()
 	b.round++
@@ -216,6 +216,7 @@ func (b *Batch) finishRound(ctx context.Context) {
 		}
 	}
 
+	// The results of a packed request are delivered a block at a time.
 	if b.many == nil {
 		b.wait.End()
 		b.marks.Clear()

@@ -30,9 +30,9 @@ const (
 	tellTimeout = 2 * time.Second
 )
 
-// Finish takes the next step for each unfinished bundle of a group. The caller passes seen to the next call as before. A new
-// bundle is usually skipped once, because its coordinator is probably still at work. next is 0 if one was skipped, and otherwise
-// jobs.Never.
+// Finish takes the next step for each unfinished bundle of a group. The result seen is the next call's argument before. A new
+// bundle is usually skipped once, because its coordinator is probably still at work. next, the time until there is more work, is
+// 0 if one was skipped, and otherwise jobs.Never.
 func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
@@ -53,8 +53,8 @@ func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[u
 	return seen, next
 }
 
-// endedAfterCommit recognizes a committed bundle by the other groups' holds in Parts. Finish must not skip one that has ended: no
-// coordinator is at work on an expired bundle, and the other groups keep its seats until they are told.
+// endedAfterCommit reports whether a bundle has ended after its commit, which adds the other groups' holds to Parts. Finish must
+// not skip such a bundle: no coordinator is at work on an expired one, and the other groups keep its seats until they are told.
 func endedAfterCommit(b *shard.BundleInfo) bool {
 	return b.State == shard.BundleEnded && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group != ownGroup })
 }
@@ -85,7 +85,7 @@ func (c *Coordinator) advanceBundle(ctx context.Context, group int, b *shard.Bun
 // askHome brings a group the state of a bundle from its home. A bundle that the home does not know has ended long ago, or its
 // start was lost from the log.
 func (c *Coordinator) askHome(ctx context.Context, group int, b *shard.BundleInfo) {
-	// With Late, the home gives the bundle up only if its deadline has passed.
+	// b.At is the bundle's number in its home. With Late, the home gives the bundle up only if its deadline has passed.
 	res, err := c.Decide(ctx, int(b.Home), &shard.Decide{Bundle: b.At, Late: true})
 	if err != nil {
 		c.logWait(group, b.Number, err)

@@ -197,12 +197,12 @@ func (c *Coordinator) commit(ctx context.Context, r *Bundle) (shard.Result, erro
 	return res, nil
 }
 
-// Commit needs all groups to be prepared.
+// Commit returns the command that completes the reservation. All groups must be prepared.
 func (r *Bundle) Commit() *shard.Decide {
 	return &shard.Decide{Bundle: r.bundle, Commit: true, TTL: r.TTL.Milliseconds(), Parts: r.parts, Life: r.Life}
 }
 
-// giveUp ends the bundle, and wraps why to tell whether the reservation may have been applied.
+// giveUp ends the bundle, and returns the error why, wrapped to tell whether the reservation may have been applied.
 func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
 	// The bundle may have been ended after waitToDecide, or by an earlier attempt with the same key. A retry then begins anew, so
 	// the error must be retryable.

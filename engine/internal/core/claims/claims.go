@@ -2,7 +2,7 @@
 // claim has lost already, and otherwise from the log. The rules by which a claim wins are in shard/inventory/hold.go.
 //
 // [Decide] is for a caller who waits for one claim, a [Batch] for many claims of one call, and a [Coordinator] for a reservation
-// over several groups. A [Router] chooses a claim's mode if the caller has named none.
+// over several groups. A [Router] chooses a claim's mode, how it competes for seats, if the caller has named none.
 package claims
 
 import (

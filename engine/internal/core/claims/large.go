@@ -14,8 +14,8 @@ type largeClaims struct {
 	requests []*propose.Request
 }
 
-// proposeLarge takes the large claims out of b.sent and b.requests. Each caller's results are delivered by a goroutine of their
-// own: a gateway's batch has the claims of many callers, who must not wait for one another's backlog.
+// proposeLarge takes the large claims out of b.sent and b.requests, and proposes them. Each caller's results are delivered by a
+// goroutine of their own: a gateway's batch has the claims of many callers, who must not wait for one another's backlog.
 func (b *Batch) proposeLarge(ctx context.Context) {
 	var byKey map[apikey.ID]int
 	var callers []largeClaims

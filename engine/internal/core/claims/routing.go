@@ -21,7 +21,7 @@ type Router struct {
 	latency latencies
 }
 
-// Choose takes from request only the inputs that describe the claim itself.
+// Choose chooses a claim's mode. request holds the inputs that describe the claim itself.
 func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) (router.Decision, error) {
 	// Use the signals of the most contested event.
 	var in router.Inputs

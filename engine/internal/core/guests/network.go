@@ -61,7 +61,7 @@ func (g *AddressGauge) Note(a netip.Addr) {
 	}
 }
 
-// MostlyUnknown falls back on suspected, the caller's own guess, if there were no addresses or equally many of each kind.
+// MostlyUnknown reports whether most recent addresses were unknown. In a tie it returns suspected, the caller's own guess.
 func (g *AddressGauge) MostlyUnknown(suspected bool) bool {
 	balance := g.unknown.Load()
 	if balance == 0 {

@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// mac includes the purpose, so that a text of one kind is never valid as another. Only the last text may contain a zero byte.
+// mac returns an HMAC that covers the purpose, so that a text of one kind is never valid as another. Only the last text may
+// contain a zero byte.
 func mac(key *[32]byte, purpose string, texts ...string) []byte {
 	h := hmac.New(sha256.New, key[:])
 	h.Write([]byte(purpose + "\x00" + strings.Join(texts, "\x00")))
@@ -31,8 +32,8 @@ func seal(key *[32]byte, purpose, value string, expires int64, scope ...string) 
 	return text + "." + signature(key, purpose, strings.Join(scope, "\x00"), text)
 }
 
-// unseal returns "" if the text is forged or has expired. It accepts no other spelling of the expiry: wrong guesses of a code are
-// counted by the text of its challenge, so each spelling would allow more guesses.
+// unseal returns the sealed value, or "" if the text is forged or has expired. It accepts no other spelling of the expiry: wrong
+// guesses of a code are counted by the text of its challenge, so each spelling would allow more guesses.
 func unseal(key *[32]byte, now time.Time, purpose, sealed string, scope ...string) string {
 	value, rest, _ := strings.Cut(sealed, ".")
 	digits, _, _ := strings.Cut(rest, ".")

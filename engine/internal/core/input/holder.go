@@ -81,7 +81,7 @@ func CheckHolder(v string) error {
 	return nil
 }
 
-// AllowedInNames accepts the joiners because some scripts need them.
+// AllowedInNames accepts visible characters, spaces, and the joiners that some scripts need.
 func AllowedInNames(c rune) bool {
 	const nonJoiner, joiner = '\u200c', '\u200d'
 	return unicode.IsGraphic(c) || c == nonJoiner || c == joiner

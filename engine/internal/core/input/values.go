@@ -21,7 +21,7 @@ const MaxPage = 1000
 
 var ErrCursor = Invalid("after", "is not a cursor from the next field of this list")
 
-// PageLimit replaces 0 with the default.
+// PageLimit checks a page size, and replaces 0 with the default.
 func PageLimit(limit *int) error {
 	*limit = cmp.Or(*limit, 100)
 	return InRange("limit", *limit, 1, MaxPage)

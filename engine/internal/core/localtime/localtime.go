@@ -35,7 +35,7 @@ func Parse(text, timezone string) (time.Time, error) {
 	return t, err
 }
 
-// localTime accepts an offset such as +04 as an abbreviation, as the tz database uses for some zones.
+// localTime matches a date, a time and an optional zone abbreviation, which for some zones is an offset such as +04.
 var localTime = regexp.MustCompile(`^([\d-]+)[ T]([\d:.,]+)(?: ([A-Za-z]{3,5}|[+-]\d\d(?:\d\d)?))?$`)
 
 func parse(text, timezone string) (time.Time, error) {

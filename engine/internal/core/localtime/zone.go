@@ -40,7 +40,8 @@ func Zone(name string) *time.Location {
 	return zone
 }
 
-// load accepts names such as posix/Europe/Berlin, which earlier releases allowed and stored events may still have.
+// load returns a zone, or UTC and false. It accepts names such as posix/Europe/Berlin, which earlier releases allowed and stored
+// events may still have.
 func load(name string) (*time.Location, bool) {
 	name = trimZonePrefix(name)
 	if zone, ok := zones.Load(name); ok {

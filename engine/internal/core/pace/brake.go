@@ -7,13 +7,13 @@ type brake struct {
 
 func (b *brake) holdsBelow(pace float64) bool { return b.pace > 0 && b.pace <= pace }
 
-// tighten keeps the pace above a floor, because some traffic is needed to see a recovery.
+// tighten cuts the pace, but keeps it above a floor, because some traffic is needed to see a recovery.
 func (b *brake) tighten(present, limit uint32) {
 	floor := max(min(limit/20, step), 1)
 	b.pace = max(float64(present)*cut, float64(floor))
 }
 
-// loosen releases the brake once it is above unbraked, the pace that would apply without it.
+// loosen raises the pace, and releases the brake once it is above unbraked, the pace that would apply without it.
 func (b *brake) loosen(unbraked float64) {
 	if b.pace == 0 {
 		return

@@ -79,16 +79,18 @@ func (c *capacityEstimate) endOverload() {
 		return
 	}
 
+	// Estimate the load at which the shop became slow.
 	c.slowAt = max(ended.before, ended.first, ended.last)
 	if ended.before < ended.first*steep {
 		c.slowAt = max(c.slowAt, ended.peak*peakFraction)
 	}
 
-	// An alarm has ended a brief overload within a window, whose average load is thus too low to go by.
+	// A brief overload was ended within a window by regulator.alarm, so that window's average load is too low to go by.
 	if ended.worstShare < briefShare {
 		c.slowAt = max(c.slowAt, c.target)
 	}
 
+	// Aim below that load after a severe overload, and always below the previous target.
 	target := c.slowAt * mildMargin
 	c.calm = 0
 	if ended.worstShare > severeShare {

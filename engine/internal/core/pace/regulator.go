@@ -16,7 +16,7 @@ const (
 	gainAbove = 0.3  // the fraction that one window corrects when the load is above the target
 	foresight = 1.4  // for how many windows a rising load is expected to go on rising
 
-	// The moving averages cover at least this many windows and visits.
+	// The moving averages cover at least this many windows, and the duration of this many visits.
 	memoryWindows = 5
 	memoryVisits  = 1.7
 )
@@ -55,6 +55,8 @@ func (r *regulator) judge(m measurement) {
 	r.learnVisits(m)
 	r.capacity.learn(m)
 
+	// Cut the pace if the shop is slow. Otherwise follow the demand while nobody waits, probe while the capacity is unknown, or
+	// aim at the target load.
 	switch {
 	case m.isSlow():
 		r.pace = min(r.pace, r.useful(m)) * cut
@@ -129,7 +131,7 @@ func (r *regulator) followDemand(m measurement) {
 // probe searches for the shop's capacity. It raises the pace whenever the load has settled, and so shows the whole effect of the
 // present pace.
 func (r *regulator) probe(m measurement) {
-	// Both sides are multiplied out, since admissions may be 0.
+	// This compares the loads per admission, multiplied out because admissions may be 0.
 	pilingUp := m.load*r.previous.admissions > settled*r.previous.load*m.admissions
 	if r.previous.sustained && !pilingUp {
 		r.pace = max(r.pace*growth, r.pace+step)

@@ -218,7 +218,7 @@ func decode(dst []byte, digits string) bool {
 	return acc&(1<<bits-1) == 0 // the bits of padding must be zero
 }
 
-// macOf takes block as scratch space, because a local array would escape to the heap.
+// macOf returns an id's MAC. block is the caller's scratch space, because a local array would escape to the heap.
 func macOf(c cipher.Block, block *[aes.BlockSize]byte, kind Kind, group int, event, number uint32) (mac [macLen]byte) {
 	*block = [aes.BlockSize]byte{byte(kind)}
 	block[1] = byte(group)

@@ -46,7 +46,7 @@ func (a *era) ticketStart(text []byte) []byte {
 	return text
 }
 
-// ticket puts kind only into the MAC.
+// ticket returns an id of this era. kind goes only into the MAC.
 func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	var in, mac [aes.BlockSize]byte
 	in[0], in[1] = byte(kind), byte(group)

@@ -34,7 +34,8 @@ type Admission struct {
 func (a *Admission) InSession() bool { return a.Admission.InSession(a.Now) }
 
 // Read verifies a token, catching up if necessary, and returns the present state of its admission. An empty holder accepts any
-// holder. event is a name for errors: ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed, ErrSessionOver, or a read error.
+// holder. event names the event in error messages. The errors are ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed, ErrSessionOver
+// and read errors.
 func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission, error) {
 	a, err := r.ReadLocal(event, holder, token)
 	if !errors.Is(err, replicas.ErrNotHere) {
@@ -132,8 +133,8 @@ func AdmissionError(err error) error {
 }
 
 // Visit starts or continues a session. A session argument that is not empty binds the admission to that browser, and an idle
-// other than 0 is a timeout in ms. Visit returns the session's current end and the latest that it can get, in unix ms. A call
-// that would change nothing stays out of the log.
+// other than 0 is an idle timeout in ms. Visit returns the session's current end and the latest that it can get, in unix ms. A
+// call that would change nothing stays out of the log.
 func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session string, idle int64) (until, lastEnd int64, err error) {
 	cmd := &waitroom.Visit{TicketRef: r.TicketRef(a.Ticket), Event: event, Idle: idle}
 	if session != "" {

@@ -23,8 +23,8 @@ const (
 	// minAdmitted is the fewest admissions in a minute that make a rate. A single one can be the only one in an hour.
 	minAdmitted = 3
 
-	// typicalVisit is the guessed stay in a standalone room. The configured session would be too long, because the site ends it
-	// as soon as its visitor is done or idle.
+	// typicalVisit is the guessed stay in a standalone room, which guards a website. The configured session would be too long,
+	// because the site ends it as soon as its visitor is done or idle.
 	typicalVisit = 10 * time.Minute
 )
 
@@ -137,7 +137,7 @@ func (in *estimateInput) rate() (perSecond float64, measured bool) {
 	return min(in.PerMin, in.Turnover) / 60, false
 }
 
-// knownPace has a PerSecond of 0 if that would be a guess.
+// knownPace returns the line's pace, with a PerSecond of 0 if that would be a guess.
 func (in *estimateInput) knownPace() progress.Pace {
 	p := in.pace()
 	_, measured := in.rate()
@@ -150,7 +150,8 @@ func (in *estimateInput) knownPace() progress.Pace {
 	return p
 }
 
-// pace falls back on the settings: the shop fills at the room's pace, and then takes new buyers as sessions end.
+// pace returns how fast the line moves. Without a measured rate it uses the settings: the shop fills at the room's pace, and then
+// takes new buyers as sessions end.
 func (in *estimateInput) pace() progress.Pace {
 	rate, measured := in.rate()
 	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && in.Measured >= steadyAfter}

@@ -90,7 +90,7 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
 }
 
-// checkCapacity comes before the first command, because a long list takes several.
+// checkCapacity refuses too many invitations before the first command, because a long list takes several.
 func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) error {
 	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
 		return err
@@ -134,7 +134,7 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 	})
 }
 
-// JoinInvitees may take several commands. The results are in the order of the invitees.
+// JoinInvitees commits the joins in as many commands as needed. The results are in the order of the invitees.
 func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(invitees))
 	for len(invitees) > 0 {

@@ -130,7 +130,7 @@ func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error
 	}
 }
 
-// giveUp returns an error that tells whether the join may still happen.
+// giveUp ends a caller's wait. The error tells whether the join may still happen.
 func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -159,7 +159,7 @@ func (b *Joins) Add(ctx context.Context, invitee waitroom.Invitee) {
 
 func (b *Joins) Invitee(i int) *waitroom.Invitee { return &b.all[i].invitee }
 
-// Send waits for all joins, and then calls each in the order of Add.
+// Send waits for all joins, and then passes their results to each, in the order of Add.
 func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
 	r := b.room
 	done := make(chan struct{}, len(b.all))

@@ -45,7 +45,7 @@ func waitsForPace(info *waitroom.RoomInfo) bool {
 	return isAdmitting(info) && anybodyWaits(info) && lackOfSpace(info) == ""
 }
 
-// anybodyWaits leaves out the buyers who wait only for seats to come back.
+// anybodyWaits reports whether somebody could be admitted. Buyers who wait only for seats to come back do not count.
 func anybodyWaits(info *waitroom.RoomInfo) bool {
 	if info.Possible > 0 {
 		return true

@@ -31,7 +31,7 @@ type pacer struct {
 	lastRun  int64                 // log time, unix ms
 }
 
-// pacedLine gets the same measurements as the other lines of its room, since they load the same shop.
+// pacedLine is a line with its controller. All lines of a room get the same measurements, since they load the same shop.
 type pacedLine struct {
 	controller *pace.Controller
 	// read is the room's decision at the last run, and decided is the one that the controller made then. The room now has one of

@@ -25,7 +25,7 @@ const (
 
 var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Opened: "line"}
 
-// Report is shared by its readers.
+// Report is a progress document, which its readers share.
 type Report struct {
 	Document *progress.Document
 	Basis    string // a hash that changes when cached positions must be read again: see serving.LineUpdate
@@ -105,6 +105,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		doc.Nights = append(doc.Nights, night)
 	}
 
+	// A tier gets Share admissions for each Every general admissions. Base and Served say how far its turns have come.
 	for i, from := range outline.Lanes {
 		lane := newLane(from, listed)
 		if i > 0 {
@@ -126,8 +127,8 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	return Report{doc, hex.EncodeToString(sum[:8]), outline}
 }
 
-// flagHiddenAdmissions sets CheckUpTo. A buyer normally learns of an admission when a wanted night's front passes their position.
-// A buyer who was admitted for an unlisted night cannot see that, and must ask the server.
+// flagHiddenAdmissions sets CheckUpTo, the position up to which buyers must ask the server. A buyer normally learns of an
+// admission when a wanted night's front passes their position. A buyer who was admitted for an unlisted night cannot see that.
 func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []waitroom.LaneOutline, listed []int) {
 	room.EachUnusedAdmission(func(lane uint8, position uint64, wanted waitroom.Nights) {
 		showsAdmission := func(night int) bool {
@@ -142,7 +143,8 @@ func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []wai
 
 func hasNight(set uint64, night int) bool { return set>>night&1 == 1 }
 
-// newDocument chooses the polling intervals so that a buyer learns of an admission within the first half of FirstUse.
+// newDocument returns a document without nights and lanes. Its polling intervals ensure that a buyer learns of an admission
+// within the first half of FirstUse.
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	estimate := inputOf(info)
 	firstUse := int(info.Config.FirstUse / 1000)

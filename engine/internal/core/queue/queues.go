@@ -58,8 +58,8 @@ func (q *Queues) ForgetArchived() {
 	}
 }
 
-// RoomOfEvent returns an event's room, and its index among the room's events. The error is replicas.ErrNotHere if the event has
-// no room yet.
+// RoomOfEvent returns an event's room, and the event's index among the room's events. The error is replicas.ErrNotHere if the
+// event has no room yet.
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
 	var info waitroom.RoomInfo
 	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {

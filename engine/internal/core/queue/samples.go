@@ -81,8 +81,8 @@ func withSample(list []Sample, s Sample) []Sample {
 	return append(list, Sample{max(s.At, last.At), s.Line})
 }
 
-// add drops from a full history the sample whose loss changes the area under the curves least, so that a rush is still visible
-// after weeks of quiet.
+// add appends a sample. A full history drops the one whose loss changes the area under the curves least, so that a rush is still
+// visible after weeks of quiet.
 func (s *samples) add(next Sample) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -48,7 +48,7 @@ func newSigner(r *Room, keyNo uint32) *signer {
 	return s
 }
 
-// stateAfter needs a key of at most one block.
+// stateAfter returns the hash's state after a padded key of at most one block, and a text.
 func (s *signer) stateAfter(key []byte, pad byte, text []byte) []byte {
 	block := bytes.Repeat([]byte{pad}, sha256.BlockSize)
 	subtle.XORBytes(block, block, key)
@@ -58,7 +58,7 @@ func (s *signer) stateAfter(key []byte, pad byte, text []byte) []byte {
 	return state
 }
 
-// sign's result is valid until the next call.
+// sign returns an HMAC that is valid until the next call.
 func (s *signer) sign(text []byte) []byte {
 	state := s.inner
 	if rest, ok := bytes.CutPrefix(text, s.head); ok {

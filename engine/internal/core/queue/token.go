@@ -141,7 +141,7 @@ func (c *codec) parsePayload() (t token, ok bool) {
 	return t, ok && keyErr == nil && entrantErr == nil
 }
 
-// signedBy checks the token that parse has just returned.
+// signedBy reports whether the room has signed the token that parse has just returned.
 func (c *codec) signedBy(r *Room, t *token) bool {
 	if !hmac.Equal(c.sign(r, t.key), c.mac) {
 		return false

@@ -107,7 +107,7 @@ func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) erro
 	return g.LookUp(w.scanBookings)
 }
 
-// scanBookings charges each event one unit of the budget too, since most may have no matching booking.
+// scanBookings scans up to ScanAtOnce bookings. Each event counts as one too, since most may have no matching booking.
 func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 	s := o.Seats()
 	w.narrow(func() lookup.Search { return w.search(o) })
@@ -171,7 +171,7 @@ func (q *BookingQuery) HasHolderAndState(ev *inventory.Event, booking uint32) bo
 	return scan.Selects(ev, booking)
 }
 
-// mayInclude is always true for a bundle, because another of its parts can be in the query's event.
+// mayInclude reports whether a booking may include the query's event. A bundle always may, through another of its parts.
 func (w *bookingWalk) mayInclude(ev *inventory.Event, booking uint32) bool {
 	return w.EventID == "" || ev.ID() == w.EventID || ev.Booking(booking).Bundle != 0
 }

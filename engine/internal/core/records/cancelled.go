@@ -52,6 +52,7 @@ func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err e
 		return set.Reader(group).ViewOffice(fn)
 	}
 
+	// Read the whole bundle from its home.
 	home := homeOf(event.Group, &bundle)
 	err = view(home.Group, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(home.bundle) })
 	isPart := func(p shard.Part) bool {
@@ -61,6 +62,7 @@ func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err e
 		return false, err
 	}
 
+	// Ask each part's group whether its event's cancellation cancels the whole booking.
 	cancelled = bundle.State == shard.BundleCancelled
 	for _, p := range bundle.Parts {
 		if err := view(cmp.Or(int(p.Group), home.Group), func(o *boxoffice.Office) { cancelled = cancelled || o.CancelsWhole(p.Event, &bundle) }); err != nil {

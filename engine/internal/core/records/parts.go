@@ -38,7 +38,8 @@ func Parts(ctx context.Context, l *Layout, buf []Part) ([]Part, error) {
 	return readParts(ctx, l.own.Event, &l.bundle)
 }
 
-// HoldParts reads this replica without waiting. The error is ErrUnknownHold if callers must not see the hold: see OfHold.
+// HoldParts returns a hold, as this replica has it now, and its Parts. The error is ErrUnknownHold if callers must not see the
+// hold: see OfHold.
 func HoldParts(ctx context.Context, hold Ref, buf []Part) (info inventory.HoldInfo, parts []Part, err error) {
 	var l Layout
 	shown := false
@@ -72,7 +73,8 @@ func readParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([
 			return nil, err
 		}
 
-		// A part whose records are missing is returned without seats, unless this replica may only be lagging.
+		// A part whose records are missing is returned without seats. If this replica may only be lagging, the call fails with a
+		// retryable error.
 		err = txn.Read(ctx, event, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
 			parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p)

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// scanSeat is the walk's only step, because a seat has at most one booking.
+// scanSeat finds the booking of the query's seat. There is at most one, so this is the walk's only step.
 func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	at := w.at
 	w.at = position{group: at.group + 1} // beyond the walk's only group, which ends the walk
@@ -35,7 +35,7 @@ func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	})
 }
 
-// bookingWith returns 0 if the seat is not booked. The state leads from a seat only to its hold.
+// bookingWith returns a seat's booking, or 0. The state leads from a seat only to its hold.
 func bookingWith(e *inventory.Event, seat uint32) uint32 {
 	if e.Status(seat) != inventory.Booked {
 		return 0
