@@ -112,8 +112,8 @@ func (b *bookings) finish(decided <-chan struct{}, which []int) {
 	})
 }
 
-// keepResponse drops large responses once the batch is full, because its bookings have all begun and cannot be stopped like other
-// calls.
+// keepResponse returns the response to send. A full batch drops the large responses of its bookings, which have all begun and
+// cannot be stopped like other calls.
 func (b *bookings) keepResponse(c *Call, frame Frame) Frame {
 	if b.full.Load() != nil && frame.Counted() != nil {
 		return b.server.Refuse(c, &problem.Problem{

@@ -71,7 +71,7 @@ func (b *batch) stream(w http.ResponseWriter, _ *http.Request) error {
 	}
 }
 
-// writeAnswered ignores write errors: they mean that the client has gone, which cancels the remaining calls.
+// writeAnswered writes the new responses. It ignores errors: they mean that the client has gone, which cancels the remaining calls.
 func (b *batch) writeAnswered(w http.ResponseWriter, written []bool) {
 	var lines []byte
 	for i := range b.answers {

@@ -44,7 +44,7 @@ func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	return s.do(ctx, c, backlog, nil)
 }
 
-// do takes the call's span if that has been started already, and otherwise nil.
+// do is like Do. span is the call's trace span if that has been started already, and otherwise nil.
 func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}, span trace.Span) Frame {
 	if c.err != nil {
 		return s.Refuse(c, nil)

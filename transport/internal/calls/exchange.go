@@ -32,7 +32,7 @@ type exchange struct {
 	echo   http.ResponseWriter // gets the response too, for the middleware of a Mount; may be nil
 }
 
-// begin presets the path to that of claims, whose fast path never parses it.
+// begin resets the exchange for a call. The path is preset to that of claims, whose fast path never parses it.
 func (x *exchange) begin(c *Call) {
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, WellFormed: c.body != "", Nested: true, ID: c.requestID}
 	x.URL.Path = api.ClaimPath

@@ -40,7 +40,7 @@ type Call struct {
 // [Inherited].
 func ReadCall(f *request.Fields, inherited []string) *Call { return readCall(f, inherited, "") }
 
-// readCall gives a call without a request ID requestID, or a random ID if that is "".
+// readCall is like ReadCall. A call that brings no request ID gets requestID, or a random ID if that is "".
 func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	defer f.Free()
 	f.Share()

@@ -70,7 +70,7 @@ func (r *Request) AuditDetails(fields url.Values) { r.audit.details = fields.Enc
 
 func (r *Request) Audited() bool { return r.audit.enabled }
 
-// needsOperator excludes Signed, which is for provider webhooks.
+// needsOperator reports whether only operators have the permission. Signed does not count, since it is for provider webhooks.
 func needsOperator(permission access.Right) bool {
 	return permission != Signed && !access.Buyer.May(permission)
 }
@@ -197,7 +197,7 @@ func withCaller(caller engine.Caller, h request.Header, e access.AuditEntry) (_ 
 	return e, err
 }
 
-// readReason decodes RFC 8187 text, in which characters outside ASCII are sent.
+// readReason returns the reason in ReasonHeader. Characters outside ASCII are sent as RFC 8187 text.
 func readReason(h request.Header) (string, error) {
 	const maxEncoded = len("%XX")*maxReason + len("UTF-8''")
 	text, err := request.HeaderText(h, ReasonHeader, maxEncoded)

@@ -78,7 +78,8 @@ func agreedHolder(fromToken string, h request.Header, fromField string) (string,
 
 func disagree(a, b string) bool { return a != "" && b != "" && a != b }
 
-// headerHolder returns "" if there is no header. A name outside ASCII, or with spaces at its ends, is sent as RFC 8187 text.
+// headerHolder returns the holder that the header names, or "". A name outside ASCII, or with spaces at its ends, is sent as RFC
+// 8187 text.
 func headerHolder(h request.Header) (string, error) {
 	given := h.Values(HolderHeader)
 	if len(given) == 0 {

@@ -14,8 +14,8 @@ import (
 )
 
 // The caller is authenticated, rate-limited and authorized, in that order, before the body is parsed. The role access.Nobody is
-// an anonymous visitor. A nil identity is a trusted caller with full access, as local callers without credentials are by default
-// until the first API key is created.
+// an anonymous visitor. A nil identity is a trusted caller with full access. By default, local callers without credentials are
+// trusted until the first API key is created.
 
 // Serve serves one request and sends its response. [Pipeline.Match] must have looked up the request's path.
 func (p *Pipeline) Serve(r *Request) {
@@ -72,7 +72,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	return route.handle(r)
 }
 
-// checkCaller sets r.Caller even if it returns an error.
+// checkCaller authenticates, rate-limits and authorizes the caller. It sets r.Caller even if it returns an error.
 func (p *Pipeline) checkCaller(r *Request, needs access.Right, exempt exemptions) error {
 	ctx, authErr := r.Conn.Authenticate()
 	r.ctx = ctx
@@ -183,7 +183,8 @@ func (p *Pipeline) Admit(r *Request, needs access.Right) error {
 	return p.checkCaller(r, needs, exemptions{})
 }
 
-// addBotSolutionToContext replaces the solution of an enclosing request, even if this request has none.
+// addBotSolutionToContext passes the solution to a bot challenge on to the route. It replaces the solution of an enclosing
+// request, even if this request has none.
 func (r *Request) addBotSolutionToContext() {
 	solution := r.Header.Values(botcheck.Header)
 	if len(solution) > 0 || botcheck.InContext(r.ctx) {

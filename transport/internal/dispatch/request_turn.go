@@ -48,8 +48,8 @@ func (r *Request) TakeTurnOnce() error { return r.held.turn.begin(r.Context(), r
 // largeBody is the size in bytes above which JSON takes about a millisecond to parse, and so needs a turn.
 const largeBody = 256 << 10
 
-// takeWriteTurn uses a separate pool, so that an organizer's upload, which can take seconds, does not keep the organizer's buyers
-// from reading the seat map.
+// takeWriteTurn waits for a turn. Writes have their own pool, so that an organizer's upload, which can take seconds, does not
+// keep the organizer's buyers from reading the seat map.
 func (r *Request) takeWriteTurn() error {
 	if r.held.turn == nil && r.needsTurns() {
 		r.held.turn = &turn{write: true, pool: r.pipeline.Budget.Writes, party: r.Party()}

@@ -76,7 +76,8 @@ func newRoute(method, pattern string, permission access.Right, hasScope bool, ha
 	return route
 }
 
-// afterRead begins the audit entry before the scope check, so that the log shows rejected attempts too.
+// afterRead returns an error if the request is invalid or denied. It begins the audit entry before the scope check, so that the
+// log shows rejected attempts too.
 func (r *Request) afterRead() error {
 	// Invalid input is not audited. A denied request is, although its unread body makes it invalid as well.
 	if err := r.Decoded(); err != nil && r.input.denied == nil {

@@ -145,7 +145,7 @@ func cleanPath(target string) string {
 	return clean
 }
 
-// match expects rest to be empty or to begin with a slash.
+// match finds the resource for the rest of a path, which is empty or begins with a slash. It stores the wildcards' values in params.
 func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	if rest == "" {
 		return n.resource

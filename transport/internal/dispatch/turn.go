@@ -54,7 +54,7 @@ const (
 	asResumingCall priority = true
 )
 
-// begin does nothing if t is nil.
+// begin waits for the call's first turn. It does nothing if t is nil.
 func (t *turn) begin(ctx context.Context, then afterPause) error {
 	if t == nil {
 		return nil

@@ -14,7 +14,7 @@ type Workers struct {
 	spare bool // a goroutine has been started and has not taken a task yet
 }
 
-// Go never waits.
+// Go runs task concurrently, and never waits.
 func (g *Workers) Go(task func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

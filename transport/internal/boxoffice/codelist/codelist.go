@@ -26,7 +26,7 @@ var commonRisks = []spreadsheet.Risk{
 	{
 		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
 		Matters: func(cell, _ string) bool {
-			// IsBlank treats "no" like an empty cell, but below a header such as "Valid" it restricts the code.
+			// IsBlank treats "no" like an empty cell, but below a header such as "Valid" that word restricts the code.
 			saysNo := spreadsheet.No[spreadsheet.Word(cell)] && cell != "0"
 			return saysNo || !spreadsheet.IsBlank(cell)
 		},

@@ -25,7 +25,8 @@ type Names struct {
 	err     error
 }
 
-// NewNames reads from the local replica, which is fresh enough because reading the exported list has already waited for the leader.
+// NewNames returns the Names for one request. Lookups read the local replica, which is fresh enough because reading the exported
+// list has already waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return &Names{
 		ctx: engine.WithConsistency(ctx, engine.Local), backend: e, fees: e.Office.Reports().Fees, booking: e.Engine.BookingByID,
@@ -37,7 +38,7 @@ func NewNames(ctx context.Context, e *backend.Backend) *Names {
 // engine.Local would fail, whereas engine.Stale waits briefly.
 func (n *Names) waiting() context.Context { return engine.WithConsistency(n.ctx, engine.Stale) }
 
-// found records a lookup's error. An unknown event or booking does not abort the export.
+// found reports whether a lookup succeeded, and records its error. An unknown event or booking does not abort the export.
 func (n *Names) found(err error) bool {
 	if !errors.Is(err, engine.ErrUnknownEvent) && !errors.Is(err, engine.ErrUnknownBooking) {
 		n.err = cmp.Or(n.err, err)

@@ -168,7 +168,7 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 
 var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
-// Attendees omits ticket IDs, since they grant entry.
+// Attendees returns a writer of a row for each attendee. It omits ticket IDs, since they grant entry.
 func (n *Names) Attendees(f Format, to io.Writer) (Writer[boxoffice.Guest], error) {
 	return newRows(f, to, attendeeHeadings, func(s *sheet, g *boxoffice.Guest) error {
 		zone := n.event(g.EventID).zone

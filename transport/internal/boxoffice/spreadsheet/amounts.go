@@ -107,8 +107,8 @@ func tooPrecise(text, currency string) error {
 	return fmt.Errorf("the amount %s would have to be rounded, since %s has %d decimals", Quote(text), currency, payment.Decimals(currency))
 }
 
-// read rounds only what a formula may have computed: a workbook's number, or a text with more than three decimals. Other excess
-// decimals suggest another currency, or a thousands separator.
+// read parses an amount. It rounds only what a formula may have computed: a workbook's number, or a text with more than three
+// decimals. Other excess decimals suggest another currency, or a thousands separator.
 func (a *Amounts) read(line int, text string, isNumber bool, currencies Currencies) (payment.Money, error) {
 	amount, ok := splitAmount(text)
 	if !ok {
@@ -145,7 +145,7 @@ func (a *Amounts) read(line int, text string, isNumber bool, currencies Currenci
 	return m, nil
 }
 
-// markOf reports guessed if the text alone would also allow the other mark.
+// markOf returns an amount's decimal mark. guessed is true if the text alone would also allow the other mark.
 func (a *Amounts) markOf(amount amountText, currency string) (mark byte, guessed bool, _ error) {
 	at := strings.IndexAny(amount.number, ".,")
 	mark = decimalMark(amount.number)

@@ -183,7 +183,7 @@ func (l *Layout) Targets() []string {
 	return append(names, Ignore)
 }
 
-// meanings expects the headers in mapped, the user's mapping, to be normalized by Key.
+// meanings returns the meaning of each header cell. The keys of mapped, the user's mapping, must be normalized by Key.
 func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 	keys := make([]string, len(header))
 	for i, cell := range header {

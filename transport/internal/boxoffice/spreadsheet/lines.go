@@ -150,7 +150,7 @@ func (s *Sheet) isTotal(row Row) bool {
 	return false
 }
 
-// labelsTotal takes a label such as "1001 Total" for a subtotal if "1001" occurs elsewhere in the column.
+// labelsTotal reports whether a cell labels a total or a subtotal. "1001 Total" is a subtotal if "1001" occurs elsewhere in the column.
 func (s *Sheet) labelsTotal(at int, cell string) bool {
 	if IsTotal(cell) {
 		return true

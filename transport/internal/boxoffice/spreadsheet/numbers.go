@@ -112,7 +112,7 @@ func (r Row) Whole(at int) (int, error) {
 	}
 	sign, number := groups[1], groups[2]
 
-	// If the decimal mark is unknown, a separator marks thousands, or the number would have a fraction.
+	// If the decimal mark is unknown, a separator must mark thousands, since a whole number has no fraction.
 	mark := decimalMark(number)
 	if exact || r.Type(at).Number {
 		mark = '.'

@@ -35,8 +35,8 @@ func (s *Sheet) Samples() [][]string {
 	return samples
 }
 
-// Likely returns a copy of a sheet without a recognized header, with a guessed one, so that the user can map the columns. mapping
-// is Options.Columns.
+// Likely guesses the header of a sheet in which none was recognized, so that the user can map the columns. It returns a copy of
+// the sheet. mapping is Options.Columns.
 func (s *Sheet) Likely(mapping map[string]string) *Sheet {
 	t := *s.Table
 	headerCells := 0

@@ -39,7 +39,7 @@ func (s *sheet) element(d *decoder, start xml.StartElement) error {
 	return nil
 }
 
-// cell puts a cell without a reference after the one before it.
+// cell reads a cell into the current row. A cell without a reference follows the one before it.
 func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	if s.row.Number == 0 {
 		return errors.New("a cell is outside of all rows")

@@ -90,7 +90,7 @@ func (t *Table) guessSeparator(text []byte, o tableOptions) {
 	}
 }
 
-// separated iterates over the rows of a text, which skipped lines of the file precede.
+// separated iterates over the rows of a text. skipped is how many lines of the file precede the text.
 func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 	return func(yield func(Row) bool) {
 		in := &rowReader{rest: text, separator: []byte{byte(separator)}}

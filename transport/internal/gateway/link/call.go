@@ -138,7 +138,7 @@ func (c *Call) Append(to []byte) []byte {
 }
 
 // Travels reports whether a request header is forwarded. Unknown headers are, because each payment provider has its own for
-// signatures. The others are in the [Client], or concern only the connection or the browser.
+// signatures. Headers that stay behind are in the [Client], or concern only the connection or the browser.
 func Travels(name string) bool {
 	switch name {
 	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader, proxy.BasePathHeader,

@@ -25,8 +25,8 @@ func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
 	return caller, packer.Err
 }
 
-// callerFields begins with the flag trusted, which must confirm a missing identity. Missing fields are read as zero, so a
-// truncated payload would otherwise yield a caller who is trusted with everything.
+// callerFields encodes or decodes a caller. A caller without an identity is trusted with everything, and missing fields are read
+// as zero. So the flag trusted must confirm a missing identity, or a truncated payload would grant full access.
 func callerFields(p *Packer, caller *engine.Caller) {
 	address := caller.Address.AsSlice()
 	trusted := caller.Identity == nil // when decoding, Flags overwrites this

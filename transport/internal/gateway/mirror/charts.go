@@ -88,7 +88,7 @@ func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string)
 	return l, err
 }
 
-// fetchLayout returns engine.ErrEpochChanged if the event has another chart by now.
+// fetchLayout fetches an event's chart. It returns engine.ErrEpochChanged if the event has another chart by now.
 func fetchLayout(ctx context.Context, src SeatSource, eventID, sum string) (*layout, error) {
 	res, err := src.Chart(ctx, ChartRequest{EventID: eventID})
 	if err != nil {

@@ -133,7 +133,7 @@ type watcher struct {
 	signal chan struct{}
 }
 
-// watch takes over the caller's pin of the event, which the watcher's Close releases.
+// watch returns a new watcher. It takes over the caller's pin of the event, which the watcher's Close releases.
 func (ev *event) watch() *watcher {
 	w := &watcher{ev, make(chan struct{}, 1)}
 	ev.mu.Lock()

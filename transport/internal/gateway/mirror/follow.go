@@ -181,7 +181,7 @@ func (f *follower) fail(st *state, since time.Time, err error) {
 	f.pollAt = time.Now().Add(f.backoff)
 }
 
-// apply leaves st unchanged after an error.
+// apply applies a response to st, which is unchanged after an error.
 func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	received := time.Now()
 	switch {

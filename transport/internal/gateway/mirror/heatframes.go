@@ -24,7 +24,8 @@ type reading struct {
 	viewers int                  // as counted by the upstream
 }
 
-// HeatFrames does not wait for the upstream: until there is a reading, it returns backend.ErrHeatPending.
+// HeatFrames returns a stream of an event's heat. It does not wait for the upstream: until there is a reading, it returns
+// backend.ErrHeatPending.
 func (m *Seats) HeatFrames(ctx context.Context, eventID string) (serving.HeatFrames, error) {
 	ev, st, err := m.find(ctx, eventID)
 	if err != nil {

@@ -79,7 +79,7 @@ func (h *eventHeat) run(wake <-chan struct{}) {
 	}
 }
 
-// stopIfIdle reports whether the goroutine must end.
+// stopIfIdle resets h if it is idle. If it returns true, the goroutine must end.
 func (h *eventHeat) stopIfIdle() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

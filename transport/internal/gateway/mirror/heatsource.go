@@ -183,7 +183,7 @@ func (c *crowd) look(s Sight, index *chart.Index) error {
 	return c.viewer.LookAs(c.people, at)
 }
 
-// nextFrame returns only the changes if the mirror has applied the previous response.
+// nextFrame returns the heat for a mirror: all of it, or only the changes if the mirror has applied the previous response.
 func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequest, foci []heat.Focus) (res HeatResponse, err error) {
 	if a.frames != nil && a.frame == req.Frame {
 		res.Change = a.frames.Next()

@@ -148,7 +148,7 @@ func (s *BackendSource) detailsOutdated(ctx context.Context, req SeatsRequest, a
 }
 
 func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cursor) (res SeatsResponse, err error) {
-	// A mirror gets a snapshot even if the epoch changes only while the delta is read.
+	// A mirror of another epoch gets a snapshot, even if the epoch changes only while the delta is read.
 	res = SeatsResponse{Epoch: at.Epoch, Version: at.Version}
 	if at.Epoch == req.Epoch && at.Version > req.Version {
 		res, err = s.delta(ctx, req)
