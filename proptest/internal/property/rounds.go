@@ -43,8 +43,8 @@ func Rounds(t testing.TB, name string, few, many int) int {
 	return FromEnv(t, name, few)
 }
 
-// FromEnv returns the number in the environment variable name, or otherwise. It logs the number for .ci/run, which enforces the
-// minimums in .ci/rounds.
+// FromEnv returns the number in the environment variable name, or the argument otherwise if it is unset. It logs the number for
+// .ci/run, which enforces the minimums in .ci/rounds.
 func FromEnv(t testing.TB, name string, otherwise int) int {
 	t.Helper()
 	n := otherwise

@@ -67,7 +67,7 @@ func (r *Rush) renameNight() error {
 	return err
 }
 
-// endNight spares the first night, so that the chart stays in use for new nights.
+// endNight cancels or deletes a night. It spares the first, so that the chart stays in use for new nights.
 func (r *Rush) endNight() error {
 	n := r.anyNight()
 	if n.no == 0 || n.cancelled || property.OneIn(r.Dice, 2) {

@@ -63,7 +63,7 @@ func (s *spot) open() {
 	s.label = inventory.Label{}
 }
 
-// isFreeFor takes an empty channel for a buyer without a key.
+// isFreeFor reports whether a buyer with the channel's key can take the spot. channel is empty for a buyer without a key.
 func (s *spot) isFreeFor(channel string) bool {
 	if s.owner != nil {
 		return false
@@ -134,7 +134,7 @@ func (m *blockModel) remove(o *blockOrder) {
 	m.orders = slices.DeleteFunc(m.orders, func(other *blockOrder) bool { return other == o })
 }
 
-// takeOffSale gives a place the age of the others in its area that have the same label.
+// takeOffSale labels spots. A place that joins others of its area under the same label gets their age.
 func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 	for _, s := range spots {
 		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {

@@ -139,7 +139,7 @@ func (h *BlockHouse) endChannel() error {
 	return err
 }
 
-// changeChart resizes the first area. It loses places on general sale first, and then the most recently blocked.
+// changeChart resizes the first area. If the area shrinks, it loses places on general sale first, and then the most recently blocked.
 func (h *BlockHouse) changeChart() error {
 	place := inventory.AreaCode(0, 1)
 	capacity := 3 + h.Roll(5)
@@ -199,7 +199,7 @@ const (
 	aBooking = true
 )
 
-// someOrder returns nil if there is none.
+// someOrder returns a random booking or hold, or nil if there is none.
 func (h *BlockHouse) someOrder(booked bool) *blockOrder {
 	orders := slices.DeleteFunc(slices.Clone(h.orders), func(o *blockOrder) bool { return (o.booking != 0) != booked })
 	if len(orders) == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// shrinkHold needs no channel key. Now and then it tries to add a place, which must fail.
+// shrinkHold gives back one spot of a hold, without a channel's key. Now and then it tries to add a place instead, which must fail.
 func (h *BlockHouse) shrinkHold() error {
 	o := h.someOrder(aHold)
 	if o == nil || len(o.spots) < 2 {

@@ -26,7 +26,8 @@ func (h *House) Verify() error {
 	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
 }
 
-// compareBookings skips the records that callers do not see as bookings, such as that of a move's extra payment.
+// compareBookings checks that the replica has exactly the model's bookings. It skips the records that callers do not see as
+// bookings, such as that of a move's extra payment.
 func (h *House) compareBookings(m *machine.Seats) error {
 	e := m.State.Event(0)
 	shown := 0
@@ -163,7 +164,8 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 	return nil
 }
 
-// compareWaiting lets a party wait for seats that are free only while people in the waiting room must be served first.
+// compareWaiting checks the waiting list. A party may wait although its seats are free only while people in the waiting room must
+// be served first.
 func (h *House) compareWaiting() error {
 	for _, p := range h.First.Office.Parties(0, 0, boxoffice.MaxWaiting) {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {

@@ -70,8 +70,8 @@ func (h *House) Actions() map[string]func() error {
 	}
 }
 
-// apply also completes the waiting list offers that the command starts. A rejection is in the result, not the error. The caller
-// must update the model, and then call follow.
+// apply applies a command, and completes the waiting list offers that it starts. A rejection is in the result, not the error. The
+// caller must update the model, and then call follow.
 func (h *House) apply(c command.Envelope) (shard.Result, error) {
 	out, err := h.Apply(h.now, c)
 	if err == nil {
@@ -88,7 +88,7 @@ func (h *House) must(c command.Envelope) (shard.Result, error) {
 	return out, err
 }
 
-// expect applies a command that must fail with want, or succeed if want is nil, which done reports. A successful command is
+// expect applies a command that must fail with want, or succeed if want is nil. done reports a success. A successful command is
 // applied again, and must then change nothing.
 func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done bool, err error) {
 	out, err = h.apply(command.Envelope{Cmd: c})

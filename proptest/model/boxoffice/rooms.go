@@ -80,7 +80,7 @@ func (h *roomHouse) try(what string, want error, c command.Envelope) (shard.Resu
 	return out, nil
 }
 
-// joinRoom joins without a request if quantity is 0.
+// joinRoom joins with a request for quantity places, or without a request if quantity is 0.
 func (h *roomHouse) joinRoom(holder string, quantity uint8) error {
 	entrant := waitroom.Entrant{ID: waitroom.HashHolder(&roomKey, holder)}
 	if quantity > 0 {
@@ -97,7 +97,7 @@ func (h *roomHouse) ticketOf(holder string) (uint32, waitroom.TicketInfo) {
 	return n, info
 }
 
-// liveHolds leaves out the expired holds that the replica may still list.
+// liveHolds returns an event's holds, without the expired ones that the replica may still list.
 func (h *roomHouse) liveHolds(event uint32) (live []inventory.HoldInfo) {
 	e := h.First.State.Event(event)
 	for n := e.NextHeld(0); n != 0; n = e.NextHeld(n) {

@@ -63,7 +63,7 @@ func (h *GuaranteeHouse) seatsIn(channel string) (list []uint32) {
 	return list
 }
 
-// isFreeIn takes the empty channel for the general sale. A channel's free seats count as blocked.
+// isFreeIn reports whether a seat is free in a channel, or on general sale if channel is empty. A channel's free seats count as blocked.
 func (h *GuaranteeHouse) isFreeIn(channel string, seat uint32) bool {
 	status := h.event().Status(seat)
 	if channel == "" {
@@ -96,7 +96,8 @@ func (h *GuaranteeHouse) predict(holder string, places int, override bool) error
 	return nil
 }
 
-// predictHold returns the error of a hold whose holder gains more places, and which takes general places from the general sale.
+// predictHold returns a hold's expected error. more is how many places its holder gains, and general is how many it takes from
+// the general sale.
 func (h *GuaranteeHouse) predictHold(holder string, more, general int, override bool) error {
 	if more > 0 && int(h.placesOf(0, holder))+more > h.limit {
 		return inventory.ErrLimitExceeded

@@ -146,7 +146,7 @@ func (h *GuaranteeHouse) endHold() error {
 	return h.do(&shard.Book{Hold: hold.Number})
 }
 
-// payLate relies on endHold, which pays only for holds whose places are all from the general sale.
+// payLate captures a late payment. All its places are from the general sale, because endHold pays only for such holds.
 func (h *GuaranteeHouse) payLate() error {
 	c, hold, ok := h.latePayment()
 	if !ok {

@@ -183,7 +183,7 @@ type networkUse struct {
 	places uint32 // held or promised
 }
 
-// uses counts a place for the network from which its holder joined.
+// uses returns what each network has. A place counts for the network from which its holder joined.
 func (h *NetworkHouse) uses() map[network.ID]*networkUse {
 	uses := map[network.ID]*networkUse{0: {}, 1: {}, 2: {}}
 	for _, t := range h.liveTickets() {

@@ -200,7 +200,7 @@ func (h *TourHouse) staff() error {
 	return h.do(c)
 }
 
-// wait skips the sweep half of the time, so that the next command meets expired holds.
+// wait lets time pass. Half of the time it skips the sweep, so that the next command meets expired holds.
 func (h *TourHouse) wait() error {
 	h.now += property.Pick[int64](h.Dice, minute/2, minute, minute, 3*minute)
 	if property.OneIn(h.Dice, 2) {

@@ -15,7 +15,8 @@ type mailLog struct {
 	rejected          bool                  // the mail server rejected the last message
 }
 
-// sendMail applies every command twice, as after a lost result. A booking without a buyer has no address, so its log must not change.
+// sendMail requests messages and logs the replies. Every command is applied twice, as after a lost result. A booking without a
+// buyer has no address, so its log must not change.
 func (h *House) sendMail() error {
 	n, b := h.someBooking()
 	if b == nil {

@@ -77,7 +77,7 @@ func (h *House) isHeldUp(p *party) bool {
 }
 
 // finishRound completes a round of offers that one log entry could not finish, and checks that no claim succeeds in between. In
-// so small a house, that happens only if a mutant lowers an entry's work limit.
+// so small a house, a round is left unfinished only if a mutant lowers an entry's work limit.
 func (h *House) finishRound() error {
 	for steps := 0; h.First.Office.IsOffering(0); steps++ {
 		if steps > 2*len(h.parties) {

@@ -37,7 +37,7 @@ func (h *House) randomSeats(count int) (list []uint32) {
 	return list
 }
 
-// areFree assumes that every expired hold has been swept.
+// areFree reports whether seats and places can be claimed. It assumes that every expired hold has been swept.
 func (h *House) areFree(codes []uint32) bool {
 	a := h.event().Area(0)
 	return !slices.ContainsFunc(codes, func(code uint32) bool {
@@ -68,7 +68,7 @@ func (h *House) claim() (uint32, error) {
 		b.discount = c.Terms.Events[0].Discount
 	}
 
-	// Choosing the claims of spans takes no random draw.
+	// About every fourth claim is a night of a span. The choice takes no random draw.
 	if h.Keys%4 == 0 {
 		h.claimAsSpan(b, &c)
 	}

@@ -19,6 +19,7 @@ func (h *House) move() error {
 		return nil
 	}
 
+	// Choose the tickets and their new seats, and skip a move to seats that the booking already has.
 	going, staying := h.split(b.tickets)
 	coming := h.priced(h.randomSeats(len(going)))
 	alreadyHas := func(t ticket) bool {
@@ -35,6 +36,7 @@ func (h *House) move() error {
 		}
 	}
 
+	// Pair each old ticket with its new one, and apply the move.
 	mv := &move{booking: n, has: sorted(slices.Concat(staying, coming)), take: codes(coming)}
 	from := placesAfter(staying, going)
 	to := placesAfter(staying, coming)

@@ -67,7 +67,7 @@ func (h *House) rewriteVouchers() {
 	}
 }
 
-// usage leaves out the hold except, unless that is 0.
+// usage counts the voucher's uses and tickets. It leaves out the hold except, unless that is 0.
 func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	for n, b := range h.holds {
 		if b.voucher && h.isHeld(n) && n != except {

@@ -108,7 +108,7 @@ func NewStockHouse(d property.Dice) (*StockHouse, error) {
 	return h, errors.Join(err, chartErr)
 }
 
-// putItems gives each item a category of its own.
+// putItems stores a chart in which each item has a category of its own.
 func (h *StockHouse) putItems(items int) (chart, plan [32]byte, err error) {
 	spec := seating.PlanSpec{Categories: uint16(items)}
 	for item := range uint16(items) {
@@ -292,7 +292,7 @@ type stockLevels struct {
 	adjustments                        uint32
 }
 
-// levels counts the units of an expired hold as free, even if no command has ended the hold yet.
+// levels reads a night from a replica. The units of an expired hold count as free, even if no command has ended the hold yet.
 func (h *StockHouse) levels(m *machine.Seats, night uint32) (l stockLevels) {
 	e := m.State.Event(night)
 	for item := range e.Areas() {

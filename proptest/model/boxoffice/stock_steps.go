@@ -327,7 +327,7 @@ func (h *StockHouse) join() error {
 	})
 }
 
-// retry leaves it to Verify to find that nothing has changed.
+// retry sends a successful command again. Verify then finds that nothing has changed.
 func (h *StockHouse) retry() error {
 	if len(h.sent) == 0 {
 		return nil

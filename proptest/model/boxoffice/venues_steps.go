@@ -25,7 +25,7 @@ func (w *Venues) Actions() map[string]func() error {
 	}
 }
 
-// withEvent may pick a deleted event, which tests a command that arrives late.
+// withEvent runs step on a recent event. That event may already be deleted, which tests a command that arrives late.
 func (w *Venues) withEvent(step func(*venueEvent) error) func() error {
 	return func() error {
 		if len(w.all) == 0 {
@@ -129,7 +129,7 @@ func (w *Venues) setQuota() error {
 	return err
 }
 
-// assign gives all events the same series name, to test that unrelated organizers do not share a series.
+// assign begins the creation of an event. All events use the same series name, to test that unrelated organizers do not share a series.
 func (w *Venues) assign() error {
 	if len(w.charts) == 0 {
 		return nil
@@ -147,7 +147,8 @@ func (w *Venues) assign() error {
 	return w.admit(e)
 }
 
-// assignAgain skips an event whose removal the directory has forgotten, because the retry would count as a new event.
+// assignAgain retries an assignment. It skips an event whose removal the directory has forgotten, because the retry would count
+// as a new event.
 func (w *Venues) assignAgain(e *venueEvent) error {
 	var want error
 	if e.removedAt != 0 {

@@ -116,7 +116,7 @@ func (x *Run) startCheckout(c *shard.Pay) error {
 	return nil
 }
 
-// addPurchase checks that the purchase's charge key is unique.
+// addPurchase records the purchase of checkout n, whose charge key must be unique.
 func (x *Run) addPurchase(n uint32, p *purchase) {
 	p.charge = saga.ChargeKey(holdName(p.event, p.hold), p.try)
 	for uint32(len(x.purchases)) < n {
@@ -268,7 +268,7 @@ func (x *Run) cancel() error {
 	return nil
 }
 
-// cancelSeats records the refund that the buyer is promised.
+// cancelSeats cancels, and records the refund that the buyer is promised.
 func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
 	b, _ := x.house.Event(c.Event).BookingInfo(c.Booking)
 	out, err := x.do(c)
@@ -305,8 +305,8 @@ func (x *Run) sweep() error {
 	return err
 }
 
-// wait assumes that a provider call is delayed by less than ten minutes, and that a deposed leader notices its replacement within
-// that time.
+// wait lets time pass. The simulation assumes that a provider call is delayed by less than ten minutes, and that a deposed leader notices
+// its replacement within that time.
 func (x *Run) wait() error {
 	millis := property.Pick[int64](x.Dice, 1, 60, 60, 1_000, 1_000, 5_000, 30_000, 30_000)
 	if x.Roll(30) == 0 {

@@ -80,7 +80,8 @@ func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	return x.recordDispute(d, to)
 }
 
-// recordDispute wakes the leader's jobs, because a refund may have been waiting for the decision.
+// recordDispute writes a dispute's status to the log, and wakes the leader's jobs, because a refund may have been waiting for the
+// decision.
 func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 	d.chargeback.Status = to
 	c := &shard.RecordDispute{Report: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
@@ -111,8 +112,8 @@ func (x *Run) covered(d *deposit) int64 {
 	return x.house.Disputes().Totals(d.chargeback.Payment).Covered
 }
 
-// refuseDisputed rejects a refund while the dispute is open. Once it is lost, the provider allows refunds again, so it is up to
-// Usher to deduct the whole chargeback first and not pay the buyer twice.
+// refuseDisputed rejects a refund while the dispute is open. Once the dispute is lost, the provider allows refunds again, so it
+// is up to Usher to deduct the whole chargeback first and not pay the buyer twice.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
 	case c.Status == dispute.Open:

@@ -145,7 +145,7 @@ func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 	return d, nil
 }
 
-// decide may leave a payment pending only the first time.
+// decide chooses a payment's result. Only the first decision may leave it pending.
 func (t *fakeProvider) decide(d *deposit, first bool) {
 	switch roll := t.x.Roll(8); {
 	case roll == 7 && first:
@@ -188,7 +188,7 @@ func (t *fakeProvider) paymentOf(c *payment.Call) (*deposit, error) {
 	return d, nil
 }
 
-// capture takes the money again for a call with a new key, so that the checks notice if Usher changes its key.
+// capture takes the reserved money. A call with a new key takes it again, so that the checks notice if Usher changes its key.
 func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 	d, err := t.paymentOf(c)
 	if err != nil {

@@ -22,7 +22,7 @@ const (
 	refundMadeUp // it had failed, and an operator has dealt with it
 )
 
-// refund returns the state of the first refund for a retry with the same key.
+// refund executes a refund. A retry with the same key returns the state of the first.
 func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 	paid, err := t.paymentOf(c)
 	if err != nil {
@@ -64,7 +64,7 @@ func (t *fakeProvider) finishRefund(d *deposit, r *refund) {
 	t.notify(d, false)
 }
 
-// finishRefunds also plays the operator, who replaces a failed refund by hand.
+// finishRefunds lets pending refunds arrive or fail. It also plays the operator, who replaces a failed refund by hand.
 func (t *fakeProvider) finishRefunds(all bool) {
 	happens := func(oneIn int) bool { return all || t.x.Roll(oneIn) == 0 }
 	for _, d := range t.deposits {

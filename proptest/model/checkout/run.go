@@ -135,7 +135,7 @@ func (x *Run) open() error {
 	return nil
 }
 
-// chartOf uses id in place of the chart's checksum.
+// chartOf returns the command that stores doc as a chart. id stands in for its checksum.
 func chartOf(id byte, seats uint32, doc []byte) *shard.ChartChunk {
 	return &shard.ChartChunk{Sum: [32]byte{id}, Blob: sha256.Sum256(doc), Seats: seats, Size: uint32(len(doc)), Data: doc}
 }
@@ -187,7 +187,7 @@ func (x *Run) restore() error {
 	return nil
 }
 
-// times lets the process's clock run with the log's.
+// times returns the times for package saga. The process's clock runs with the log's.
 func (x *Run) times() saga.Times {
 	return saga.Times{Log: x.now, Run: time.Duration(x.now-startTime) * time.Millisecond, Jitter: 0.5}
 }

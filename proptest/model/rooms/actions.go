@@ -51,7 +51,7 @@ func entrantID(holder string) [16]byte { return waitroom.HashHolder(&entrantKey,
 
 func holderName(n int) string { return "person " + strconv.Itoa(n) }
 
-// entrant sometimes returns a person with an invalid lane or corrupt preferences.
+// entrant returns a random person. A few have an invalid lane or corrupt preferences.
 func (x *Run) entrant(m *Model) waitroom.Entrant {
 	person := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
 	lanes := 4

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// codes is fewer than there are people.
+// codes is the number of codes, fewer than there are people.
 const codes = 40
 
 func (x *Run) code() string {
@@ -46,7 +46,7 @@ func (x *Run) withdraw() error {
 	return x.apply(c, m, func() error { return m.Withdraw(x.now, c.Code) })
 }
 
-// joinInvitees gives most people a code of their own, so that not only the first ones get in.
+// joinInvitees lets people join with codes. Most have a code of their own, so that not only the first ones get in.
 func (x *Run) joinInvitees(no uint32, m *Model, n int) error {
 	c := &waitroom.JoinInvited{Room: no, Requests: true}
 	for range n {

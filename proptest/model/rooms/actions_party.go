@@ -39,7 +39,7 @@ type partyResult struct {
 	err    error
 }
 
-// addParty gives an unused code to the holder if the party may join.
+// addParty predicts a party's result. If the party may join, an unused code becomes the holder's.
 func (m *Model) addParty(now int64, id [16]byte, holder, code string) (result partyResult) {
 	invitation := m.invitation(code)
 	switch {
@@ -80,7 +80,7 @@ func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	return nil
 }
 
-// liveTicketsFor includes ended tickets whose successors are live.
+// liveTicketsFor returns the tickets that want a night and are live, or whose successors are.
 func (m *Model) liveTicketsFor(night int) (numbers []uint32) {
 	knowsSuccessors := !m.hasForgotten()
 	for _, t := range m.Tickets {

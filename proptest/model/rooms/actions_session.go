@@ -43,7 +43,7 @@ func (x *Run) grantHold() error {
 	return nil
 }
 
-// grantOne sometimes reuses the number of an earlier hold, as a retried claim would.
+// grantOne gives a session a hold. Sometimes it reuses the number of an earlier hold, as a retried claim would.
 func (x *Run) grantOne(no uint32, m *Model) {
 	ticket := x.ticket(m, waitroom.InShop)
 	h := Hold{Event: uint32(x.Roll(seriesNights))}

@@ -13,7 +13,7 @@ import (
 
 const fans = "fans"
 
-// general returns m itself, unless m is a channel's line.
+// general returns the general room of a channel's line, and otherwise m itself.
 func (m *Model) general() *Model { return m.models[m.General] }
 
 func (m *Model) channelLines() []*Model {

@@ -44,7 +44,8 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 	return nil
 }
 
-// compareInfo copies what the model does not predict, such as the version and the epoch, from the real room.
+// compareInfo compares a room's summary. What the model does not predict, such as the version and the epoch, is copied from the
+// real room.
 func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 	got := r.Info(now)
 	invitations := m.general().Invitations

@@ -176,7 +176,7 @@ func (m *Model) count(in ...waitroom.TicketState) (n int) {
 	return n
 }
 
-// wantsNight takes an index into Model.Events. An empty set means all events.
+// wantsNight reports whether wanted includes night, an index into Model.Events. An empty set means all events.
 func wantsNight(wanted waitroom.Nights, night int) bool {
 	return wanted.Set() == 0 || wanted.Set()>>night&1 == 1
 }

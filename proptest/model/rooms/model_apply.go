@@ -179,7 +179,7 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 	return nil
 }
 
-// set first fills the token bucket for the time until now at the old pace.
+// set applies a valid change. It first fills the token bucket for the time until now at the old pace.
 func (m *Model) set(now int64, c *waitroom.Set) {
 	m.addCredit(now)
 	if c.Mask&waitroom.SetMaxActive != 0 {

@@ -12,7 +12,7 @@ import (
 // The draw is modelled from the documentation, independently of package waitroom. The real room spreads its draw over several
 // steps, so positions become known gradually.
 
-// openIfDue only reserves the positions of the draw, which shuffle gives out.
+// openIfDue opens the room when its time has come. It only reserves the positions of the draw, which shuffle gives out.
 func (m *Model) openIfDue(now int64) {
 	if m.Phase != waitroom.Before || now < m.Cfg.OpensAt {
 		return
@@ -110,7 +110,7 @@ func (m *Model) revealPositions(drawn int) {
 
 func (m *Model) drawn(n uint32) bool { return slices.Contains(m.Order[:m.Drawn], n) }
 
-// isUndrawn also counts the positions of holders who have left.
+// isUndrawn reports whether some positions of a lane are still unknown, including those of holders who have left.
 func (m *Model) isUndrawn(lane int) bool {
 	return slices.ContainsFunc(m.Order[m.Drawn:], func(n uint32) bool { return int(m.ticket(n).Lane) == lane })
 }

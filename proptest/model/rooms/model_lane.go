@@ -5,7 +5,7 @@ import "github.com/usherhq/usher/waitroom"
 // A tier's lane gets a fixed ratio of admissions to those of the general lane, which Model.Clock counts. Each lane's first ticket
 // is due at some value of that clock, and the earliest is admitted next.
 
-// waitingIn includes tickets whose position the draw has not revealed yet.
+// waitingIn returns a lane's waiting tickets in order, including those whose position the draw has not revealed yet.
 func (m *Model) waitingIn(lane int) (list []*Ticket) {
 	for _, n := range m.Lanes[lane].Line {
 		if t := m.ticket(n); t.State == waitroom.Waiting || t.State == waitroom.InLobby {

@@ -40,7 +40,7 @@ func (m *Model) SetRequest(n uint32, q waitroom.Request) error {
 	return nil
 }
 
-// SetContact sends the mail at once to a holder whose turn has come.
+// SetContact records whether a holder wants mail. One whose turn has come gets it at once.
 func (m *Model) SetContact(n uint32, mailed bool) error {
 	t := m.ticket(n)
 	if t == nil {

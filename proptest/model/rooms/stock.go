@@ -74,7 +74,7 @@ func (s *Stock) Held(event, hold uint32) bool {
 	return held
 }
 
-// Supply uses math.MaxInt64 for never.
+// Supply reports a channel's sale. A time of math.MaxInt64 means never.
 func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply {
 	from, known := s.From[Pool{event, channel}]
 	unknownChannel := channel != "" && !known
@@ -90,7 +90,8 @@ func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply 
 
 func (s *Stock) BeforeOffers(int64, []uint32) bool { return !s.Busy }
 
-// Offer charges a quarter of an entry's budget for seats that may be apart, so that four such requests use it up exactly.
+// Offer holds seats at the first event that has enough. Seats that may be apart cost a quarter of an entry's budget, so that four
+// such requests use it up exactly.
 func (s *Stock) Offer(_ int64, t *waitroom.Turn) (_ waitroom.Offer, work int) {
 	s.Calls = append(s.Calls, fmt.Sprintf("offer to %x in line %q: %+v of %v at events %v, at most %d, for %d ms",
 		t.Entrant[:4], t.Channel, t.Request, t.Names, t.Events, t.MaxSeats, t.TTL))

@@ -138,7 +138,7 @@ func (m *Model) takeOverTicket(now int64, c *waitroom.Takeover) {
 	m.end(old, waitroom.GaveUp)
 }
 
-// usableTicket first ends an overdue admission.
+// usableTicket returns a holder's live ticket or nil, once an overdue admission has ended.
 func (m *Model) usableTicket(now int64, holder string) *Ticket {
 	if t := m.liveTicket(holder); t != nil && t.inside() && t.Deadline <= now {
 		m.seen["takeover meets an overdue turn"]++
@@ -159,7 +159,8 @@ func (m *Model) isBetter(a, b *Ticket) bool {
 	return positions[a.No] < positions[b.No]
 }
 
-// takeOverInvitations gives a holder without a live ticket one for the invitations, and gives it up at once.
+// takeOverInvitations gives the guest's invitations to the holder. A holder without a live ticket gets one for them, and gives it
+// up at once.
 func (m *Model) takeOverInvitations(now int64, c *waitroom.Takeover) {
 	if !m.Cfg.Invited || !m.isInvited(c.From) {
 		return

@@ -18,7 +18,7 @@ type watchedRoom struct {
 	admitted []int64 // times of admissions
 }
 
-// check only reads a room that it sees for the first time.
+// check compares each room with its last reading. A room that is seen for the first time is only read.
 func (w *watch) check(x *Run) error {
 	for no := range x.models {
 		if no == len(w.rooms) {
