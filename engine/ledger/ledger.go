@@ -37,7 +37,7 @@ type Ledger struct {
 	ForResaleByEvent map[string]int64 `json:"-"`
 	// Tax is the tax in Net; nil if no entry has any.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
-	// Terms has an element for each event with a voucher or fees per booking. An event's share lacks it.
+	// Terms has an element for each event with a voucher or fees per booking. Only a whole booking's ledger has Terms.
 	Terms []Terms `json:"-"`
 }
 

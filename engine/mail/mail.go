@@ -74,8 +74,8 @@ type Message struct {
 
 	// Orders is set in the messages about bookings.
 	Orders []Order
-	// ZoneCorrected, for the kind Tickets, means that they are sent again because staff have corrected an event's time zone. Its
-	// local date and time have not changed.
+	// ZoneCorrected, for the kind Tickets, means that the tickets are sent again because staff have corrected an event's time
+	// zone. The event's local date and time have not changed.
 	ZoneCorrected bool
 
 	// The remaining fields are for offers from the waiting list, admissions, renewals, and codes or links to sign in.
@@ -89,7 +89,7 @@ type Message struct {
 	TypesDropped bool
 	// Amount is the price of what an admission holds; nil: it holds nothing, or the event has no prices.
 	Amount *payment.Money
-	// NoHoldReason is the engine.NoHoldReason for which an admission holds no requested seats.
+	// NoHoldReason is an engine.NoHoldReason. It says why an admission holds no seats although the buyer has requested some.
 	NoHoldReason string
 	Guaranteed   int     // how many places the waiting room keeps for an admitted buyer, without a hold
 	Package      Package // of a renewal
@@ -198,9 +198,9 @@ type Event struct {
 
 	ForResale         int  // its share of Order.ForResale
 	Resold, Exchanged bool // why it has no tickets, if they were not cancelled
-	// Unchanged means that the message is about a change to the order's other events. Its passes have not changed either.
+	// Unchanged means that the message is about a change to the order's other events. The order's passes have not changed either.
 	Unchanged bool
-	// AfterGap means that a span has an earlier event, but never had the one just before this in the series.
+	// AfterGap, for a span, means that the order has an earlier event, but never had the one just before this in the series.
 	AfterGap bool
 }
 

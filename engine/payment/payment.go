@@ -16,7 +16,7 @@ type Money struct {
 // Charge is a request for money.
 type Charge struct {
 	// Key is the idempotency key: every call with it returns the same payment. It is the hold's id, followed by ".1", ".2" … for
-	// later attempts.
+	// later payment attempts.
 	Key       string
 	Reference string          // the id of the hold being paid for
 	Amount    Money           // zero when no seat has a price

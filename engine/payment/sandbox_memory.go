@@ -61,7 +61,8 @@ func (s *Sandbox) remainingDelay(id string, delay time.Duration) time.Duration {
 	return time.Until(began.Add(delay))
 }
 
-// remember drops another charge if there is no room. That charge's delay then starts over.
+// remember stores when a charge's delay began. If there is no room it drops another charge, whose
+// delay then starts over.
 func (s *Sandbox) remember(id string, began time.Time) {
 	if len(s.begun) >= s.max {
 		for other := range s.begun {

@@ -91,7 +91,7 @@ func (r *record) refundable(m Money) error {
 	return nil
 }
 
-// refund needs mu held, and an amount that refundable has accepted.
+// refund records a refund that refundable has accepted. Callers hold mu.
 func (s *Sandbox) refund(r *record, c Call) {
 	if c.Amount.Amount > 0 {
 		if r.refunds == nil {

@@ -92,7 +92,7 @@ func jpegSize(f File) (width, height uint32) {
 	return 0, 0
 }
 
-// hasNoLength is for the byte after 0xff in a JPEG file.
+// hasNoLength reports whether no length follows this byte after 0xff in a JPEG file.
 func hasNoLength(marker byte) bool {
 	switch marker {
 	case 0xff, 0x00, 0x01: // padding, an escaped 0xff, and the marker TEM

@@ -128,7 +128,7 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 	}
 }
 
-// call names only the location in errors, since the engine adds the object.
+// call runs one operation within the timeout. Errors name only the location, since the engine adds the object.
 func (s *Store) call(ctx context.Context, name string, do func(ctx context.Context, key *string) error) error {
 	if !objectstore.ValidName(name) {
 		return fmt.Errorf("s3store: %q is not the name of an object", name)

@@ -146,7 +146,7 @@ func isStoredRefusal(err error) bool {
 // for a day, so the attempts are spread over hours.
 var temporaryBackoff = [maxKeys]time.Duration{5 * time.Second, 2 * time.Minute, time.Hour, 6 * time.Hour}
 
-// laterIfTemporary returns nil unless err is a temporary decline. n is the number of the key.
+// laterIfTemporary turns a temporary decline under a step's nth key into a *payment.NotDoneError, and otherwise returns nil.
 func laterIfTemporary(what string, n int, err error) error {
 	var e *stripego.Error
 	if !errors.As(err, &e) || !isTemporary(e) || serverError(e) {

@@ -72,7 +72,7 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 	return failedAt, nil
 }
 
-// unresolvedRefunds takes the times of the failures by refund id.
+// unresolvedRefunds returns the failed refunds that staff must still resolve. failed has their times by refund id.
 func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
 	firstFailure := time.Now()
 	for _, r := range refunds {

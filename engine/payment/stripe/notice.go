@@ -180,7 +180,7 @@ func readCharge(raw json.RawMessage) (payment.Notice, error) {
 	return payment.Notice{Charge: key, Payment: current}, nil
 }
 
-// readRefund gives the same ID to the several events that Stripe sends for one failure.
+// readRefund reads an event about a refund. Stripe's several events for one failure get the same ID.
 func readRefund(raw json.RawMessage) (payment.Notice, error) {
 	var r stripego.Refund
 	if err := json.Unmarshal(raw, &r); err != nil || r.ID == "" {

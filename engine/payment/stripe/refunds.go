@@ -55,8 +55,8 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	return current, refundError(made, c)
 }
 
-// refundable checks that the intent was captured, because Stripe does not refuse to refund one that is only authorized: it
-// cancels the intent instead.
+// refundable returns an intent and its refunds. It checks that the intent was captured, because Stripe does not refuse to refund
+// one that is only authorized: it cancels the intent instead.
 func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (payment.Payment, []*stripego.Refund, error) {
 	current, refunds, err := p.retrieveWhole(ctx, id)
 	switch {
@@ -72,7 +72,7 @@ func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (
 	return current, refunds, nil
 }
 
-// makeRefund tries up to maxKeys keys. before lists the refunds that the intent already had.
+// makeRefund makes a call's refund, under up to maxKeys keys. before lists the refunds that the intent already had.
 func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, before []*stripego.Refund) (*stripego.Refund, error) {
 	amount, err := toStripe(c.Amount)
 	if err != nil {
@@ -98,8 +98,8 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 			continue
 		}
 
-		// Another key helps if Stripe has replayed an old refusal, or if an earlier attempt was refused for a higher amount, and
-		// a chargeback has since lowered what is left to refund.
+		// Another key helps if Stripe has replayed an old refusal. It also helps if Stripe refused an earlier attempt with this
+		// key and a higher amount, and a chargeback has since lowered what is left to refund.
 		nextKeyMayHelp := isStoredRefusal(err) || errors.Is(classifyAny(err), payment.ErrKeyReused)
 		if n == maxKeys || !nextKeyMayHelp {
 			retryLater := laterIfTemporary("refund", n, err)

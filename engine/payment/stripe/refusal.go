@@ -31,7 +31,8 @@ func refused(err error) (payment.Payment, error) {
 	return payment.Payment{}, err
 }
 
-// buyerText returns "" if an explanation would not help the buyer. The codes are those of https://docs.stripe.com/error-codes.
+// buyerText explains a refusal to the buyer, or returns "" if that would not help. The codes are those of
+// https://docs.stripe.com/error-codes.
 func buyerText(e *stripego.Error) string {
 	switch {
 	case isTemporary(e):

@@ -29,7 +29,7 @@ func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, e
 	return out, err
 }
 
-// withKeysWhile also returns the number of the last key, counted from 1.
+// withKeysWhile moves to the next key while isStored accepts the error. n is the number of the last key, counted from 1.
 func withKeysWhile[T any](isStored func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
 	for n = 1; ; n++ {
 		out, err = request(nthKey(key, n))
@@ -54,7 +54,7 @@ var (
 	withRefunds = []*string{stripego.String("latest_charge.refunds")}
 )
 
-// createIntent may return an intent that was created before, in an old state.
+// createIntent creates a charge's intent, or returns the one created before, possibly in an old state.
 func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money) (*stripego.PaymentIntent, error) {
 	amount, err := toStripe(m)
 	if err != nil {
@@ -77,7 +77,8 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 	return pi, nil
 }
 
-// confirm takes the charge's key. It returns Stripe's own error, because the caller needs the intent that a decline contains.
+// confirm confirms the intent of the charge with this key. It returns Stripe's own error, because the caller needs the intent
+// that a decline contains.
 func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*stripego.PaymentIntent, error) {
 	return withFreshKeys(key+":confirm", func(key string) (*stripego.PaymentIntent, error) {
 		c := &stripego.PaymentIntentConfirmParams{Params: params(key), Expand: withCharge}

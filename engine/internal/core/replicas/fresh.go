@@ -44,8 +44,8 @@ func (s *Set) awaitLevel(ctx context.Context, group int, l Level) error {
 	return Use(ctx, 0)
 }
 
-// awaitWritesBriefly waits up to StaleWait. After one read has waited in vain, no other waits for the same writes, so reads from
-// an isolated replica are not delayed.
+// awaitWritesBriefly waits up to StaleWait for this process's own writes. After one read has waited in vain, no other waits for
+// the same writes, so reads from an isolated replica are not delayed.
 func (s *Set) awaitWritesBriefly(ctx context.Context, group int) (waited bool) {
 	newest := s.newestWrite(group)
 	g := s.Reader(group)

@@ -29,7 +29,7 @@ const (
 // continue the directory's logs.
 type Identity struct {
 	NodeIDs  []string   `json:"node_ids"`
-	Groups   int        `json:"groups"` // without the directory
+	Groups   int        `json:"groups"` // the groups of events, not counting group 0
 	LogStore store.Kind `json:"log_store"`
 	// RenameTo is set while a rename is in progress.
 	RenameTo string `json:"rename_to,omitempty"`

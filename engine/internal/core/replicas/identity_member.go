@@ -54,6 +54,7 @@ func loadMember(want *DirSettings) (*Identity, error) {
 		return nil, input.Invalid("Cluster", "%s cannot join a cluster: it has %d replicas for one process", want.Dir, len(id.NodeIDs))
 	}
 
+	// Decide what the node is from now on.
 	const defaultVoters = 3
 	voters := cmp.Or(want.Voters, defaultVoters)
 	wantsOtherName := want.NodeID != "" && want.NodeID != id.NodeIDs[0]

@@ -68,7 +68,8 @@ func (o *opener) openMember(ctx context.Context) error {
 	return o.add(cfg)
 }
 
-// enterCluster prepares the data directory only once the node has a cluster, and this release can run beside its peers.
+// enterCluster joins or bootstraps a cluster, or checks that this release can run beside the node's peers. Only then does it
+// prepare the data directory.
 func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Identity) (err error) {
 	switch {
 	case !id.hasCluster():
@@ -85,7 +86,7 @@ func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Ide
 	return id.markUsed(o.Node.Dir)
 }
 
-// openPort closes the listener after an error.
+// openPort opens the port for other nodes. After an error the listener is closed.
 func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	ln := c.Listener
 	var err error
@@ -117,7 +118,7 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	}), nil
 }
 
-// loadSecurity returns nil for a cluster that talks in plaintext.
+// loadSecurity loads the node's certificates. It returns nil for a cluster that talks in plaintext.
 func (o *opener) loadSecurity(ln net.Listener, nodeID string) (*peertls.Security, error) {
 	if o.Cluster.Insecure {
 		if a, ok := ln.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {

@@ -112,7 +112,7 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 	}
 
 	// An earlier attempt, whose response was lost, may have extended the hold to its limit. The log then rejects the retry,
-	// although the caller got what it asked for.
+	// although the caller got what it asked for. Repeated turns that into a success.
 	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}

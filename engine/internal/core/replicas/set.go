@@ -54,6 +54,7 @@ func (s *Set) Nodes() []*raftfsm.Node { return s.nodes }
 
 func (s *Set) Node() *raftfsm.Node { return s.nodes[0] }
 
+// Groups returns the number of groups, including the directory.
 func (s *Set) Groups() int { return s.nodes[0].Groups() }
 
 // Has reports whether group is a group of events.

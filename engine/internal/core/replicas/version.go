@@ -41,7 +41,7 @@ func (s *Set) supportsNow(ctx context.Context, want uint32) (bool, error) {
 }
 
 // AwaitVersion waits up to ElectionWait until all nodes support the version want, since a cluster whose last node was just
-// upgraded needs a moment. Then it returns an ErrOldNodes.
+// upgraded needs a moment. If time runs out, it returns an ErrOldNodes.
 func (s *Set) AwaitVersion(ctx context.Context, want uint32) error {
 	for end := time.Now().Add(ElectionWait); ; {
 		if ok, err := s.supportsNow(ctx, want); ok || err != nil {

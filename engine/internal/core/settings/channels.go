@@ -51,7 +51,7 @@ type channelEditor struct {
 	seats          map[uint32]string
 }
 
-// change leaves a key or seats as they are if want omits them.
+// change returns one channel's change. A key or seats that want omits stay as they are.
 func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
 	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
 

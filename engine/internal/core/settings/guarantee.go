@@ -30,7 +30,7 @@ func (s *Settings) MostPerHolder() int {
 	return min(tour, s.Limits.PerHolder)
 }
 
-// checkRoomLimits needs the room's defaults filled in.
+// checkRoomLimits rejects a room's limit or guarantee that could not work. The room's defaults must be filled in.
 func (s *Settings) checkRoomLimits() error {
 	if tour := s.tourLimit(); tour != 0 && s.Limits != nil && tour < s.Limits.MinPerClaim {
 		return input.Invalid("limits.min_per_claim", "%d is more than waiting_room.per_holder, %d: nothing could be sold", s.Limits.MinPerClaim, tour)

@@ -70,7 +70,7 @@ func without[V any](m map[string]V, hidden func(name string) bool) map[string]V 
 	return m
 }
 
-// checkReserved allows channels that do not exist, since they may be created later.
+// checkReserved validates ReservedTypes. Their channels may be created later.
 func (s *Settings) checkReserved() error {
 	for _, name := range input.SortedKeys(s.ReservedTypes) {
 		field := "reserved_types." + name

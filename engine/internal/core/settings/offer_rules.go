@@ -72,7 +72,7 @@ func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany 
 	return c
 }
 
-// highest has the layout of inventory.OfferList.Prices.
+// highest returns the highest price of each category and type, as in inventory.OfferList.Prices.
 func (c *CategoryPrices) highest(categories []chart.Category, channel string, types []string) (prices []int64) {
 	const unaffordable = 4 * pricing.MaxAmount
 	for _, category := range categories {

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// fillPresales keeps the old presale of a channel that gives none.
+// fillPresales checks and stores the presales. A channel that gives none keeps its old one.
 func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Settings) error {
 	for _, name := range input.SortedKeys(channels) {
 		var p eventspec.Presale

@@ -86,7 +86,7 @@ func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 	return warnings
 }
 
-// RoundingWarning accepts a nil amount.
+// RoundingWarning warns if a fee's or a voucher's amount, which may be nil, is rounded.
 func RoundingWarning(field string, m *payment.Money) []chart.Problem {
 	if m == nil || m.Amount%payment.Step(m.Currency) == 0 {
 		return nil

@@ -62,8 +62,8 @@ func (s *Settings) HoldLife() inventory.Life {
 	return inventory.LifeOf(uint32(s.Limits.MaxHoldSeconds))
 }
 
-// HoldLimits sets BuyerSeats to the highest of the limits per claim and the waiting room's limit per holder, if that can exceed
-// some buyer's default.
+// HoldLimits returns the limits on holds in the log's form. BuyerSeats is the highest of the limits per claim and the waiting
+// room's limit per holder, if that can exceed some buyer's default.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	if n := s.tourLimit(); n > inventory.LeastGuestSeats {
 		l.BuyerSeats = uint32(n)

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/invalid"
 )
 
-// ChosenOffsale returns false if the event sets no end of sale.
+// ChosenOffsale returns the end of sale that the event sets, if any.
 func (s *Settings) ChosenOffsale() (end time.Time, ok bool) {
 	switch {
 	case s.OffsaleAt != nil:

@@ -29,7 +29,7 @@ func (s *Settings) Title() string {
 	return strings.TrimPrefix(s.Name+", "+s.When(), ", ")
 }
 
-// starts returns two moments if daylight saving repeats the show time, and an error if it skips the show time.
+// starts returns when the event starts: two moments if daylight saving repeats the show time, and an error if it skips that time.
 func (s *Settings) starts() ([]time.Time, error) {
 	day, err := input.ParseDate("event_date", s.EventDate)
 	if err != nil {
@@ -173,7 +173,7 @@ func (s *Settings) Outlasts(now int64) func(expires int64) bool {
 
 const EndsAfter = 24 * time.Hour
 
-// HasEnded takes offsale in Unix milliseconds. An event whose sale has no end does not end.
+// HasEnded reports whether an event is over. offsale is in Unix milliseconds. An event whose sale has no end does not end.
 func HasEnded(start time.Time, offsale int64, now time.Time) bool {
 	return offsale != 0 && offsale <= now.UnixMilli() && !now.Before(start.Add(EndsAfter))
 }

@@ -154,7 +154,7 @@ func distance(t, start time.Time) string {
 	return span + " " + side + " the start of"
 }
 
-// HoldWarnings takes times in Unix milliseconds.
+// HoldWarnings warns of a hold that outlasts the event. Times are in Unix milliseconds.
 func (s *Settings) HoldWarnings(eventID string, now, expires int64) []chart.Problem {
 	if !s.Outlasts(now)(expires) {
 		return nil

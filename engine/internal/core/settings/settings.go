@@ -46,7 +46,7 @@ func New(spec *Spec) (*Settings, error) { return fromSpec(spec, nil) }
 // Changed is New for an existing event, whose settings are s.
 func (s *Settings) Changed(spec *Spec) (*Settings, error) { return fromSpec(spec, s) }
 
-// fromSpec takes a nil old for a new event, as do the methods that it calls.
+// fromSpec makes validated settings. Here and in the methods that it calls, old is nil for a new event.
 func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
 	s.Channels = nil

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// HasPrices counts a price of 0, but not fees and vouchers, which a free event can have.
+// HasPrices reports whether a place or a package has a price, even 0. Fees and vouchers do not count: a free event can have them.
 func (s *Settings) HasPrices() bool {
 	for range s.Pricing().ForPlaces() {
 		return true

@@ -73,7 +73,7 @@ func (s *Settings) VoucherEnd(end int64) string {
 	return s.Local(time.UnixMilli(end)).Format(time.RFC3339Nano)
 }
 
-// VoucherLimits does not set the field Series.
+// VoucherLimits returns a voucher's limits in the log's form, without the field Series.
 func VoucherLimits(v *pricing.Voucher) boxoffice.VoucherLimits {
 	return boxoffice.VoucherLimits{Until: storedTime(v.ValidUntil), Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
 }

@@ -58,7 +58,7 @@ func (k Key) OrRandom(subject string) (hash [16]byte) {
 	return hash
 }
 
-// For returns the zero inventory.Key for an empty key.
+// For returns the key as commands carry it. An empty key gives the zero inventory.Key.
 func (k *Key) For(event *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
 	if k.Value == "" {
 		return key, nil, nil
@@ -101,7 +101,7 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 	}
 }
 
-// NameBuyer needs the key's fingerprint to be set.
+// NameBuyer writes the buyer, if any, into a key whose fingerprint is set.
 func (k *Key) NameBuyer(event *catalog.Event, key *inventory.Key) {
 	if k.Buyer == "" {
 		return

@@ -29,7 +29,7 @@ func (r *Request) Propose(ctx context.Context, cmd command.Command, retryable bo
 	return r.Event.Replicas.Propose(ctx, r.Event.Group, r.proposal(cmd), retryable)
 }
 
-// Begin is for a command that is safe to retry. with may be nil.
+// Begin is Propose in two steps, for a command that is safe to retry. with may be nil.
 func (r *Request) Begin(ctx context.Context, with *replicas.Together, cmd command.Command) replicas.Proposal {
 	return r.Event.Replicas.Begin(ctx, with, r.Event.Group, r.proposal(cmd))
 }

@@ -121,6 +121,7 @@ func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Hol
 		return nil, nil
 	}
 
+	// Mark the followers whose records may have changed as dirty.
 	steps := []func(context.Context, *catalog.Event) error{
 		t.begin, t.lookUpNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
 	}
@@ -131,6 +132,7 @@ func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Hol
 	}
 	maps.Copy(t.dirty, t.bundled)
 
+	// Report the dirty followers that differ from their last report.
 	for f := range t.dirty {
 		current, err := t.describe(ctx, event, f)
 		if err != nil {

@@ -29,7 +29,7 @@ type part struct {
 	stamp  uint64
 }
 
-// describe also forgets the records that are no longer the follower's.
+// describe reads what a follower has now, and forgets the records that are no longer theirs.
 func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *follower) (*Holdings, error) {
 	holdings := &Holdings{Holder: f.holder, Truncated: f.truncated}
 
@@ -40,6 +40,7 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 		seats := v.Inventory()
 		secret = seats.Secret()
 
+		// Drop the holds and bookings that the follower no longer has, and list the others.
 		f.holds = slices.DeleteFunc(f.holds, func(n uint32) bool {
 			hold, ok := seats.Hold(n)
 			return !ok || hold.State() != inventory.HoldHeld || string(hold.Holder()) != f.holder
@@ -81,6 +82,7 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 		return nil, err
 	}
 
+	// Note what later polls must check for this follower.
 	t.holding.put(f, len(f.holds) > 0)
 	t.waiting.put(f, len(holdings.Entries) > 0)
 	t.bundled.put(f, len(holdParts)+len(bookingParts) > 0)

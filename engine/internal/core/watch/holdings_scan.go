@@ -53,7 +53,7 @@ func (t *Tracker) begin(ctx context.Context, event *catalog.Event) error {
 	return nil
 }
 
-// lookUpNewcomers finds holds and bookings. describe finds the parties.
+// lookUpNewcomers finds the newcomers' holds and bookings. describe finds their parties.
 func (t *Tracker) lookUpNewcomers(ctx context.Context, event *catalog.Event) error {
 	left := slices.Collect(maps.Values(t.newcomers))
 	var at position // how far the records of left[0] have been found
@@ -170,7 +170,7 @@ func (t *Tracker) findAccepted(ctx context.Context, event *catalog.Event) error 
 	return err
 }
 
-// noteBooking ignores a record that only stores an extra payment for another booking.
+// noteBooking gives a booking to its follower, unless the record only stores an extra payment for another booking.
 func (t *Tracker) noteBooking(s *shard.State, event, n uint32) {
 	f := t.followers[string(s.Event(event).BookingHolder(n))]
 	if f == nil || s.PaidFor(event, n) != 0 {
@@ -234,7 +234,7 @@ func (t *Tracker) compareHolds(ctx context.Context, event *catalog.Event) error 
 	return t.compare(ctx, event, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
 }
 
-// compareEntries does not detect the end of an offer to a party: compareHolds does.
+// compareEntries marks the followers whose waiting list entries have changed. compareHolds detects the end of an offer.
 func (t *Tracker) compareEntries(ctx context.Context, event *catalog.Event) error {
 	list, err := txn.Get(ctx, event, func(v txn.View) (uint64, error) { return v.Office.WaitlistStamp(v.No, v.Now), nil })
 	if err != nil || list == t.list {

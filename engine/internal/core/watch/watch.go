@@ -76,7 +76,7 @@ func (t *Table) DropAll(a *All) {
 	t.count.Add(-1)
 }
 
-// Changed takes nil for all events of the group.
+// Changed wakes the subscribers of these events; nil means all of the group's.
 func (t *Table) Changed(group int, events []uint32) {
 	if t.count.Load() == 0 {
 		return

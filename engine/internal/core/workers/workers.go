@@ -30,7 +30,7 @@ func (p *Pool) Later(work func()) {
 	})
 }
 
-// nextWork returns nil if the worker must end.
+// nextWork returns the next queued work, or nil if the worker must end.
 func (p *Pool) nextWork() (work func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
