@@ -50,7 +50,8 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry)
 	if e.Pool == directory.AuditRejected || len(venues) == 0 || slices.ContainsFunc(venues, s.hasVenueOf) {
 		return false
 	}
-	// A node that did not know the API key stored the entry in the share for callers with all venues, not in the organizer's own.
+	// The entry may be outside the organizer's own share: a node that did not know the API key stored it in the share for callers
+	// with all venues.
 	var record directory.AuditRecord
 	return json.Unmarshal([]byte(e.Action), &record) == nil && e.Share == directory.AuditShareOf(strings.Join(venues, ","), record.Name)
 }

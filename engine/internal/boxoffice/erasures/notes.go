@@ -61,10 +61,11 @@ func (f *findings) isNoted(o *boxoffice.Office, kind group.EraseKind, n uint32) 
 	return f.noted[r] != nil && slices.Contains(f.noted[r], tagOf(o, r))
 }
 
-// takesNotes is false during a restore, because only the original run saw the person's latest addresses.
+// takesNotes reports whether this run stores notes. A restore does not, because only the original run saw the person's latest
+// addresses.
 func (r *run) takesNotes() bool { return r.Kind == directory.OfEmail && !r.isRestore() }
 
-// note includes each booking's holds, since a restored state may be from before the payment.
+// note stores the findings in the directory, with each booking's holds, since a restored state may be from before the payment.
 func (f *findings) note(ctx context.Context) error {
 	if !f.takesNotes() {
 		return nil

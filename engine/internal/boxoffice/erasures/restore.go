@@ -111,7 +111,7 @@ func decodeRecord(data []byte) command.Command {
 	return c
 }
 
-// revoke changes only the directory, because no node of the new cluster has ever accepted the key.
+// revoke revokes an API key. It changes only the directory, because no node of the new cluster has ever accepted the key.
 func (r *restored) revoke(c *directory.RevokeKey) {
 	if r.apply(directoryGroup, c).Count == 0 {
 		return

@@ -154,7 +154,7 @@ func (m *accessMerge) noteRepeated(what, call string) {
 	m.audit(call, what+" after the moment that was restored")
 }
 
-// put fails only if two clusters have given one address or URL to different records.
+// put stores a record. That fails only if two clusters have given one address or URL to different records.
 func (m *accessMerge) put(l label, c command.Command) {
 	if err := m.apply(directoryGroup, c).Err; err != nil {
 		m.unknown = append(m.unknown, fmt.Sprintf("%s is left out, because the backups contradict each other (%v)", l.name, err))

@@ -154,7 +154,7 @@ func (r *run) searches(at eventRef) bool {
 	return ok
 }
 
-// eraseGroup erases unpaid orders first, before the bookings that they may become.
+// eraseGroup erases the person in a group's events. Unpaid orders go first, before the bookings that they may become.
 func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	if err := r.eraseCheckouts(ctx, g); err != nil {
 		return err

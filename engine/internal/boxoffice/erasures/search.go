@@ -32,10 +32,11 @@ func (r *run) newFindings(at eventRef) *findings {
 	return &findings{run: r, at: at, linkedHolds: make(map[uint32]bool), linkedBookings: make(map[uint32]bool)}
 }
 
-// predatesErasure takes unix ms of the group's time.
+// predatesErasure reports whether a record is within the cutoff. created is in unix ms of the group's time.
 func (f *findings) predatesErasure(created int64) bool { return created <= f.Until[f.at.group] }
 
-// eraseEvent searches twice if it finds anything, because a hold may have become a booking between the search and the command.
+// eraseEvent erases the person in one event. It searches twice if it finds anything, because a hold may have become a booking between
+// the search and the command.
 func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	defer r.pin(at)()
 	for range 2 {
@@ -238,8 +239,8 @@ func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// addHold skips a waiting room's hold that the buyer has not picked up. It has no holder id, only a keyed hash that the queue
-// ticket stores anyway.
+// addHold adds a hold, unless a waiting room made it and the buyer has not picked it up. Such a hold has no holder id, only a
+// keyed hash that the queue ticket stores anyway.
 func (f *findings) addHold(h inventory.Hold, n uint32) {
 	if !isErased(h.Holder()) && !h.Pending() {
 		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// inRunningSeason reports whether the erasure of an event must spare a season ticket, whose buyer is erased only with its last
-// night on sale.
+// inRunningSeason reports whether the erasure of an event must spare a season ticket, because another of its nights is still on sale.
+// Its buyer is erased with its last night.
 func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	isOtherOnSale := func(event uint32) bool { return event != f.at.event && f.isOnSale(o, eventRef{f.at.group, event}) }
 	return f.Kind == directory.OfEvent && records.SeasonHasNight(o, bundle, isOtherOnSale)

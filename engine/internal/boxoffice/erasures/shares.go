@@ -71,7 +71,7 @@ type rotation struct {
 	venues, lists map[string]int // the number of the last turn, by first venue and by list of venues
 }
 
-// next takes the first among erasures with the same venues. waiting must not be empty.
+// next returns the erasure whose turn it is, the first among those with the same venues. waiting must not be empty.
 func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
 	r.turns++
 	if r.turns == 1 {

@@ -51,7 +51,7 @@ type plannedChange struct {
 	room     plannedRoom
 }
 
-// plan reserves no quota, so previews use it too.
+// plan validates a change and builds its command. It reserves no quota, so previews use it too.
 func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
 	voucherEdit, editableVouchers, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {
@@ -187,7 +187,7 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 		}
 	}
 
-	// The derived id differs only if the venue, date, time or space does.
+	// The derived id differs only if the event moves to another venue, date, time or space, which must then be free.
 	if next.EventID() == was.EventID() {
 		return nil
 	}

@@ -105,7 +105,8 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	return &first, nil
 }
 
-// isEpochOfKey allows, with MayRetryAnonymous, for a first attempt without the caller's name.
+// isEpochOfKey reports whether an epoch was derived from key. With MayRetryAnonymous, the first attempt may have lacked the
+// caller's name.
 func isEpochOfKey(epoch [16]byte, eventID string, key txn.Key) bool {
 	if epoch == keyEpoch(key.Caller, eventID, key.Value) {
 		return true
@@ -169,7 +170,7 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 	return m.putItems(ctx, "prices", nil, input.SortedKeys(set.Prices))
 }
 
-// assignGroup is safe to retry: a second placement with the same epoch finds the first one's event.
+// assignGroup commits a placement. It is safe to retry: a second placement with the same epoch finds the first one's event.
 func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEvent, key txn.Key) error {
 	id := assignment.Create.ID
 	assignment.Avoid = m.Replicas.HaltedGroups()
@@ -267,7 +268,8 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 	if !chosen {
 		return set.DefaultOffsale()
 	}
-	// An end relative to the event's start may have passed, so that a whole day's time slots can be created at noon.
+	// Only an explicit offsale_at is rejected for having passed. A relative end is accepted, so that a whole day's time slots can
+	// be created at noon.
 	explicitEndHasPassed := set.OffsaleAt != nil && !now.Before(chosenEnd)
 	if explicitEndHasPassed && now.Before(set.EndOfDay()) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry

@@ -17,7 +17,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// newSettings takes what the spec leaves out from other events: the time zone from the venue's, and the waiting room from the series'.
+// newSettings validates a new event's settings. A missing time zone comes from its venue's events, and a missing waiting room
+// from its series.
 func (m *Manager) newSettings(ctx context.Context, spec settings.Spec, key txn.Key) (*settings.Settings, error) {
 	if spec.WithoutWaitingRoom && spec.WaitingRoom != nil {
 		return nil, input.Invalid("without_waiting_room", "cannot be combined with waiting_room")

@@ -57,7 +57,7 @@ func countCheckouts(v txn.View, from time.Time) onsale.Checkouts {
 	return onsale.Checkouts{Since: since, Booked: bookedSince(v.Inventory(), since), Declined: failures.Declined, Failed: failures.Failed}
 }
 
-// bookedSince relies on bookings being numbered in the order of the log's monotonic time.
+// bookedSince counts by binary search, since bookings are numbered in the order of the log's monotonic time.
 func bookedSince(ev *inventory.Event, since time.Time) int {
 	all := int(ev.Bookings())
 	return all - sort.Search(all, func(i int) bool { return ev.Booking(uint32(i+1)).BookedAt >= since.UnixMilli() })

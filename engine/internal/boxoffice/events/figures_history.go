@@ -104,7 +104,7 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 	return points, int(step)
 }
 
-// peakOf accepts a nil soFar.
+// peakOf returns the higher of each figure. soFar may be nil.
 func peakOf(soFar, sample *onsale.Line) *onsale.Line {
 	soFar = cmp.Or(soFar, sample)
 	return &onsale.Line{

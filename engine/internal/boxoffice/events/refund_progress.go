@@ -19,7 +19,7 @@ import (
 // in Total.
 type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
 
-// CountRefunds takes the time of the event's cancellation, in unix ms.
+// CountRefunds counts the refunds of an event that was cancelled at this time, in unix ms.
 func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
 	c := &Refunds{}
 	for next, last := uint32(1), uint32(1); next <= last; {
@@ -89,7 +89,7 @@ func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleR
 	return bundles
 }
 
-// statusOfPayments reports settled if no payment of booking n is still reserved or being refunded.
+// statusOfPayments combines the payments of booking n. settled means that none is still reserved or being refunded.
 func statusOfPayments(v txn.View, n uint32, cancelledAt int64) (status refundStatus, settled bool) {
 	booking := v.Inventory().Booking(n)
 	cancelled := booking.State == inventory.BookingCancelled

@@ -27,7 +27,7 @@ type plannedRoom struct {
 	cmd    *boxoffice.RoomChange // nil if the room stays as it is
 	others []*catalog.Event      // the other events that have the room, or get it now
 	metas  [][]byte              // the new meta of each event in others
-	// joining lists those of others that join an existing room.
+	// joining lists the events in others that join an existing room.
 	joining []*catalog.Event
 }
 

@@ -26,9 +26,9 @@ func (m *Manager) GuestNights(ctx context.Context, ref *catalog.Event, holder st
 	return nights, err
 }
 
-// ChooseGuestNights fails if a wanted night does not sell to the guest. If the guest wants any night but cannot buy all, it lists
-// those that their token can buy. Otherwise one person could get extra chances at a night with ConfirmEmail, by queueing again
-// anonymously or through another venue's night.
+// ChooseGuestNights returns the nights for which a guest waits, and fails if a wanted night does not sell to them. If the guest
+// wants any night but cannot buy all, it lists those that their token can buy. Otherwise one person could get extra chances at a
+// night with ConfirmEmail, by queueing again anonymously or through another venue's night.
 func ChooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
 	if err := ref.CheckSellsToGuests(confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err

@@ -29,8 +29,8 @@ type cachedStart struct {
 
 const salesCachedFor = time.Second
 
-// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt or with a presale. It ends at OffsaleAt,
-// by default at the event's start, or once no place is free or held.
+// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt or with a presale. It ends at OffsaleAt
+// or, if that is 0, at the event's start. It also ends once no place is free or held.
 func (s *Sales) IsSelling(group int) bool {
 	select {
 	case <-s.Opened:

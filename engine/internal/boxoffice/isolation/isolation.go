@@ -25,8 +25,8 @@ type Barrier struct {
 	known    atomic.Pointer[bool] // whether the cluster is isolated, which only a restore changes; nil until known
 }
 
-// Read does not wait. A copy's log begins with the snapshot that isolates it, so the result is known once the directory has
-// applied any entry.
+// Read reports, without waiting, whether the cluster is an isolated copy. A copy's log begins with the snapshot that isolates it,
+// so the result is known once the directory has applied any entry.
 func (b *Barrier) Read() (isolated, known bool, err error) {
 	if cached := b.known.Load(); cached != nil {
 		return *cached, true, nil

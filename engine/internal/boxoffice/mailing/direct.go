@@ -64,7 +64,7 @@ func (s *Service) Post(venue string, compose Compose) error {
 	return nil
 }
 
-// hasRoomFor needs mu held.
+// hasRoomFor reports whether a venue may add a message. The caller holds mu.
 func (q *directQueue) hasRoomFor(venue string) bool {
 	if q.waiting.Len() < maxDirect {
 		return true

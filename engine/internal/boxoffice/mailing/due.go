@@ -85,7 +85,7 @@ const (
 	withoutQRCodes = false
 )
 
-// read returns nil if the booking's buyer gets no mail.
+// read loads a booking for its mail, or returns nil if its buyer gets none.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
 	b := &booking{Ref: ref, readAt: s.Wall()}
 
@@ -129,8 +129,8 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	return b, nil
 }
 
-// readOrder takes several reads, and begins again if the booking changes between them. The message would otherwise describe a
-// state that it never had. The error may be a *pausedError.
+// readOrder sets b.order. That takes several reads, so it begins again if the booking changes between them. The message would
+// otherwise describe a state that it never had. The error may be a *pausedError.
 //
 // position is where the feed had the booking before any other group was read. A call that changes other groups moves it before it
 // resumes the mail, so a new position means that this node's replicas of those groups may lack some of that call.
@@ -220,7 +220,7 @@ func hash(texts ...string) uint64 {
 
 func (b *booking) isDue() bool { return b.hasTicketNews() || b.hasMoneyNews() }
 
-// hasTicketNews is true after the event only for a resend or a cancellation.
+// hasTicketNews reports whether tickets or dates need a message. After the event, only a resend or a cancellation does.
 func (b *booking) hasTicketNews() bool {
 	told, _ := b.log.Told()
 	if b.news != nil && *b.news == (nightNews{}) { // the nights were compared, and none has news
@@ -257,7 +257,7 @@ func (b *booking) isFromStaff() bool {
 }
 
 // kind returns the kind of the message that is due. A corrected time zone makes the calendar entries wrong, so the tickets are
-// sent again. An all-day event's entry has no time zone.
+// sent again. An all-day event needs no message, since its entry has no time zone.
 func (b *booking) kind() mail.Kind {
 	switch {
 	case !b.hasTicketNews():

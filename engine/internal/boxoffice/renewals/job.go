@@ -101,7 +101,7 @@ func (r *round) holdAll(ctx context.Context) error {
 	return err
 }
 
-// findPackage returns errStopped if no night is left, or if the deadline has passed.
+// findPackage returns the new season's package, or errStopped if no night is left or the deadline has passed.
 func (r *round) findPackage(ctx context.Context) (*catalog.Package, error) {
 	for _, no := range r.Nights {
 		ref, err := r.catalog.ByNumber(ctx, r.group, no)
@@ -212,7 +212,8 @@ func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
 	return m.ID, ""
 }
 
-// offersType counts a ticket type whose sale has yet to begin, because renewals come before the public sale.
+// offersType reports whether all nights sell a ticket type. A sale that has yet to begin counts, because renewals come before the
+// public sale.
 func offersType(p *catalog.Package, name string, now int64) bool {
 	lacksType := func(ref *catalog.Event) bool {
 		_, known := ref.Settings.TicketTypes[name]

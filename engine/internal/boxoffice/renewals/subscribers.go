@@ -50,7 +50,8 @@ func (s *Season) Offers(name string) bool {
 	})
 }
 
-// Subscribers reads one night after the other, since most are no longer in memory.
+// Subscribers returns the season's subscribers with their places. It reads one night after the other, since most are no longer in
+// memory.
 func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	known := make(map[boxoffice.Subscription]*Subscriber)
 	subscriberOf := func(from boxoffice.Subscription) *Subscriber {

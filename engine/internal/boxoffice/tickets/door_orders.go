@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// OrderOf cannot find the order if the booking's first event is in another group.
+// OrderOf returns a booking's order, unless its first event is in another group.
 func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
 	at := orderRecordOf(v, booking)
 	return v.Office.Order(at.Event, at.Booking)

@@ -84,9 +84,10 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 
 const neverExact = math.MaxUint64
 
-// lastChange returns the feed position of booking n's last change. A result above exactAfter is exact, and any other may be too
-// high. That keeps the scanners' polls from the disk: a bundle's changes are recorded in its first event, and if that is
-// archived, only its overall last change is known without loading it.
+// lastChange returns the feed position of booking n's last change. A result above exactAfter is exact, and any other may be too high.
+//
+// That keeps the scanners' polls from reading the disk. A bundle's changes are recorded in its first event, which may be
+// archived. The last change of any booking there is known without loading it.
 func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	b := v.Inventory().Booking(n)
 	orderAt := orderRecordOf(v, n)

@@ -30,8 +30,8 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 	return ref, err
 }
 
-// nightOfDay does not guess between two nights, since a wrong guess would use up the other's ticket. A night that a span has
-// given up is returned only if no other fits.
+// nightOfDay returns the pass's night at the time of a scan. It does not guess between two nights, since a wrong guess would use
+// up the other's ticket. A night that a span has given up is returned only if no other fits.
 func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
 	clock := localtime.Clock(first.Settings.Local(at))
 	day := func(offset int) string { return clock.AddDate(0, 0, offset).Format(time.DateOnly) }

@@ -194,7 +194,7 @@ func (n *Night) Issue() (issue uint32) {
 	return issue
 }
 
-// Ticket needs the night to have a ticket for the pass.
+// Ticket returns the ticket for a pass, which the night must have.
 func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Indexes[p.Position]] }
 
 // Refusal returns one of the Pass constants, or "" if the pass admits. The reissue of a single ticket matters only while that

@@ -24,6 +24,7 @@ const (
 
 type Priority uint8
 
+// Background, Buyer and Paid rise in this order, and Idle is below them all.
 const (
 	Background Priority = iota // nobody waits for the response
 	Buyer                      // a buyer waits to pay
@@ -176,7 +177,7 @@ func (l queue) remove(name string, i int) {
 	}
 }
 
-// dispatch needs mu held.
+// dispatch lets all calls go whose turn it is. The caller holds mu.
 func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)

@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Max does not count the vouchers in the settings.
+// Max limits an event's vouchers, besides those in its settings.
 const Max = 200_000
 
 // SetTerms fills in a claim's terms from the voucher whose code is t.Voucher.
@@ -41,7 +41,7 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 	return found, err
 }
 
-// Find needs a code that is normalized by pricing.Code. The caller may change the result.
+// Find returns the voucher with a code, which must be normalized by pricing.Code. The caller may change the result.
 func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
 		return voucherOf(v, &entry), !entry.Withdrawn

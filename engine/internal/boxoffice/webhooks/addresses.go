@@ -65,8 +65,8 @@ func (h *Hook) allows(a netip.Addr, plain bool) bool {
 // Networks are the networks that an operator has opened to untrusted hooks.
 type Networks []netip.Prefix
 
-// allows treats this machine's addresses, own, as private even if they are public, because the node's operations port trusts
-// connections from them.
+// allows reports whether an untrusted hook may connect to a. This machine's addresses, own, count as private even if they are
+// public, because the node's operations port trusts connections from them.
 func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 	a = a.Unmap().WithZone("")
 	switch {
@@ -81,7 +81,7 @@ func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 	})
 }
 
-// allowsHere allows only the opened networks if this machine's addresses cannot be listed.
+// allowsHere is allows with this machine's present addresses. If they cannot be listed, only the opened networks are allowed.
 func (n Networks) allowsHere(a netip.Addr, plain bool) bool {
 	own, err := net.InterfaceAddrs()
 	if err != nil {

@@ -36,7 +36,7 @@ type retryCount struct {
 	n  uint64
 }
 
-// changesToResend keeps the retry state of the unfinished changes in before.
+// changesToResend returns the dead letters to send again. Unfinished changes in before keep their retry state.
 func (d *delivery) changesToResend(before []*outgoing) (all []*outgoing) {
 	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {
 		for a := range s.AsideChanges(d.to.id) {

@@ -79,7 +79,7 @@ func (d *delivery) run(ctx context.Context) {
 		d.deliverInOrder(ctx)
 	}
 
-	// Otherwise the next leader would send the last messages again.
+	// Store the final position, or the next leader would send the last messages again.
 	d.storeProgress(context.WithoutCancel(ctx))
 }
 
@@ -173,7 +173,7 @@ func (d *delivery) awaitChange(ctx context.Context, changed <-chan struct{}, unt
 	}
 }
 
-// storeProgress may fail, since a later call writes a newer position.
+// storeProgress writes the position to the log. A failure is harmless, since a later call writes a newer one.
 func (d *delivery) storeProgress(ctx context.Context) {
 	if d.at <= d.stored {
 		return

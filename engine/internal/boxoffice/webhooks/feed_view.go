@@ -43,7 +43,7 @@ func (v *view) lockNext(g *raftfsm.Group, seq uint64, limit int, read func(*shar
 	return v.lockPage(g, max(seq, v.scanned), limit, read)
 }
 
-// next is after for a reader whose seq never decreases. It skips the stretch in which earlier calls found nothing in scope.
+// next is like v.after, for a reader whose seq never decreases. It skips the stretch in which earlier calls found nothing in scope.
 func (v *view) next(s *shard.State, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	had := len(buf)
 	buf = v.after(s, max(seq, v.scanned), limit, buf)

@@ -55,7 +55,7 @@ func (h *Hook) Host() string {
 	return u.Host
 }
 
-// Check returns an error that does not contain the URL's path.
+// Check validates the hook. The error does not contain the URL's path.
 func (h *Hook) Check() error {
 	if err := h.checkURL(); err != nil {
 		return err

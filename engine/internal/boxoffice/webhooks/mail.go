@@ -29,7 +29,7 @@ const (
 	maxUnreadable = 10
 )
 
-// RetriesMail takes an SMTP reply code, or 0 for no reply.
+// RetriesMail reports whether mail is retried after an SMTP reply code, which is 0 for no reply.
 func RetriesMail(code int) bool { return code < 500 }
 
 func (o *Outbox) newMailReceiver() *receiver {

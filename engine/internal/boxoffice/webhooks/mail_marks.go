@@ -54,7 +54,7 @@ type venueNews struct {
 	letters []*letter // in the order of the feed
 }
 
-// usesMark is false while an old feed lacks the key that markOf needs.
+// usesMark reports whether a mark tracks the letter. An old feed may lack the key that markOf needs.
 func usesMark(s *shard.State, l *letter) bool {
 	key := s.FeedKey()
 	return isUnlogged(l.Kind) && !key.IsZero()
@@ -65,7 +65,7 @@ func (m *newsMarks) covers(s *shard.State, l *letter) bool {
 	return usesMark(s, l) && l.Seq <= s.DeliveredUpTo(m.of(s, l.venue).mark)
 }
 
-// follow needs the letters in the order of the feed.
+// follow tracks an unlogged letter. Letters must come in the order of the feed.
 func (m *newsMarks) follow(s *shard.State, l *letter) {
 	if usesMark(s, l) {
 		news := m.of(s, l.venue)

@@ -20,8 +20,8 @@ import (
 
 const (
 	mailAtOnce = 4
-	// Between two rounds, the queue reads up to roundPages pages, and writes up to roundMessages dead letters. A round also ends
-	// after roundChanges changes, since most may need no message.
+	// Between two rounds, the queue reads up to roundPages pages, and writes up to roundMessages dead letters. A round ends after
+	// roundMessages messages or roundChanges changes, since most may need no message.
 	roundMessages, roundChanges, roundPages = 20, 1000, 100
 	// maxBacklog changes are in memory, at about 100 bytes each. Later ones wait in the feed.
 	maxBacklog = 250_000

@@ -90,7 +90,7 @@ func (s subscription) wants(f *inventory.FeedEntry) bool {
 	return s.news || !f.Kind.IsNews()
 }
 
-// markUp also hurries the other receivers on the host, which are often down together.
+// markUp opens the gate, and hurries the other receivers on the host, which are often down together.
 func (o *Outbox) markUp(r *receiver, permit Permit) {
 	if !permit.Up() {
 		return

@@ -92,7 +92,7 @@ func retryAfter(h http.Header, now time.Time) time.Duration {
 	return min(max(until.Sub(now), 0), MaxWait)
 }
 
-// responseText skips HTML, whose first bytes say little.
+// responseText returns the start of a body, without secrets. It skips HTML, whose first bytes say little.
 func responseText(res *http.Response) string {
 	switch kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")); kind {
 	case "text/plain", "application/json", "application/problem+json":

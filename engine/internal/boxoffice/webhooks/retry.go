@@ -111,7 +111,7 @@ func (out *outgoing) needsProbe(res *sendResult) bool {
 	return out.blocksTooLong() && !out.again && out.d.canDeadLetter(out.again)
 }
 
-// mustDeadLetter is false while the receiver is down.
+// mustDeadLetter reports whether to give the change up, which never happens while the receiver is down.
 func (out *outgoing) mustDeadLetter(res *sendResult) bool {
 	if out.setAsideAfter < 0 {
 		return false
@@ -131,7 +131,7 @@ func (out *outgoing) mustDeadLetter(res *sendResult) bool {
 
 func (out *outgoing) isOverdue() bool { return out.now()-out.began >= out.setAsideAfter }
 
-// blocksTooLong is true at once after a recent dead letter.
+// blocksTooLong reports whether it is time to probe the receiver. After a recent dead letter, it is true at once.
 func (out *outgoing) blocksTooLong() bool {
 	if out.setAsideAfter < 0 {
 		return false

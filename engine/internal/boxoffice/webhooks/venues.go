@@ -78,7 +78,7 @@ func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 	}
 }
 
-// newVenueReceiver takes the receiver of the previous revision, or nil.
+// newVenueReceiver returns a webhook's receiver. before is that of its previous revision, or nil.
 func (o *Outbox) newVenueReceiver(w *directory.Webhook, before *receiver) *receiver {
 	h := Hook{URL: w.URL, News: w.News, Imported: w.Imported, Venues: []string{w.Venue}}
 	for _, text := range []string{w.Secret, w.OldSecret} {
