@@ -95,7 +95,7 @@ func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	conn.serve(s.pipeline)
 }
 
-// authenticateOnAPIPort puts back what Config.Callers reads of the body, so that the route gets all of it.
+// authenticateOnAPIPort authenticates a request, and puts back what Config.Callers reads of the body, so that the route gets all of it.
 func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error) {
 	if s.callers.check != nil && r.ContentLength != 0 {
 		body := r.Body

@@ -54,8 +54,8 @@ const (
 	corsMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Admission-Token, Usher-Holder, X-Request-Id, Traceparent, Tracestate, " + botcheck.Header
 	corsMaxAge  = "600" // seconds
-	// corsVenueMaxAge is for an origin that only a venue's settings allow. Once the venue removes the origin, the server no
-	// longer confines its calls, and relies on the browser's next preflight to block them.
+	// corsVenueMaxAge is for an origin that only a venue's settings allow. It is short because once the venue removes the origin,
+	// the server no longer confines its calls, and relies on the browser's next preflight to block them.
 	corsVenueMaxAge = "5"
 )
 

@@ -75,7 +75,7 @@ func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http
 	return c
 }
 
-// serve needs the request's Resource to be set.
+// serve runs the request through a pipeline. Its Resource must be set.
 func (c *httpConn) serve(p *dispatch.Pipeline) {
 	c.addHeader("X-Content-Type-Options", "nosniff")
 	if c.r.ContentLength != 0 {
@@ -102,8 +102,9 @@ func (c *httpConn) Base() string {
 }
 
 func (c *httpConn) Authenticate() (context.Context, error) {
-	// Any client could claim that a gateway has already counted its read against the rate limit. But a request with
-	// link.ClientHeader passes authentication only if it comes from a gateway.
+	// Any client could send the header which says that a gateway has already counted its read against the rate limit. But a
+	// request with link.ClientHeader passes authentication only if it comes from a gateway, so the header counts only if
+	// authentication succeeds.
 	namesClient := c.r.Header[link.ClientHeader] != nil
 	saysCounted := namesClient && c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil
 	ctx, err := c.authenticate(c.r)

@@ -54,7 +54,8 @@ func (o *origins) allow(r *http.Request) bool {
 		return false
 	}
 
-	// The venue may have added the origin just after this request was authenticated. The caller is then not confined, and is refused.
+	// Authentication normally confines the caller. But a venue may have added the origin just afterwards, and the unconfined
+	// caller is then refused.
 	identity := engine.CallerFrom(r.Context()).Identity
 	if identity == nil {
 		return false

@@ -36,7 +36,8 @@ func (s *Server) forwarder() *upstream.Forwarder {
 	}
 }
 
-// clientOf includes all headers if an application authenticates callers itself, because it may need any of them.
+// clientOf describes the sender of a request to this gateway. It includes all headers if an application authenticates callers
+// itself, because it may need any of them.
 func (c *callers) clientOf(h request.Header, host string, sender engine.Caller) link.Client {
 	client := link.Client{
 		Authorization: request.First(h.Values("Authorization")), Origin: request.First(h.Values("Origin")),
@@ -103,8 +104,8 @@ var errNoGateway = &problem.Problem{Kind: problem.Forbidden, Detail: "only a gat
 // errUnknownGatewayKey refuses a gateway that expects a server that checks keys. This one may have been started on the wrong directory.
 var errUnknownGatewayKey = &problem.Problem{Kind: problem.Unauthenticated, Detail: "the gateway has a key, but this server does not know it and needs none: is it the right cluster?"}
 
-// openLink checks the gateway's permission with a context that outlives the request, because the check is repeated while the link
-// is open.
+// openLink serves a gateway's request for a link. The permission check gets a context that outlives the request, because it is
+// repeated while the link is open.
 func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 	ctx := engine.WithCaller(context.Background(), engine.CallerFrom(r.Context()))
 	identity := engine.CallerFrom(ctx).Identity

@@ -173,7 +173,8 @@ func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call
 // adoptHeader copies into h what Config.Callers has changed in checked, so that the route sees the same headers as on a direct
 // connection.
 func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http.Header {
-	// checked is the websocket's opening request. A call that names a different holder ends up with two values, and is rejected.
+	// For a call on a websocket, checked is the opening request. A call that names a different holder ends up with two values,
+	// and is rejected.
 	if client.Socket {
 		if holder := checked.Header[dispatch.HolderHeader]; !slices.Equal(holder, h[dispatch.HolderHeader]) {
 			h[dispatch.HolderHeader] = append(h[dispatch.HolderHeader], holder...)

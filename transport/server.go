@@ -107,7 +107,7 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// assemble fails only if the Registerer does.
+// assemble creates the server's components. The only errors are the Registerer's.
 func (s *Server) assemble(cfg *Config) error {
 	b := cfg.Engine.backend
 

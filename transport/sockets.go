@@ -65,7 +65,8 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 	address := opener.Address
 
 	// A middleware may have restricted the opener, who then has an identity but no key. A later token must not lift that
-	// restriction, which could happen only if a caller without a valid key can have full access. Other servers save the memory.
+	// restriction. That could happen only if a caller without a valid key can have full access, so other servers save memory by
+	// not keeping the opener.
 	var restricted *engine.Caller
 	mayBeRestricted := opener.Identity != nil && opener.Identity.KeyID == "" && opener.Identity != dispatch.Stranger
 	if mayBeRestricted && c.mayTrust() {

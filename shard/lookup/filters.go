@@ -71,7 +71,8 @@ func (f *filters) take(event uint32) filterNo {
 	return filterNo(f.full*filtersInBlock + column)
 }
 
-// free visits each block once, because emptying many of its filters costs as much as emptying one.
+// free releases the filters of some pages. It visits each block once, because emptying many of its filters costs as much as
+// emptying one.
 func (f *filters) free(pages ...page) {
 	freed := make(map[*block]uint64)
 	for _, p := range pages {

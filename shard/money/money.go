@@ -99,7 +99,7 @@ func (r Request) byPayment(payments []Payment, order []int) []int64 {
 	return amounts
 }
 
-// takeFromNights subtracts from balances what it returns.
+// takeFromNights returns what each night gives of an amount, and subtracts that from balances.
 func takeFromNights(amount int64, inPayment, balances []int64) []int64 {
 	if len(balances) == 0 {
 		return []int64{amount}

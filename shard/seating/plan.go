@@ -25,7 +25,7 @@ type Plan struct {
 	largestWhole         uint32
 
 	// These four slices are indexed by position.
-	positions []point
+	positions []point // the seats' coordinates
 	category  []uint16
 	section   []uint16
 	traits    []trait
@@ -202,7 +202,7 @@ func (s *spans) tract(t int) (from, to uint32) {
 	return s.first[t*tractSpans], s.first[min((t+1)*tractSpans, len(s.box))]
 }
 
-// centre is the middle of two points. Its coordinates are doubled, so that they are integers, and distances are squared.
+// centre is the middle of two points. Its coordinates are doubled, so that they are integers. Distances between centres are squared.
 type centre struct{ x, y int64 }
 
 func (p point) doubled() centre { return p.middle(p) }

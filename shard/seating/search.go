@@ -15,7 +15,7 @@ type search struct {
 	spans   *spans
 	near    centre
 
-	// If a piece has the same size as the last, groups and clean are still valid outside the window changed.
+	// If a piece has the same size as the last, groups and clean are still valid, except within the window in the field changed.
 	longest uint32 // no further piece can be larger, because taking seats only shortens groups
 	last    uint32 // the size of the last piece, or 0 if groups and clean are not valid for any size
 	changed window
@@ -135,7 +135,8 @@ func (b *closest) mayLoseTo(distance int64, first uint32) bool {
 	return distance < b.distance
 }
 
-// nearest begins with the nearest tract that has a group, because it can then skip most other tracts.
+// nearest returns the first seat of the nearest group. It begins with the nearest tract that has a group, because it can then
+// skip most other tracts.
 func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
 	best := closest{distance: math.MaxInt64}
 

@@ -122,7 +122,7 @@ func (m SeatSet) keepFollowed(other SeatSet, by uint32) bool {
 		word = next
 	}
 
-	// other may have no word after the last of m.
+	// The set other may have no word after the last of m.
 	m[last] &= other.ahead(last, by)
 	return allKept|m[last] != 0
 }

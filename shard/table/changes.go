@@ -2,7 +2,7 @@ package table
 
 import "slices"
 
-// changesKept is the least that a Changes can list.
+// changesKept is how many of the newest changes a Changes can list, at least.
 const changesKept = 4096
 
 // Changes lists what has changed lately in a state, so that a cache can follow it. It is not replicated. The zero value is empty.

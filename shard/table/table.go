@@ -102,8 +102,8 @@ func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 
 	if (t.Last-1)%RecordsInPage == 0 {
 		page := &recordPage[R]{gen: gen, Due: forever, Recs: make([]R, PageSize(t.Last == 1, 1))}
-		// Clearing makes the first access a write. Put reads a record first, and fresh memory that is read first takes two page
-		// faults and a TLB shootdown.
+		// The records are already zero, but clearing them makes the first access a write. Put reads a record first, and fresh
+		// memory that is read first takes two page faults and a TLB shootdown.
 		clear(page.Recs)
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
@@ -159,7 +159,7 @@ func droppableAfterPut[R any, P record[R]](page *recordPage[R], n uint32) int64 
 	return at
 }
 
-// droppableAt returns when a page is full and all its records may be forgotten.
+// droppableAt returns the time from which a page may be dropped: it is full, and all its records may be forgotten.
 func droppableAt[R any, P record[R]](page *recordPage[R]) int64 {
 	if page.used < RecordsInPage {
 		return forever

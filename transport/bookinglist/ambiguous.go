@@ -35,8 +35,8 @@ func (r *reader) pricesAreForEach() bool {
 	return perTicket
 }
 
-// priceEvidence also returns the lines whose amount depends on the answer. Where an order's total is enough instead, it sets the
-// price of its only line to none.
+// priceEvidence collects the evidence on whether prices are per ticket, and returns the lines whose amount depends on the answer.
+// Where an order's total is enough instead, it sets the price of the order's only line to none.
 func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
 	seen := map[string]charge{} // the first line that sells each product
 	for _, o := range r.orders {
@@ -171,8 +171,9 @@ func (e *evidence) comparePrices(a, b *charge) {
 	}
 }
 
-// decide reports whether a field's amounts are per item. Without clear evidence, a column named exactly "price" or "total" has
-// its documented meaning, which rule describes, unless a line suggests otherwise. If ok is false, the caller must ask the user.
+// decide reports whether a field's amounts are per item. Without clear evidence, a column named exactly "price" or "total" is
+// read as documented, for the whole, unless a line suggests otherwise. rule describes that reading for the warning. If ok is
+// false, the caller must ask the user.
 func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
 	if e.isClear() {
 		return e.perItem, true

@@ -65,7 +65,7 @@ func (r *reader) planLines() error {
 	return nil
 }
 
-// linksOf returns texts that a line shares only with the other lines of its booking, within its order.
+// linksOf returns texts that a line shares with the other lines of its booking, and with no other line of its order.
 func (r *reader) linksOf(row spreadsheet.Row, nights []*event) (links []string) {
 	for _, e := range nights {
 		links = append(links, e.id)
@@ -113,7 +113,7 @@ func (b *draft) addNights(nights []*event) {
 	}
 }
 
-// setPlaces needs at least one ticket.
+// setPlaces derives a booking's events, seats and areas from its tickets. It needs at least one ticket.
 func (r *reader) setPlaces(b *draft) error {
 	switch {
 	case len(b.nights) > maxNights:

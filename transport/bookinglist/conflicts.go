@@ -44,7 +44,8 @@ func newConflicts(s *spreadsheet.Sheet) conflicts {
 	return c
 }
 
-// noteStatus records an invalid line, since it may cancel a line above it. invalidatedBy is −1 for a valid line.
+// noteStatus records an invalid line, since it may cancel a line above it. invalidatedBy is the column that makes the line
+// invalid, or −1.
 func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidatedBy int) {
 	reference := r.Text(row, colOrder)
 	c := &r.conflicts

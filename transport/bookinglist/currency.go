@@ -14,7 +14,7 @@ func ParseAmount(text, currency string) (engine.Money, error) {
 	return spreadsheet.ParseAmount(text, spreadsheet.Currencies{Event: currency})
 }
 
-// findCurrencies makes the first currency in a header the default, unless the user has chosen one.
+// findCurrencies reads the currencies in the headers. Unless the user has chosen one, the first becomes the default.
 func (r *reader) findCurrencies() {
 	r.currency = r.o.Currency
 	for _, field := range moneyFields {

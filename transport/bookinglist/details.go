@@ -21,7 +21,8 @@ const (
 	maxType   = 64
 )
 
-// personal skips "Info Requested", which Eventbrite writes where a buyer has entered nothing.
+// personal returns a line's first text for a field. It skips "Info Requested", which Eventbrite writes where a buyer has entered
+// nothing.
 func (r *reader) personal(row spreadsheet.Row, field int) string {
 	for _, at := range r.All(field) {
 		if cell := row.Cell(at); cell != "" && !strings.EqualFold(cell, "Info Requested") {
@@ -56,7 +57,7 @@ func (r *reader) name(row spreadsheet.Row) string {
 	return strings.Clone(name)
 }
 
-// addBuyer lets an order's later lines omit what its first line says.
+// addBuyer adds the buyer's details. An order's later lines may omit what its first line says.
 func (r *reader) addBuyer(row spreadsheet.Row, b *draft) error {
 	for _, detail := range []struct {
 		field int

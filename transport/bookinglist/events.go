@@ -147,7 +147,7 @@ func (r *reader) matchEvents(names []string) error {
 
 func (p *performance) isOnlyTime() bool { return len(p.cells) == 1 && p.date != "" }
 
-// isTimeOfLeg takes any one of a trip's legs for the trip.
+// isTimeOfLeg reports whether some leg of a trip leaves at the time of p. trip is any one of the legs.
 func (r *reader) isTimeOfLeg(p *performance, trip *event) bool {
 	s := r.series[trip.series]
 	return s != nil && slices.ContainsFunc(s.ids, func(id string) bool {
@@ -223,7 +223,7 @@ func (r *reader) compareTitle(text string, e *event) (v verdict, hasDate bool) {
 	return undecided, false
 }
 
-// compareTime accepts an ambiguous date such as 03/04/2029 if either reading matches.
+// compareTime compares one cell with the event's time. It accepts an ambiguous date such as 03/04/2029 if either reading matches.
 func (r *reader) compareTime(text string, e *event) verdict {
 	readings := []*spreadsheet.Dates{r.dates}
 	if _, err := r.dates.Read(text, e.zone); errors.Is(err, spreadsheet.ErrAmbiguous) {
@@ -303,7 +303,7 @@ func (r *reader) event(id string) (*event, error) {
 	return e, nil
 }
 
-// lookUp saves the call for an event that its series has listed, if its chart is known.
+// lookUp returns an event and its places. An event that its series has listed costs no call if its chart is known.
 func (r *reader) lookUp(id string) (*engine.Event, *placeIndex, error) {
 	if info := r.listed[id]; info != nil && r.charts[info.ChartSHA256] != nil {
 		return info, r.charts[info.ChartSHA256], nil

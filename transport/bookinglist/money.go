@@ -171,8 +171,8 @@ func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
 		return total - refund, nil
 	}
 
-	// The total covers other lines too. The booking's own prices count only if they agree with it, since it may include a fee or
-	// discount that cannot be assigned to a booking.
+	// The total covers other lines too. The booking's own prices count only if they agree with the total, which may include a fee
+	// or discount that cannot be assigned to a booking.
 	ownPrices := sum(o.charges, b)
 	if refund > 0 && total-refund == ownPrices {
 		return ownPrices, nil // the refund accounts for the other lines
@@ -185,7 +185,7 @@ func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
 		b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))
 }
 
-// settleBooking returns the row to blame with an error.
+// settleBooking sets the amounts of a booking and its tickets. With an error, it returns the row to blame.
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	sums, row, err := r.sumLines(o, b)
 	if err != nil {

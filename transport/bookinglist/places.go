@@ -100,7 +100,8 @@ func (r *reader) countIn(row spreadsheet.Row, field int) (sum int, _ error) {
 	return sum, nil
 }
 
-// seatsOf takes an id that is not in the chart for the other system's internal id, and goes by row and number instead.
+// seatsOf returns the ids of a line's seats. An id that is not in the chart is taken for the other system's internal id, and row
+// and number count instead.
 func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string, _ error) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		ids = append(ids, strings.Clone(strings.TrimSpace(id)))
@@ -152,7 +153,7 @@ var (
 )
 
 // areaOf returns the area of a line without a seat, or Extra or Skip. If it finds none, it asks the user, unless the line has
-// more likely lost its seat.
+// more likely lost its seat, which is an error.
 func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error) {
 	product, section := r.Text(row, colProduct), r.Text(row, colSection)
 	name := cmp.Or(r.Text(row, colArea), section, product)
@@ -269,7 +270,7 @@ func (r *reader) addPlaces(row spreadsheet.Row, b *draft, ticket engine.ImportTi
 	return nil
 }
 
-// ticketType ignores a weak header such as "Category", which names a price zone.
+// ticketType returns the line's product. It ignores a weak header such as "Category", which names a price zone.
 func (r *reader) ticketType(row spreadsheet.Row) string {
 	if at := r.At(colProduct); at < 0 || r.Columns[at].Weak {
 		return ""

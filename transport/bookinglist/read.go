@@ -185,7 +185,7 @@ type lineProblem struct {
 	err error
 }
 
-// read asks as many questions at once as it can.
+// read leaves the bookings, the problems and the questions in r. It asks as many questions at once as it can.
 func (r *reader) read() error {
 	if !r.checkHeader() {
 		return nil
@@ -327,6 +327,7 @@ func (r *reader) line(row spreadsheet.Row) {
 
 // addLine adds all of a line but its money to its booking. It sets lineCharge.booking, unless the line is left out.
 func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) error {
+	// Leave the line out if it is cancelled, or if its event or its product is not wanted.
 	if at := r.invalidatedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
 		if n, _ := r.quantity(row); n > 0 {
@@ -359,6 +360,7 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 		return err
 	}
 
+	// Add the tickets, and note in the charge which of them belong to this line.
 	lineCharge.first = len(b.Tickets)
 	lineCharge.count = sold.count
 	if product := r.Text(row, colProduct); product+sold.area != "" && r.nights == oneEvent {

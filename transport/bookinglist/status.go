@@ -51,7 +51,7 @@ func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 	return -1
 }
 
-// isInvalidStatus accepts several words, as in Refunded/Canceled.
+// isInvalidStatus reports whether each word of a status, such as Refunded/Canceled, is in ended.
 func isInvalidStatus(status string) bool {
 	for word := range strings.SplitSeq(status, "/") {
 		if !ended[spreadsheet.Word(word)] {
@@ -90,7 +90,7 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 
 func (r *reader) judge(field, at int, text string) verdict {
 	// A void column says "cancelled" with a yes or a date. This comes before the user's mapping, which applies to all columns:
-	// "1" may mean active in a status column.
+	// "1" may mean cancelled here, but active in a status column.
 	if field == colVoid {
 		if spreadsheet.IsBlank(text) {
 			return accepted

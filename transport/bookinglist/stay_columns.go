@@ -58,7 +58,7 @@ func (r *reader) reviewColumns() error {
 	return nil
 }
 
-// listsRooms goes by the headers. Beside a seat, a room may be the hall of an event.
+// listsRooms reports whether the headers suggest a hotel. Beside a seat, a room may be the hall of an event.
 func (r *reader) listsRooms() bool {
 	hasType := r.Has(colArea) && roomType.MatchString(r.phrase(r.At(colArea)))
 	hasSeat := r.hasText(colSeat) || r.hasText(colNumber) && !r.hasBareNumber()
@@ -315,7 +315,8 @@ func (r *reader) daysToDeparture(otherwise string) (least, most int, known bool)
 	return least, most, true
 }
 
-// shortestSpan reads ambiguous dates in the order that makes the span shortest, and negative only if it must be.
+// shortestSpan returns the days between two dates. It reads ambiguous dates in the order that makes the span shortest, and
+// negative only if it must be.
 func shortestSpan(orders []*spreadsheet.Dates, start, end string) (shortest int, ok bool) {
 	for _, dates := range orders {
 		from, fromErr := dayOf(dates, start, nil)

@@ -71,7 +71,7 @@ func (r *reader) askForSeries(row spreadsheet.Row, e *event) {
 	}
 }
 
-// datedNights requires all that a line says about a stay's length to agree.
+// datedNights returns the ids of a stay's nights. All that the line says about its length must agree.
 func (r *reader) datedNights(row spreadsheet.Row, s *series, named *event) ([]string, error) {
 	arrival, arrivalErr := r.dayIn(row, colArrival, named)
 	departure, departureErr := r.dayIn(row, colDeparture, named)

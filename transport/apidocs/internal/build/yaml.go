@@ -78,7 +78,7 @@ func remove(n *yaml.Node, key string) *yaml.Node {
 
 func text(s string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: s} }
 
-// object builds a mapping from alternating keys and values, which are strings or *yaml.Nodes.
+// object builds a mapping from alternating keys and values. A value is a string or a *yaml.Node.
 func object(members ...any) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode}
 	for i := 0; i < len(members); i += 2 {

@@ -142,7 +142,7 @@ func (v view) Expands(g *group) bool {
 	return g == v.Groups[max(own, 0)]
 }
 
-// html appends each file's version to the links to it, so that browsers can cache the files.
+// html lays out a page. It appends each file's version to the links to that file, so that browsers can cache the files.
 func (s *Site) html(v view) []byte {
 	var out bytes.Buffer
 	if err := layout.ExecuteTemplate(&out, "page.html", v); err != nil {
