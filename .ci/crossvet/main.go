@@ -133,7 +133,7 @@ func analyze(roots []*packages.Package) (findings []string, err error) {
 	return findings, nil
 }
 
-// parse empties the function bodies of files outside the path prefix own, which saves most of the work.
+// parse parses a file. Outside the path prefix own, it empties the function bodies, which saves most of the work.
 func parse(fset *token.FileSet, name string, text []byte, own string) (*ast.File, error) {
 	if strings.HasPrefix(name, own) {
 		return parser.ParseFile(fset, name, text, parser.ParseComments|parser.SkipObjectResolution)

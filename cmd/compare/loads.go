@@ -21,7 +21,7 @@ func usherCallers(callers, replicas int) *load.Load {
 	return usherClaims(fmt.Sprintf("Usher, callers: %d, replicas: %d", callers, replicas), "--clients", strconv.Itoa(callers), "--nodes", strconv.Itoa(replicas))
 }
 
-// usherEvents shares the measurement of usherCallers if there is one event, because the work is the same.
+// usherEvents sells several events at once. For one event, it shares the measurement of usherCallers, whose work is the same.
 func usherEvents(events int) *load.Load {
 	if events == 1 {
 		return usherCallers(4096, 3)

@@ -113,7 +113,7 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 	return report, nil
 }
 
-// issueOrKeep renews even a certificate with Kept set, if it has expired or expires soon.
+// issueOrKeep writes a new certificate. If cert.Kept is set, it does so only if the existing one has expired or expires soon.
 func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, cert *issuedCert, caFile string, lifetime time.Duration) error {
 	force := c.Force
 	if cert.Kept {

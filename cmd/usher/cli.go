@@ -123,7 +123,7 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 		panic(err) // a bug in rootCmd
 	}
 
-	// If the logs are to be JSON, even a usage error must be, so decide that before checking the error.
+	// If the logs are JSON, a usage error must be JSON too, so decide that before checking the error.
 	ctx, err := parser.Parse(cli.JoinCommand(parser.Model.Node, args))
 	t.LogsJSON = server.LogsJSON(args, config.InFile("log-format"))
 	if err != nil {

@@ -30,8 +30,8 @@ func (s *showing) AfterApply(config *cli.Config) error {
 	return nil
 }
 
-// show first checks the addresses and files, which a server would check only when it opens them. addresses alternates between a
-// flag's name and its value.
+// show prints the configuration. It first checks the addresses and files, which a server would check only when it opens them.
+// addresses alternates between a flag's name and its value.
 func (s *showing) show(t *cli.Term, addresses ...string) error {
 	for i := 0; i < len(addresses); i += 2 {
 		flag, addr := addresses[i], addresses[i+1]

@@ -75,7 +75,7 @@ type gatewayConfig struct {
 	stopTraces   func()
 }
 
-// configure writes nothing, and makes no network calls.
+// configure checks the flags, and reads their files. It writes nothing, and makes no network calls.
 func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gatewayConfig, err error) {
 	if err := c.checkTrust(); err != nil {
 		return g, err

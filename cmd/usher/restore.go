@@ -111,7 +111,7 @@ func (f *newNodeFlags) options() engine.RestoreOptions {
 	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Live: f.Live, Isolated: f.Isolated}
 }
 
-// open copies a backup from a pipe to a scratch file, because the backup is read twice.
+// open returns the backup as a file. A pipe is copied to a scratch file, because the backup is read twice.
 func (c *restoreCmd) open(pipe io.Reader) (*os.File, error) {
 	if c.File != "-" {
 		return os.Open(c.File)

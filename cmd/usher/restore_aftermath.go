@@ -61,7 +61,7 @@ func (a *aftermath) print(t *cli.Term) {
 	t.Printf("%s\n", a.purpose())
 }
 
-// printJSON prints the caveats to standard error, because the report has no fields for them.
+// printJSON prints the report. The caveats have no fields there, so they go to standard error.
 func (a *aftermath) printJSON(t *cli.Term, report any) error {
 	if !a.verifyOnly {
 		t.Notef("%s", a.erasureCaveat())
@@ -105,7 +105,7 @@ To take over the old cluster's sales, run this again with --replace. To make the
 unless its data comes from a restore with --isolated.`
 }
 
-// undone takes the text of accessCheck, and the time from which to reconcile payments.
+// undone is the operator's checklist. Its arguments are the text of accessCheck, and the time from which to reconcile payments.
 const undone = `Changes that this data lacks are undone. Before buyers can reach the server:
   - give it another --backup-to, such as a new prefix
   - %s

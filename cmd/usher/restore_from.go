@@ -110,7 +110,7 @@ func (c *storeFlags) readIdentity(source *engine.BackupSource, stdin io.Reader) 
 	return err
 }
 
-// openStore requires a local directory to exist already.
+// openStore opens the store at a URL. A local directory must already exist.
 func openStore(ctx context.Context, location string) (objectstore.Store, error) {
 	at, err := storeurl.Parse(location)
 	if err == nil && at.Dir != "" {

@@ -138,7 +138,7 @@ type nodeConfig struct {
 	stopTraces   func()
 }
 
-// configure writes nothing, and makes no network calls.
+// configure checks the flags, and reads their files. It writes nothing, and makes no network calls.
 func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeConfig, err error) {
 	if err := c.checkTrust(log); err != nil {
 		return cfg, err
@@ -194,7 +194,7 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeCon
 	return cfg, err
 }
 
-// explainFirstKey waits until the node has read its log, which may have keys.
+// explainFirstKey says how to make the first key. It waits until the node has read its log, which may have keys.
 func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
 	if node.Engine.WaitReady(ctx) != nil {
 		return

@@ -61,7 +61,7 @@ func ClaimBody(eventID, holder, seat, neighbor string) string {
 		eventID, seat, ChildTicket, neighbor, holder, int(HoldTTL.Seconds()))
 }
 
-// Token signs a token for one holder and one event, which outlasts any run.
+// Token signs a token for one holder and one event. The token outlasts any run.
 func Token(keyID, signingKey, holder, eventID string) string {
 	now := time.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{

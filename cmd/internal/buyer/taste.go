@@ -24,7 +24,7 @@ type likedSection struct {
 	rows   []Row // front first
 }
 
-// fashionFor is how long one section attracts a share of all buyers on top of its weight.
+// fashionFor is how long a section stays in fashion, during which it attracts a share of all buyers on top of its weight.
 const fashionFor = 45 * time.Second
 
 var categoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, "end": 1}
@@ -175,8 +175,8 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 	return seats
 }
 
-// ChoosePair returns the first seat of a free pair, or -1. A buyer chooses among the earliest few pairs, so that buyers compete,
-// and widens the choice with each refusal.
+// ChoosePair returns the first seat of a free pair, or -1. seats is the size of m. A buyer chooses among the earliest few pairs,
+// so that buyers compete, and widens the choice with each refusal.
 func (b *Buyer) ChoosePair(m Map, seats int) int {
 	skip := rand.IntN(64 << min(b.Refusals, 10))
 	found := -1

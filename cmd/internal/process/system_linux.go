@@ -25,7 +25,7 @@ func childAttributes(stop syscall.Signal, dropRoot bool) (a *syscall.SysProcAttr
 	return a, err
 }
 
-// unprivileged returns the user for refuseRoot, or nil if this process does not run as root.
+// unprivileged returns the user for programs that refuse to run as root, or nil if this process is not root.
 func unprivileged() (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil

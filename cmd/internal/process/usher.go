@@ -54,7 +54,7 @@ func (l *Lab) Gateways(ctx context.Context, binary string, n int, upstreams Tier
 }
 
 // Servers starts n nodes or gateways, named KIND-1 and so on, and waits until all are ready. args returns a command line without
-// listeners. They are stopped with SIGKILL, which simulates a crash.
+// listeners. The servers are stopped with SIGKILL, which simulates a crash.
 func (l *Lab) Servers(ctx context.Context, binary, kind string, n int, args func(i int, name string) []string) (Tier, error) {
 	addrs, err := l.Addresses(2 * n)
 	if err != nil {

@@ -58,7 +58,7 @@ func (b Backend) sell(ctx context.Context, lab *process.Lab, s shop, claims []cl
 	return f, b.audit(ctx, s, claims, responses)
 }
 
-// run returns the responses of the warm-up too.
+// run warms up, and measures for d. The responses include those of the warm-up.
 func (b Backend) run(ctx context.Context, lab *process.Lab, s shop, claims []claim, d time.Duration) (Figures, []response, error) {
 	// The calls get a context that is never cancelled, because thousands of goroutines would contend for one that can be. The end of
 	// ctx stops the servers, and so fails the calls.

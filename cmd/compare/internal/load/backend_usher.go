@@ -48,7 +48,8 @@ func (b Backend) Usher(name string) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// newClient lists the leader first, because the client stays with the first node, and Valkey's client is given the primary.
+// newClient returns a client that knows all nodes. It stays with the first of its list, so that is the leader, as Valkey's client
+// is given the primary.
 func newClient(nodes process.Tier, leader *process.Process, secret string) (*client.Client, error) {
 	followers := slices.DeleteFunc(nodes.Addrs(), func(addr string) bool { return addr == leader.Addr })
 	servers := "http://" + leader.Addr + ",http://" + strings.Join(followers, ",http://")
@@ -85,7 +86,7 @@ func (b Backend) throughClient(_ context.Context, sale *usherSale, leader *proce
 	}, nil
 }
 
-// granted relies on the ids of seats being their numbers.
+// granted returns one buyer's response. The ids of seats are their numbers.
 func granted(seatIDs []string, booking string) (_ []response, err error) {
 	got := response{seats: make([]int, len(seatIDs)), booking: booking}
 	for i, id := range seatIDs {

@@ -15,8 +15,8 @@ import (
 //go:embed drop.sql
 var dropSQL string
 
-// Postgres measures one server, without its CPU time. A hold and a confirmation are each one transaction. Batch must be 1, and
-// Callers at most 90.
+// Postgres measures one server, without the CPU time of its many processes. A hold and a confirmation are each one transaction.
+// Batch must be 1, and Callers at most 90.
 func (d Drop) Postgres(name string) *Load {
 	return d.load(name, d.openPostgres, "initdb", "postgres", "pg_isready")
 }

@@ -41,7 +41,8 @@ type Figures struct {
 	// RateLimit is the rate per second of a server that does no work.
 	RateLimit float64 `json:"limit_per_second,omitempty"`
 	// Bytes is the memory that each queue ticket or websocket takes.
-	Bytes float64            `json:"bytes,omitempty"`
+	Bytes float64 `json:"bytes,omitempty"`
+	// Costs holds further numbers, for which lower is better.
 	Costs map[string]float64 `json:"costs,omitempty"`
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// NginxFile measures a static file as large as a packed map of that many seats.
+// NginxFile measures how fast nginx serves a file as large as a packed seat map.
 func NginxFile(name string, seats int, tuned bool) *Load {
 	return &Load{
 		Name: name, Programs: []string{"nginx", "wrk"},

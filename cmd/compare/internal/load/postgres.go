@@ -54,7 +54,7 @@ func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duratio
 	return pgbench(ctx, lab, connectFlags, clients, d)
 }
 
-// startPostgres takes each setting as name=value.
+// startPostgres starts an empty server. Each setting is name=value.
 func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (port int, err error) {
 	dir, err := lab.Folder("postgres")
 	if err != nil {

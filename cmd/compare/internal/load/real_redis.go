@@ -54,7 +54,8 @@ func startRedisInventory(ctx context.Context, lab *process.Lab, program string, 
 	return server, inv, nil
 }
 
-// connect turns off the library's multiplexing, caching and retries, so that each client sends exactly the batches that it is given.
+// connect opens the connections without the library's multiplexing, caching and retries, so that each client sends exactly the
+// batches that it is given.
 func (r *redisInventory) connect(ctx context.Context, addr string) (err error) {
 	for range r.Connections {
 		c, err := rueidis.NewClient(rueidis.ClientOption{

@@ -53,7 +53,7 @@ func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Durati
 	return f, err
 }
 
-// run fails if no lease was granted, because the benchmark then measured nothing useful.
+// run sends n requests. It fails if no lease was granted, because the benchmark then measured nothing useful.
 func (r RedisLease) run(ctx context.Context, lab *process.Lab, port int, script string, n int) (Figures, error) {
 	before, err := grants(ctx, lab, port)
 	if err != nil {

@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// startRelay starts a TCP proxy that delays each direction until ctx ends. It simulates a network between zones, and needs no
-// privileges.
+// startRelay runs a TCP proxy until ctx ends. It delays each direction to simulate a network between zones, and needs no privileges.
 func startRelay(ctx context.Context, target string, delay time.Duration) (addr string, _ error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -35,7 +34,7 @@ func startRelay(ctx context.Context, target string, delay time.Duration) (addr s
 	return ln.Addr().String(), nil
 }
 
-// copyLate keeps reading while packets wait, because a real network has many packets in flight.
+// copyLate copies with a delay. It keeps reading while packets wait, because a real network has many packets in flight.
 func copyLate(ctx context.Context, to, from net.Conn, delay time.Duration) {
 	defer to.Close()
 	ctx, stop := context.WithCancel(ctx)

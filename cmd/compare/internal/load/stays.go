@@ -136,7 +136,8 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	return stays
 }
 
-// audit checks the responses, rooms, against what the system has stored, taken. The responses may cover only the first stays.
+// audit checks one hotel's sale. rooms holds the responses, which may cover only the first stays, and taken is what the system
+// has stored.
 func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 	occupants := make(map[roomNight]string)
 	for i, room := range rooms {

@@ -136,8 +136,8 @@ type trip struct {
 	answered time.Time
 }
 
-// run stops after d if rate is 0. Otherwise it sends every request, because stopping early would hide the slowest responses of a
-// server that has fallen behind.
+// run sends the requests in order. If rate is 0, it stops after d. Otherwise it sends them all, because stopping early would hide
+// the slowest responses of a server that has fallen behind.
 func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d time.Duration) ([]response, []time.Duration, error) {
 	trips := schedule(requests, rate)
 	if rate > 0 {

@@ -38,7 +38,7 @@ type redisGroup struct {
 	copies  []*redisInventory // a client for each server, in the same order
 }
 
-// open waits until all n servers have the admissions, so that no replication is left for the measurement.
+// open starts n servers, and waits until all have the admissions, so that no replication is left for the measurement.
 func (g *redisGroup) open(ctx context.Context, lab *process.Lab, program string, n int, r Real, claims []claim) error {
 	if err := g.start(ctx, lab, program, n, r); err != nil {
 		return err

@@ -92,7 +92,7 @@ func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Proces
 	return leader, err
 }
 
-// postEvent needs a cluster without API keys.
+// postEvent creates an event in a cluster without API keys.
 func postEvent(ctx context.Context, addr, spec string) (string, error) {
 	text, err := process.Call(ctx, http.MethodPost, "http://"+addr+"/v1/events", "", spec)
 	if err != nil {

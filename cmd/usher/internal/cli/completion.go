@@ -11,7 +11,8 @@ import (
 )
 
 // A shell's [CompletionScript] only forwards the words to usher __complete, which calls [Complete]. So all shells behave alike,
-// and a saved script also fits later releases. The completion libraries for kong have no script for PowerShell.
+// and a saved script also fits later releases. The completion libraries for kong are not used, because they have no script for
+// PowerShell.
 
 //go:embed scripts
 var completionScripts embed.FS

@@ -132,7 +132,8 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 	return nil
 }
 
-// resolve returns nil for an overridden flag, because kong would prefer its result to an environment variable.
+// resolve gives kong the file's value. It returns nil for an overridden flag, because kong would prefer the result to an
+// environment variable.
 func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	return c.inFile(flag).value, nil
 }

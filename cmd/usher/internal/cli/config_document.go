@@ -78,7 +78,7 @@ func readConfigFile(file string) (raw []byte, dir string, err error) {
 	return raw, dir, err
 }
 
-// parseYAML returns an error with its line, or with 0 if that is unknown.
+// parseYAML returns the file's pairs, or an error with its line, which is 0 if it is unknown.
 func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 	text, err := charset.Decode(raw, "")
 	if bad, ok := errors.AsType[*charset.Error](err); ok {
@@ -100,7 +100,6 @@ func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 
 func isForbiddenControl(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\r' }
 
-// decodePairs accepts only one YAML document with content.
 func decodePairs(text []byte, lines []string) (pairs []yamlPair, line int, _ error) {
 	var top *yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
@@ -135,7 +134,7 @@ func requote(quoted []byte) []byte {
 
 const wantPairs = "want lines such as log-level: info, with a colon and a space after the key"
 
-// pairsOf takes nil for an empty file.
+// pairsOf returns the pairs of the top-level mapping, which is nil for an empty file.
 func pairsOf(top *yaml.Node) (pairs []yamlPair, line int, err error) {
 	if top == nil {
 		return nil, 0, nil

@@ -197,7 +197,7 @@ func (c *Config) Explain(err error) error {
 	return explainedError{text, err}
 }
 
-// withoutSecrets finds a value as it is or quoted.
+// withoutSecrets removes the settings' secrets from a message, whether or not they are quoted.
 func withoutSecrets(message string, settings []setting) string {
 	for _, s := range settings {
 		for _, value := range s.texts {

@@ -13,7 +13,8 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// flagOf accepts only the exact spelling of a key, so that a search for a key finds every file that sets it.
+// flagOf returns the flag that a key names. Only the exact spelling is accepted, so that a search for a key finds every file that
+// sets it.
 func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, error) {
 	key := p.key.Value
 	flags := ConfigKeys(command)

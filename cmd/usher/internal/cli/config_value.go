@@ -59,7 +59,7 @@ func unaliased(n *yaml.Node) *yaml.Node {
 // variable matches a reference that a shell or a template would have replaced: ${NAME}, $(NAME), $NAME or %NAME%.
 var variable = regexp.MustCompile(`\$\{\w+[^}]*\}|\$\(\w+\)|(^|[/:@=-])\$[A-Za-z_]|^%[A-Za-z_]\w*%`)
 
-// scalar refuses values that the user probably did not mean, such as an unexpanded variable.
+// scalar returns the text of a single value. It refuses what the user probably did not mean, such as an unexpanded variable.
 func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 	text := strings.TrimSpace(n.Value)
 	switch {
@@ -168,7 +168,7 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 	return list, nil
 }
 
-// decodeToScratch leaves the flag unchanged. It finds an error while the file is being read, so that the error can name its line.
+// decodeToScratch decodes texts without changing the flag, so that an error is found while the file is read, and can name its line.
 func decodeToScratch(texts []string, flag *kong.Flag) (reflect.Value, error) {
 	valueType := plainType(flag)
 	target := reflect.New(flag.Target.Type()).Elem()

@@ -19,7 +19,7 @@ func isControl(r rune) bool {
 	return unicode.Is(unicode.Bidi_Control, r)
 }
 
-// replaceControl keeps newline and tab.
+// replaceControl replaces control characters other than newline and tab.
 func replaceControl(r rune) rune {
 	if isControl(r) && r != '\n' && r != '\t' {
 		return unicode.ReplacementChar

@@ -64,8 +64,8 @@ func (f File) Question(q unclear.Question) string {
 	return f.Problem(chart.Problem{Where: q.Where, Problem: q.Problem + sheetHint(q)})
 }
 
-// Explain returns an error that names the flag which settles the importer's question. It prints several questions itself, and the
-// error only counts them.
+// Explain returns an error about the file, with the flag that settles the importer's question. If there are several questions,
+// Explain prints them, and the error only counts them.
 func (f File) Explain(t *Term, questions []unclear.Question, err error) error {
 	switch len(questions) {
 	case 0:
@@ -106,7 +106,6 @@ func (f File) Read(t *Term) ([]byte, error) {
 	return data, err
 }
 
-// Chart reads a chart in any format.
 func (f File) Chart(t *Term, charset CharsetFlag) (*chart.Chart, error) {
 	data, err := f.Read(t)
 	if err != nil {

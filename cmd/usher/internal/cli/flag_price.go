@@ -118,7 +118,7 @@ func SplitPrices(values []string) []string {
 	return splitPrices(values, func(price string) string { return price })
 }
 
-// splitPrices applies rewrite to each price before it is parsed and returned.
+// splitPrices is [SplitPrices], but applies rewrite to each price before it is parsed and returned.
 func splitPrices(values []string, rewrite func(string) string) (all []string) {
 	for _, v := range values {
 		from := 0

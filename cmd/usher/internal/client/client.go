@@ -127,7 +127,7 @@ func (a *API) Call(ctx context.Context, r Request) (status int, raw json.RawMess
 	}
 }
 
-// retryFor returns a negative duration if the request must not be retried.
+// retryFor returns how long a request is retried after err. A negative duration means never.
 func (a *API) retryFor(err error) time.Duration {
 	const never = -1
 	host := a.server().Hostname()

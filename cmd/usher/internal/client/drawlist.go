@@ -25,7 +25,7 @@ import (
 type DrawList struct {
 	Entrants  []waitroom.DrawEntry // in the order of the list; Verify overwrites each Ordinal
 	Tiers     []string             // names by waitroom lane, in order of first appearance
-	positions []uint32             // as published
+	positions []uint32             // the entrants' positions as published
 }
 
 var drawColumns = []string{"entrant", "tier", "place"}

@@ -78,7 +78,7 @@ func (f ServerFlag) API() (*API, error) {
 	return a, errors.Join(f.Trust(), f.authenticate(a))
 }
 
-// ReadEvent sends neither --idempotency-key nor --reason, which are meant for the command's change.
+// ReadEvent fetches an event without --idempotency-key and --reason, which are meant for the command's change.
 func (f ServerFlag) ReadEvent(ctx context.Context, id string, into *engine.Event) error {
 	_, err := Send(ctx, f, Get(EventPath(id)), into)
 	return err

@@ -45,7 +45,7 @@ type paymentFlags struct {
 	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
 }
 
-// addPayment adds the seller too, and no payment if no flag names one.
+// addPayment adds the seller, and the payment if a flag names one.
 func (f *paymentFlags) addPayment(body object) error {
 	addGiven(body, object{"seller": f.Seller})
 	switch {
@@ -217,7 +217,7 @@ func (c *bookingsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)), printBooking)
 }
 
-// bookingID takes a booking's id, which always has an underscore, or its short code.
+// bookingID returns the id of a booking. text is its short code, or the id itself, which always has an underscore.
 func bookingID(ctx context.Context, at client.Target, text string) (string, error) {
 	if text == "" || strings.Contains(text, "_") {
 		return text, nil

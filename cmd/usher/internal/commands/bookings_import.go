@@ -131,7 +131,7 @@ type importedItem struct {
 	} `json:"error,omitempty"`
 }
 
-// batchSize always includes the first order.
+// batchSize returns how many bookings go into the next call. The first order is always included.
 func batchSize(remaining []bookinglist.Booking) int {
 	size := 1
 	tickets := 0
@@ -158,7 +158,7 @@ func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 	return o, cmp.Or(errs[:]...)
 }
 
-// eventsOf lets events with the same chart share it.
+// eventsOf returns a lookup of events and their charts, which downloads each chart once.
 func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Event, *chart.Chart, error) {
 	chartsBySHA256 := map[string]*chart.Chart{}
 	return func(id string) (event engine.Event, _ *chart.Chart, err error) {

@@ -92,7 +92,7 @@ func scanInput(ctx context.Context, t *cli.Term, checkIn checkInFunc) error {
 	return lines.Err()
 }
 
-// refusesOnlyTicket reports whether the door can go on scanning. The other errors are about its credentials or the server.
+// refusesOnlyTicket reports whether the door can go on scanning. The other errors are about the door's credentials or the server.
 func refusesOnlyTicket(status int) bool {
 	return status != http.StatusUnauthorized && status != http.StatusForbidden && status < 500
 }

@@ -32,7 +32,7 @@ func (c *eventAvailabilityCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// addSpanOffers shows a range of prices if MaxAmount is set. It is zero if all places cost the same.
+// addSpanOffers adds a row for each offer. MaxAmount is zero if all places cost the same.
 func addSpanOffers(table *cli.Table, kind string, offers map[string]engine.SpanOffer) {
 	for _, name := range slices.Sorted(maps.Keys(offers)) {
 		offer := offers[name]

@@ -21,7 +21,7 @@ type seatsAndPlaces struct {
 	client.WriteFlags
 }
 
-// request leaves out the empty values in fields.
+// request posts the seats and places with fields, whose empty values are left out.
 func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 	if len(s.Seats)+len(s.Area) == 0 {
 		return client.Request{}, errors.New("name some seats, or places with --area")

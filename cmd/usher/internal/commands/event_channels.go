@@ -40,7 +40,7 @@ func (f *channelFlags) addChannels(body object) error {
 	return nil
 }
 
-// addPresales turns an empty time into null, which removes the end or the whole presale.
+// addPresales adds the presales to body. An empty time becomes null, which removes the end or the whole presale.
 func (f *channelFlags) addPresales(body object) error {
 	from, errFrom := cli.Pairs(f.Presale, "--presale NAME=TIME, e.g. 'fanclub=2026-11-28 10:00'")
 	until, errUntil := cli.Pairs(f.PresaleUntil, "--presale-until NAME=TIME, e.g. 'fanclub=2026-11-30 18:00'")

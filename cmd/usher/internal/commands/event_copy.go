@@ -163,7 +163,8 @@ func (c *eventCopyCmd) canSkip(ctx context.Context, next plannedCopy, slotTaken 
 		return true
 	}
 
-	// The slot is empty, so the event with the copy's id was cancelled or postponed. A slot has the form of an id.
+	// The slot is empty, so the event with the copy's id was cancelled or postponed. If it belongs to the copy's series, it is an
+	// earlier copy. The slot serves as its id.
 	var earlier engine.Event
 	err := c.ReadEvent(ctx, next.slot(), &earlier)
 	return err == nil && earlier.Series == next.series

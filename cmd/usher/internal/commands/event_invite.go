@@ -145,7 +145,6 @@ func writeInvitations(out *csv.Writer, got *invited) error {
 	return out.Error()
 }
 
-// checkInvitationLimit fails before any code is generated if --count is too many.
 func (c *eventInviteCmd) checkInvitationLimit(ctx context.Context, server *client.API) error {
 	var room engine.Room
 	if _, err := server.Do(ctx, client.Get(client.EventPath(c.Event)+"/room"), &room); err != nil {

@@ -67,7 +67,7 @@ func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// showRequests only warns of an error, because the numbers before it are still of use.
+// showRequests prints what the waiting buyers want. An error is only a warning, because the numbers before it are still of use.
 func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
 	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
 	isShared := len(r.Events) > 1

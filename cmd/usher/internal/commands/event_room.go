@@ -38,7 +38,7 @@ var tierStart = regexp.MustCompile(`^[^,=]+=[0-9]+:[0-9]`)
 
 func (f *roomFlags) isGiven() bool { return !reflect.ValueOf(*f).IsZero() }
 
-// addRoom takes the value of --waiting-room as size, which may be empty.
+// addRoom adds the given flags to body. size is the value of --waiting-room, and may be empty.
 func (f *roomFlags) addRoom(body object, size string) (err error) {
 	if size == "" && !f.isGiven() {
 		return nil

@@ -74,7 +74,7 @@ func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, flags
 	return err
 }
 
-// printChangedNights prints the codes of generated vouchers instead of the table, if there are any.
+// printChangedNights prints a table of the nights or, if the change has generated vouchers, their codes.
 func printChangedNights(t *cli.Term, result *changedNights) {
 	for _, v := range result.Made {
 		t.Line("%s", v.Code)

@@ -45,7 +45,7 @@ type settingFlags struct {
 	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees, taxes or vouchers. Flags take precedence."`
 }
 
-// addSettings checks only what the server cannot check. eventDate may be empty.
+// addSettings adds the flags and eventDate, which may be empty, to body. It checks only what the server cannot check.
 func (f *settingFlags) addSettings(body object, eventDate string) error {
 	if err := checkForms(eventDate, f.ShowTime); err != nil {
 		return err
@@ -92,7 +92,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	)
 }
 
-// addProductLimits turns a 0 into null, which removes the limit.
+// addProductLimits adds --per-product. A 0 becomes null, which removes the limit.
 func (f *settingFlags) addProductLimits(body object) error {
 	limits, err := cli.Counts(f.PerProduct, "--per-product PRODUCT=N, e.g. air=1")
 	for product, n := range limits {

@@ -143,7 +143,6 @@ func typeWords(e *engine.Event, name string) string {
 	return cli.Joined(append(words, ownTaxWords(info.Taxes))...) + shownAs(info.DisplayName)
 }
 
-// periodWords allows either bound to be empty.
 func periodWords(e *engine.Event, from, until string) string {
 	var words []string
 	for _, bound := range []struct{ label, text string }{{"from ", from}, {"until ", until}} {

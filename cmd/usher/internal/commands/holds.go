@@ -168,7 +168,8 @@ func printHold(t *cli.Term, h *engine.Hold) {
 	t.Warn(h.Warnings)
 }
 
-// printBill prints nothing if the event has no prices. The rows above the total add up to it, and included taxes follow it.
+// printBill prints how an amount is made up, unless the event has no prices. The rows above the total add up to it, and included
+// taxes follow it.
 func printBill(t *cli.Term, p *pricing.Price, amount engine.Money) {
 	if amount.Currency == "" {
 		return

@@ -48,7 +48,7 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
 
-// request leaves out what stays unchanged. An empty list removes everything.
+// request returns the body. A missing field stays unchanged, and an empty list removes everything.
 func (c *holdsChangeCmd) request() (object, error) {
 	areas, err := c.areas()
 	if err != nil {

@@ -73,7 +73,8 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Put(c.path(), body), printPackage)
 }
 
-// nights lets an existing package keep its events without --night, so that a price changed in mid-season still covers the whole season.
+// nights returns the package's events. Without --night, an existing package keeps its events, so that a price changed in
+// mid-season still covers the whole season.
 func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 	if len(c.Night) > 0 {
 		return c.Night, nil

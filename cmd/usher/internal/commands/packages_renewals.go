@@ -51,7 +51,7 @@ func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// printRenewalCounts calls a place of last season missed if it could not be held again.
+// printRenewalCounts prints the subscribers by status. A missed place is one of last season that could not be held again.
 func printRenewalCounts(t *cli.Term, eventID string, r *renewal.Report) {
 	counts := r.Counts
 	t.Line("renewals of %s: %s, deadline %s", r.Package, r.Status, t.Time(eventID, r.Deadline))

@@ -120,7 +120,7 @@ func newRateTable(first string) *rateTable {
 	return &rateTable{Header: first + "\tRATE\tBASE\tTAX"}
 }
 
-// add adds a row for each rate of b, which may be nil, behind the cells first.
+// add adds a row for each rate of b, which may be nil. first holds the leading cells.
 func (r *rateTable) add(b *tax.Breakdown, currency string, first ...any) {
 	for _, it := range cmp.Or(b, &tax.Breakdown{}).Rates {
 		r.Add(slices.Concat(first, []any{report.TaxKey(it.Key), inCurrency(it.Base, currency), inCurrency(it.Amount, currency)})...)

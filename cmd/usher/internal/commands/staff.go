@@ -34,7 +34,7 @@ func printStaffList(t *cli.Term, list *staffList) {
 
 func printStaff(t *cli.Term, p *access.Staff) { printStaffList(t, &staffList{[]access.Staff{*p}}) }
 
-// staffBody leaves nil fields unchanged.
+// staffBody adds or changes a person. A nil field stays unchanged.
 type staffBody struct {
 	Email  *string  `json:"email,omitzero"`
 	Name   *string  `json:"name,omitzero"`

@@ -37,7 +37,7 @@ type stretch struct {
 	places      string
 }
 
-// stretchesOf returns one stretch, unless single nights were changed.
+// stretchesOf divides a span into stretches. There is only one, unless single nights were changed.
 func stretchesOf(b *engine.Booking) (all []stretch) {
 	places := map[string]string{b.EventID: placesText(b.SeatIDs, b.Areas)}
 	ended := make(map[string]bool)

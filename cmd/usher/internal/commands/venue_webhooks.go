@@ -148,7 +148,7 @@ func lastResponse(status int, retrying bool) string {
 	return text
 }
 
-// printChangedMessages takes the end of the sentence "2 messages …".
+// printChangedMessages returns a printer in which done completes the sentence "2 messages …".
 func printChangedMessages(done string) func(*cli.Term, *struct{ Messages int }) {
 	return func(t *cli.Term, changed *struct{ Messages int }) {
 		if changed.Messages == 0 {
