@@ -126,7 +126,7 @@ func (r *runner) control(first int) error {
 	return err
 }
 
-// play's timeout only ends a batch that hangs: a batch takes seconds.
+// play runs a batch of seeds. A batch takes seconds, so the timeout only ends one that hangs.
 func (s suite) play(bin, mutant string, first int) (failure string, err error) {
 	cmd := exec.Command(bin, "-test.run", "^Test("+s.tests+")$", "-test.failfast", "-test.timeout", "5m")
 	cmd.Env = append(cmd.Environ(), mutation.Switch+"="+mutant,

@@ -57,7 +57,7 @@ func Start(t testing.TB, cfg Config) *Cluster {
 	return c
 }
 
-// clusterFolder is in USHER_PROPTEST_KEEP if that is set.
+// clusterFolder returns the directory for the nodes' data and logs, which is in USHER_PROPTEST_KEEP if that is set.
 func clusterFolder(t testing.TB) string {
 	keep := os.Getenv("USHER_PROPTEST_KEEP")
 	if keep == "" {

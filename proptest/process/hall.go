@@ -31,7 +31,7 @@ func PutChart(rows, seats int, category func(row int) string) Request {
 	return Request{Method: "PUT", Path: "/v1/charts/hall", MediaType: "text/csv", Body: csv.String()}
 }
 
-// CreateEvent's more is empty, or a comma and further fields in JSON.
+// CreateEvent returns the request that creates an event in the hall. more is empty, or a comma and further fields in JSON.
 func CreateEvent(id, more string) Request {
 	return Post("/v1/events", fmt.Sprintf(`{"venue_id":"hall","event_date":%q,"show_time":"19:30","chart_id":"hall"%s}`, strings.Split(id, ":")[1], more))
 }

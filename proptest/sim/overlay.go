@@ -153,7 +153,7 @@ func overlay(src, dir string) (map[string][]byte, error) {
 	return files, nil
 }
 
-// apply relies on the layout that gofmt gives a function.
+// apply returns the patched text. It relies on the layout that gofmt gives a function.
 func (p patch) apply(text []byte) ([]byte, error) {
 	from := 0
 	to := len(text)

@@ -64,7 +64,7 @@ func (w *world) search(ctx context.Context, jobs []job) error {
 	return nil
 }
 
-// isScript relies on all other jobs being named after their seed.
+// isScript reports whether the job comes from a script. Any other job is named after its seed.
 func (j job) isScript() bool { return j.name != fmt.Sprint(j.plan.Seed) }
 
 func (j job) String() string {

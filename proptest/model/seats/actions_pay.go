@@ -53,7 +53,7 @@ func (x *Run) needsNewHold(h *ModelHold) bool {
 	return h.Bundle == nil && x.Roll(3) > 0
 }
 
-// holdMore makes a late payment for the hold gone fail: its holder takes other seats, up to the event's limit per holder.
+// holdMore prepares a late payment that must fail: the holder of the ended hold takes other seats, up to the event's limit per holder.
 func (x *Run) holdMore(no uint32, e *ModelEvent, gone *ModelHold) error {
 	limit := int(e.Create.Rules.PerHolder) - int(e.holderSeats(gone.Holder))
 	if limit < 1 || x.Roll(3) == 0 {

@@ -219,7 +219,7 @@ func (e *ModelEvent) setStatus(seat uint32, st inventory.Status) {
 	e.Seats[seat].Changed = e.Version()
 }
 
-// setAll records only a change for an area, whose places are counted on demand.
+// setAll changes the status of a list's seats. For an area it only records a change, because its places are counted on demand.
 func (e *ModelEvent) setAll(list []uint32, st inventory.Status) {
 	for _, code := range list {
 		if no, _, area := inventory.SplitCode(code); area {

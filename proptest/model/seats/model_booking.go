@@ -128,7 +128,7 @@ func (m *Model) cancelBooking(now int64, b *ModelBooking, kind inventory.ChangeK
 	}
 }
 
-// cancelSeats cancels the whole booking if the command lists no seats.
+// cancelSeats cancels the listed seats, or the whole booking if the command lists none.
 func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {

@@ -72,7 +72,7 @@ func (e *ModelEvent) life(buyer bool) int64 {
 	return unlimitedLife
 }
 
-// capTTL exempts a TTL of over an hour, which needs a permission.
+// capTTL caps a new hold's TTL at the event's limit. A TTL of over an hour needs a permission, and is exempt.
 func (e *ModelEvent) capTTL(ttl int64) int64 {
 	if ttl > hour {
 		return ttl
@@ -98,7 +98,7 @@ func (m *Model) lifeEnd(e *ModelEvent, h *ModelHold, buyer bool) int64 {
 	return h.HeldAt + life
 }
 
-// extendedEnd returns false and sets out.Err if the extension is refused. c.BuyerTTL is set only for a buyer.
+// extendedEnd returns a hold's end after an extension, or false with out.Err set. c.BuyerTTL is set only for a buyer.
 func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Extend, out *shard.Result) (int64, bool) {
 	buyer := c.BuyerTTL > 0
 	end := now + c.TTL

@@ -30,7 +30,7 @@ func (m *Model) endDue(now int64, e *ModelEvent) {
 	m.sweep(now, e, &left, &shard.Result{})
 }
 
-// sweep subtracts its work from *left, and counts the expired holds in out.Count.
+// sweep handles what is due in one event. It subtracts its work from *left, and counts the expired holds in out.Count.
 func (m *Model) sweep(now int64, e *ModelEvent, left *int, out *shard.Result) {
 	for *left > 0 && len(e.Answers) > 0 && e.Answers[0].At+inventory.Retention <= now {
 		e.Answers = e.Answers[1:]

@@ -68,7 +68,8 @@ func (m *Model) appendToFeed(at int64, b *ModelBooking, kind inventory.ChangeKin
 	b.Last = inventory.FeedEntry{Seq: m.Feed.Seq, Kind: kind, At: at, Event: b.Event, Booking: b.Number}
 }
 
-// hasRoomFor ignores the separate limit on the webhooks of venues, which the generators never reach.
+// hasRoomFor reports whether the feed accepts a new subscriber. It ignores the separate limit on the webhooks of venues, which
+// the generators never reach.
 func (m *Model) hasRoomFor(id [16]byte) bool {
 	countedApart := func(id [16]byte) bool { return !m.Feed.Key.IsZero() && shard.IsVenueSubscriber(id) }
 	counted := slices.DeleteFunc(slices.Clone(m.Feed.Subscribers), func(h ModelSubscriber) bool { return countedApart(h.ID) })
@@ -121,7 +122,8 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	return nil
 }
 
-// setAside counts the affected dead letters in out.Count. With Seq 0, AsideRetry and AsideDrop apply to all of them.
+// setAside applies a command about dead letters, and counts the affected ones in out.Count. With Seq 0, AsideRetry and AsideDrop
+// apply to all.
 func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	byOperator := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
 	switch {

@@ -74,7 +74,7 @@ func (m *Model) grant(now int64, e *ModelEvent, h ModelHold) *ModelHold {
 	return &h
 }
 
-// refuseHold's order of checks decides which error a caller sees.
+// refuseHold returns why a Hold is refused. The order of the checks decides which error a caller sees.
 func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) error {
 	if err := e.checkSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err

@@ -120,7 +120,8 @@ func (h *house) isGroup(q *seating.Best, first, n, accessible, companion int) bo
 	return accessible == 0 && companion == 0
 }
 
-// distance returns the square of twice the distance from the middle of two seats to the requested point, which is an integer.
+// distance measures from the middle of two seats to the requested point. It returns the square of twice the distance, which is an
+// integer.
 func (h *house) distance(q *seating.Best, first, last int) int64 {
 	a, b := h.spec.Seats[first], h.spec.Seats[last]
 	x, y := h.spec.FocalX, h.spec.FocalY

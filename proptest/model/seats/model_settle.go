@@ -42,7 +42,7 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 	}
 }
 
-// isBadSettle requires the payment's id to fit into a booking's "method:id".
+// isBadSettle reports whether a report is invalid by itself. The payment's id must fit into a booking's "method:id".
 func isBadSettle(c *shard.Settle) bool {
 	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
 	badWord := c.Word < shard.ReportAuthorized || c.Word > shard.ReportUncollected

@@ -100,8 +100,8 @@ func (f *follower) apply(e Entry) (results []shard.Result) {
 	return results
 }
 
-// agree compares only the digest if a mutant has left some results missing. In production nobody sees a follower's results, so
-// the digest alone must reveal such a bug.
+// agree checks a follower's digest and results. If a mutant has left some results missing, it compares only the digest. In
+// production nobody sees a follower's results, so the digest alone must reveal such a bug.
 func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	i := f.index - 1
 	if digest := f.s.Digest(); digest != r.digests[i] {

@@ -122,7 +122,7 @@ func (h *Host) PowerOn() {
 	rewire()
 }
 
-// Process implements engine.Clock.
+// Process is one run of a program. It implements engine.Clock.
 type Process struct {
 	Host *Host
 	// OnPanic is called outside the process, after a panic has killed it.

@@ -98,7 +98,7 @@ type listener struct {
 	silent  bool // no machine has its address any more
 }
 
-// listen needs an IP address and a port.
+// listen replaces net.Listen. The address must have an IP address and a port.
 func listen(address string) (net.Listener, error) {
 	addr, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -143,7 +143,7 @@ func (l *listener) Close() error {
 	return nil
 }
 
-// dial sends an unanswered SYN again each second.
+// dial replaces net.Dial. It sends an unanswered SYN again each second.
 func dial(ctx context.Context, address string) (net.Conn, error) {
 	from := current()
 	for wait := 200*time.Microsecond + rand.N(time.Millisecond+from.Host.Latency); ; wait = time.Second {

@@ -34,7 +34,8 @@ type entry struct {
 // attic returns the path of the extra hard link that each listed file gets, so that a power loss can undo its removal.
 func (d *Disk) attic(file inode) string { return fmt.Sprintf("%s.attic/%d", d.Dir, file) }
 
-// directory returns nil if path does not exist. A directory that was never synced may be empty after a power loss.
+// directory returns the record of path, or nil if path does not exist. A directory that was never synced may be empty after a
+// power loss.
 func (d *Disk) directory(path string) *directory {
 	var st syscall.Stat_t
 	if syscall.Stat(path, &st) != nil {

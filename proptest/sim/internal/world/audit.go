@@ -161,7 +161,7 @@ func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.Se
 	return want, standing
 }
 
-// compare expects the short holds on the lawn to have expired.
+// compare checks a seat map against what the buyers have. The short holds on the lawn must have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
 	want, standing := ev.expectedMap()
 	for no, status := range want {

@@ -86,7 +86,7 @@ func chooseMoments() (moments []time.Time) {
 	return moments
 }
 
-// damageBackup picks a directory first, since nearly all objects are log segments.
+// damageBackup deletes or corrupts one object. It picks a directory first, since nearly all objects are log segments.
 func damageBackup(f plan.Fault) {
 	dirs := []string{"log/", "log/", "base/", "checkpoints/", "erasures/", ""}
 	names := bucket.Names(dirs[rand.N(len(dirs))])

@@ -244,7 +244,7 @@ func places(areas []engine.AreaRequest) (n int) {
 	return n
 }
 
-// recordHold also checks that no area, ticket type or voucher is oversold.
+// recordHold records a hold that was granted between two times, and checks that no area, ticket type or voucher is oversold.
 func (b *buyer) recordHold(h engine.Hold, start, end time.Duration) {
 	b.status = engine.SeatHeld
 	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
@@ -305,7 +305,7 @@ func (b *buyer) countTaken(sign int) {
 	}
 }
 
-// proceed mostly frees the seats in the end, so that the hall does not sell out.
+// proceed goes on with the hold. Most buyers free their seats in the end, so that the hall does not sell out.
 func (b *buyer) proceed() {
 	think()
 	if b.request.HolderID != "" && kernel.OneIn(8) {

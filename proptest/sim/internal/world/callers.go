@@ -119,7 +119,8 @@ func tryNewKey(n *node, key access.Created) {
 	}
 }
 
-// tryRevokedKey asks for a hold that would outlast the run, so that the audit also finds a claim that has won without a response.
+// tryRevokedKey checks that a node refuses a revoked key. The hold would outlast the run, so that the audit also finds a claim
+// that has won without a response.
 func tryRevokedKey(n *node, key access.Created) {
 	r := engine.HoldRequest{EventID: nights[0].id, HolderID: "thief", TTL: time.Hour, Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: 1}}}
 	_, err := attempt(n, authenticated(key.Secret, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))

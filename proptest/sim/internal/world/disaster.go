@@ -21,7 +21,8 @@ import (
 // afterDisaster stops the seat map watchers, whose checks do not allow for a restore.
 var afterDisaster bool
 
-// checkDisaster begins with all nodes down. The machines with old disks are a majority of the old cluster.
+// checkDisaster restores the backup on one machine, and then boots the others with their old disks, which are a majority of the
+// old cluster. All nodes are down when it begins.
 func checkDisaster(store *storetest.Memory) {
 	afterDisaster = true
 	restored, old := members()[0], members()[1:]

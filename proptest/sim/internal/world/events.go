@@ -95,7 +95,7 @@ func seatPrices(cents int64) map[string]engine.Money {
 
 func euros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
 
-// createEvents gives each group at least one night, since the directory spreads them.
+// createEvents creates the events of all workloads. Each group gets at least one night, since the directory spreads them.
 func createEvents() {
 	hall := enginetest.Chart(enginetest.Layout{
 		Seats: seatCount, PerRow: seatsPerRow,

@@ -282,7 +282,7 @@ func (n *node) harm(f plan.Fault) {
 	}
 }
 
-// crashInSync makes one in oneIn fsyncs during within crash the node, which then stays down for down.
+// crashInSync gives each fsync in the period within a chance of 1 in oneIn to crash the node. down is how long it then stays down.
 func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
 	await := func() {}
 	n.Disk.OnSync = func() {

@@ -113,7 +113,7 @@ func usedOffsets(data []byte) (used []int) {
 // snapshotNumbers match numbers in a snapshot's meta.json. Each match ends with the number's last digit.
 var snapshotNumbers = []*regexp.Regexp{regexp.MustCompile(`"Index":\d+`), regexp.MustCompile(`":\d+`)}
 
-// flipSnapshotNumber flips a low bit, so that meta.json mostly remains valid JSON.
+// flipSnapshotNumber flips a low bit of a number in a snapshot's meta.json, which mostly remains valid JSON.
 func (n *node) flipSnapshotNumber() {
 	for _, group := range rand.Perm(script.Groups + 1) {
 		dirs, err := store.SnapshotDirs(store.GroupDir(n.dataDir(), group))

@@ -15,8 +15,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// A small event, the cellar, is sold behind a waiting room with a guarantee, while the counter takes whatever it can get. Each
-// admitted buyer claims all that was promised, and must never be refused. Some buyers keep a seat, so that the stock runs low.
+// A small event, the cellar, is sold behind a waiting room with a guarantee, while the box office counter takes whatever it can
+// get. Each admitted buyer claims all that was promised, and must never be refused. Some buyers keep a seat, so that the stock
+// runs low.
 
 const (
 	cellarSeats  = 8
@@ -78,7 +79,7 @@ func (c *cellar) sellAtCounter() {
 	}
 }
 
-// visit waits until the end of the sale at most, since the cellar may sell out.
+// visit queues a buyer and uses the promise. The buyer waits until the end of the sale at most, since the cellar may sell out.
 func (c *cellar) visit(holder string) {
 	time.Sleep(rand.N(script.Length / 2))
 	position := awaitTurn(holder, c.id, saleEnd)

@@ -79,7 +79,7 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 	return nil
 }
 
-// read also checks that a message lists the tickets of all events of a claim, or of none.
+// read copies what a message says about its order, and checks that it lists the tickets of all events of a claim, or of none.
 func (l *letter) read(m *mail.Message) {
 	l.forResale = m.Orders[0].ForResale
 	for _, ev := range m.Orders[0].Events {
@@ -107,7 +107,7 @@ func addressee(to string) *buyer {
 	return buyers[slices.IndexFunc(buyers, func(b *buyer) bool { return b.email() == to })]
 }
 
-// checkRepeat allows a duplicate only if the node that sent the first copy could not record that it had.
+// checkRepeat allows a duplicate only if the node that sent the first copy could not record sending it.
 func checkRepeat(to string, l *letter) {
 	for _, earlier := range slices.Backward(mailboxes[to]) {
 		// After a withdrawal from resale, the order may be as it was before, and that is news again.

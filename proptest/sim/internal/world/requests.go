@@ -26,6 +26,7 @@ const (
 	firstClubSeat = seatCount - seatsPerRow
 )
 
+// asker is a buyer who waits with a request.
 type asker struct {
 	*buyer
 	member   bool
@@ -155,7 +156,8 @@ func (a *asker) leave() {
 	})
 }
 
-// inClubLine may be false for a member who comes after the presale, if the club has no free seats.
+// inClubLine reports whether the asker waits in the presale's line. A member who comes after the presale joins the general line
+// if the club has no free seats.
 func (a *asker) inClubLine() bool { return a.position.Channel != "" }
 
 func (a *asker) checkLine() {
@@ -192,13 +194,13 @@ func (a *asker) awaitMail() {
 	count("ballot result mailed")
 }
 
-// accepts relies on a request's maximum price being just too low for premium seats.
+// accepts reports whether a category fits the request. A maximum price is always just too low for premium seats.
 func (a *asker) accepts(category string) bool {
 	affordable := category == "seated" || a.position.Request.MaxPrice == nil
 	return affordable && slices.Contains(a.position.Request.Categories, category)
 }
 
-// checkMiss relies on the category "seated" never selling out.
+// checkMiss checks why nothing was held. The category "seated" never sells out.
 func (a *asker) checkMiss() {
 	count("nothing fitted")
 	want := engine.NoHoldSeats

@@ -118,7 +118,7 @@ func deliver(supplier int) {
 	adjust(engine.Adjustment{IdempotencyKey: fmt.Sprint("delivery-", supplier), Counts: counts})
 }
 
-// takeStock's retries must succeed, although the count that they expect is gone.
+// takeStock counts an item that nobody else changes. A retry must succeed, although the count that it expects is gone.
 func takeStock() {
 	for i := range 3 {
 		awaitFault()

@@ -55,7 +55,7 @@ func (b *buyer) update(response engine.Booking) {
 	b.booking = response
 }
 
-// tickets returns those of the last response, without any lost since to a resale or a cancelled event.
+// tickets returns the tickets of the last response, without any lost since to a resale or a cancelled event.
 func (b *buyer) tickets() []engine.Ticket {
 	places := placeNames(b.parts)
 	return slices.DeleteFunc(slices.Clone(b.booking.Tickets), func(t engine.Ticket) bool { return !slices.Contains(places, placeOf(t)) })

@@ -90,7 +90,7 @@ func (p *party) poll() {
 	})
 }
 
-// leave also ends an offer that was made after the last poll, and records it as held and freed.
+// leave takes the party off the list. That also ends an offer made after the last poll, which leave records as held and freed.
 func (p *party) leave() {
 	_, times := mustCall(p.holder+" leaves the waiting list", func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.LeaveWaitlist(ctx, p.entry.EntryID)
