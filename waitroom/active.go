@@ -10,7 +10,8 @@ import (
 )
 
 // activeTable holds a record for each current admission, in no order. Its pages are copied on write, because snapshots share
-// them: gen is the current generation. put and remove return the record's hash, and change the difference, for the room's digest.
+// them: gen is the current generation. For the room's digest, put and remove return the record's hash, and change returns the new
+// hash minus the old.
 type activeTable struct {
 	pages []*activePage
 

@@ -77,7 +77,7 @@ func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (evict
 	return evicted
 }
 
-// evictNow leaves the room in memory if the archive fails.
+// evictNow evicts a room in one step. The room stays in memory if the archive fails.
 func (rs *Rooms) evictNow(r *Room, to frame.Archive) {
 	if eviction := r.newEviction(); eviction.Store(to) == nil {
 		rs.Evict([]Eviction{eviction}, func(uint32) bool { return true })

@@ -94,7 +94,7 @@ type Supply struct {
 
 const noSuchChannel = math.MaxInt64
 
-// supply looks ahead to the opening if the room has not opened.
+// supply returns what the room's buyers can have of an event, now or at the opening if that is later.
 func (r *Room) supply(event uint32, now int64) Supply {
 	return r.rooms.seller.Supply(event, r.channel, max(now, r.cfg.OpensAt))
 }

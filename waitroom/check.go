@@ -385,7 +385,7 @@ func (r *Room) checkPhase(c *recount) error {
 	return nil
 }
 
-// checkTotals empties c.sets.
+// checkTotals compares the room's totals with the recount. It empties c.sets.
 func (r *Room) checkTotals(c *recount) error {
 	switch {
 	case c.states != r.inState:

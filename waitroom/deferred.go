@@ -15,7 +15,7 @@ import (
 //   - The bound on networks is lifted: promoteIfLifted.
 //   - The room has nobody else to admit: promoteToSpare.
 
-// mustDefer keeps a new ticket from overtaking the deferred tickets with the same mark.
+// mustDefer reports whether a new ticket must be deferred. It may not overtake the deferred tickets with the same mark.
 func (r *Room) mustDefer(mark network.Mark, rules network.Rules) bool {
 	return r.shareIsUsedUp(mark, rules) || len(r.deferred.of(mark)) > 0
 }
@@ -24,7 +24,8 @@ func (r *Room) shareIsUsedUp(mark network.Mark, rules network.Rules) bool {
 	return r.byNetwork.of(mark.Network()) >= r.share(rules).For(mark)
 }
 
-// share is a fraction of the crowd and not of the seats, because the crowd decides a ticket's chance in the draw.
+// share returns how many tickets one network may have. It is a fraction of the crowd and not of the seats, because the crowd decides
+// a ticket's chance in the draw.
 func (r *Room) share(rules network.Rules) network.Share {
 	crowd := r.inState[InLobby] + r.inState[Waiting] + r.countInside()
 	return rules.Share(crowd, network.LeastEntries)

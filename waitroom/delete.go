@@ -34,7 +34,7 @@ func (rs *Rooms) empty(now int64, old *Room) {
 	r.channel = old.channel
 	r.generalNo = old.generalNo
 
-	// The list of changes begins only now, so followers of the old room must read all tickets again.
+	// The list of changes begins only now, so processes that follow the old room's tickets must read them all again.
 	r.version = old.version + 1
 	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})

@@ -35,7 +35,7 @@ func (r *Room) forgetSpent(now int64, limit int) {
 	r.version++
 }
 
-// pagesToForget is read-only.
+// pagesToForget returns how many spent pages are due to be forgotten. Read-only.
 func (r *Room) pagesToForget(now int64) int {
 	keep := spentOfSale
 	if r.cfg.Standalone && r.sellsAt(math.MaxInt64-1) {

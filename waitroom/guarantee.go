@@ -65,7 +65,8 @@ func (p *promise) list(f *fields.Fields) {
 
 func (p *promise) sum() uint64 { return uint64(p.places)<<32 | uint64(p.left) }
 
-// makePromise counts the places that the buyer already holds, so that they are kept for the buyer too if such a hold ends unsold.
+// makePromise gives a newly admitted ticket its promise. That counts the places that the buyer already holds, which are kept for
+// the buyer too if their hold ends unsold.
 func (r *Room) makePromise(now int64, n uint32) {
 	spare, limit := r.unpromised(now)
 	left := min(spare, r.unusedAllowance(n, limit))

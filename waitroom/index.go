@@ -54,7 +54,7 @@ func (t *indexTable) seek(r *Room, id *[16]byte, tag uint32) *uint64 {
 	return t.seekFrom(r, id, tag, home, t.bucket(home))
 }
 
-// seekFrom takes bucket number home, already looked up. The search ends because a table is never full.
+// seekFrom is seek for a caller that has looked up bucket number home. The search ends because a table is never full.
 func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, bucket *indexBucket) *uint64 {
 	for {
 		for k := range bucket {
@@ -99,7 +99,7 @@ type entry struct {
 	tag   uint32
 }
 
-// entry takes the bucket that preload found for the id, or nil.
+// entry returns an id's entry, even for an unknown id. bucket is from preload, or nil.
 func (ix *index) entry(r *Room, id *[16]byte, bucket *indexBucket) entry {
 	t, tag := ix.table(id)
 	if t.used >= t.limit {

@@ -41,8 +41,8 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 	return results, nil
 }
 
-// join returns the zero Joined if the entrant is refused. bucket is from preload, or nil. all is the set of the room's events,
-// and onSale of those whose sale has not ended.
+// join returns the entrant's live ticket or a new one, or the zero Joined if the entrant is refused. bucket is from preload, or
+// nil. all is the set of the room's events, and onSale of those whose sale has not ended.
 func (r *Room) join(e *Entrant, bucket *indexBucket, all, onSale uint64, rules network.Rules) Joined {
 	if int(e.Lane) >= len(r.lanes) || !e.Wanted.valid(all) || !r.acceptsRequest(&e.Request) {
 		return Joined{}

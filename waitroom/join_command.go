@@ -117,7 +117,7 @@ func entrantFields(f *fields.Fields, e *Entrant) {
 	fields.Fixed32(f, &e.Wanted.Low)
 }
 
-// optionalFields, like markField, returns the encoded size in bytes.
+// optionalFields encodes the fields that the op has. Like markField, it returns their size in bytes.
 func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
 	f.Limit(wide || e.Wanted.High == 0)
 	switch {

@@ -27,7 +27,7 @@ const LeastCrowded = 5
 
 func (c *networkCounts) of(id network.ID) uint32 { return c.tickets[id] }
 
-// add ignores the id 0, an unknown network.
+// add counts a ticket, unless id is 0, an unknown network.
 func (c *networkCounts) add(id network.ID) {
 	if id == 0 {
 		return
@@ -92,8 +92,10 @@ func (r *Room) NetworkTickets(id network.ID) (queued, inside, deferred int) {
 	return int(r.byNetwork.of(id)) - inside - parked, inside, r.deferred.countOfNetwork(id) + parked
 }
 
-// CrowdedNetworks returns the networks that have deferred tickets, or at least LeastCrowded live ones, in no order and maybe more than
-// once. Read-only.
+// CrowdedNetworks returns the networks that have deferred tickets, or at least LeastCrowded live ones, in no order and maybe more
+// than once. Read-only.
+//
+// It need not scan r.deferred: a network with tickets there has at least network.LeastEntries/2 others, and so is crowded.
 func (r *Room) CrowdedNetworks() []network.ID {
 	ids := slices.Collect(maps.Keys(r.byNetwork.crowded))
 	for mark := range r.parked {

@@ -94,7 +94,7 @@ func (c *connection) redact(reply, to string) string {
 	reply = anyAddress.ReplaceAllString(reply, "[address]")
 	if user, domain, ok := strings.Cut(to, "@"); ok {
 		addressPieces := regexp.MustCompile(`(?i)(^|[^\pL\d])(?:` + regexp.QuoteMeta(domain) + `|` + regexp.QuoteMeta(user) + `)($|[^\pL\d])`)
-		// A match consumes the next separator, and so hides a match that follows directly.
+		// A match consumes the next separator, and so hides a match that follows directly. The second round finds that one.
 		for range 2 {
 			reply = addressPieces.ReplaceAllString(reply, "${1}[address]${2}")
 		}

@@ -49,7 +49,7 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	return encoded.Bytes(), err
 }
 
-// named drops backslashes, which an encoded name must not have (RFC 2047, section 5).
+// named returns an address whose name is safe in a header. An encoded name must have no backslashes (RFC 2047, section 5).
 func named(name, address string) *netmail.Address {
 	return &netmail.Address{Name: headerText(strings.ReplaceAll(letter.Line(name), `\`, "")), Address: address}
 }

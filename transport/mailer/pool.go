@@ -52,7 +52,8 @@ func (p *pool) deliver(ctx context.Context, to string, message []byte) error {
 	return err
 }
 
-// sendOver pools c unless it has failed. mayRetry is false from the DATA step on, when the server may have the message already.
+// sendOver sends a message, and pools c unless it has failed. mayRetry is false from the DATA step on, when the server may have
+// the message already.
 func (p *pool) sendOver(ctx context.Context, c *connection, to string, message []byte) (mayRetry bool, err error) {
 	lastStep, err := c.send(ctx, p.server.from, to, message)
 	if err == nil || isRejection(err) {

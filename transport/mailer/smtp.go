@@ -170,7 +170,7 @@ func (c *connection) checkSender(ctx context.Context, from string) error {
 	return nil
 }
 
-// abort may be called by any goroutine, to interrupt a command.
+// abort closes the connection. Any goroutine may call it, to interrupt a command.
 func (c *connection) abort() { _ = c.tcp.Close() }
 
 func (c *connection) quit() {

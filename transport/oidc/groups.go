@@ -81,7 +81,8 @@ func (g Group) validate() error {
 // claims are what the provider says about a person.
 type claims map[string]any
 
-// at tries the whole name before it follows dots into nested objects, because some providers use URLs as names.
+// at returns a claim, or nil. It tries the whole name before it follows dots into nested objects, because some providers use URLs
+// as names.
 func (c claims) at(name string) any {
 	if value, ok := c[name]; ok {
 		return value
@@ -173,8 +174,8 @@ func (p *Provider) nameOf(subject string, c claims) string {
 	return string(name) + string(suffix)
 }
 
-// groupsOf fails if the person is in no configured group. The error's text continues a sentence that begins with the person's
-// name, which is left out so that the error can be logged.
+// groupsOf returns the person's configured groups, or an error if there are none. The error's text continues a sentence that
+// begins with the person's name, which is left out so that the error can be logged.
 func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 	claim := p.cfg.GroupsClaim
 	if c.at(claim) == nil {

@@ -63,7 +63,7 @@ func (s *entrySub) refresh(ctx context.Context, b *backend.Backend) error {
 	return nil
 }
 
-// followableEntry reports an entry outside the caller's scope as unknown.
+// followableEntry returns an entry that the client may follow. One outside the caller's scope is reported as unknown.
 func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error) {
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.WaitlistEntry{}, err
@@ -75,7 +75,7 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 	return entry, err
 }
 
-// waitlistFrame takes a nil id unless the frame responds to the subscription.
+// waitlistFrame encodes an entry. id is nil unless the frame responds to the subscription.
 func waitlistFrame(id *uint64, entry engine.WaitlistEntry) frame {
 	return jsonFrame("waitlist", waitlistMessage{id, entry})
 }

@@ -5,7 +5,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// countsFrame serves both subprotocols. items must come from a seat map of the same epoch as free. id is nil for a delta.
+// countsFrame encodes a stock's free units by item, for both subprotocols. items must come from a seat map of the same epoch as
+// free. id is nil for a delta.
 func countsFrame(id *uint64, stockID string, items []engine.AreaCount, free []engine.AreaFree) []byte {
 	b := response.AppendString(beginFrame(nil, id), `"stock_id":`, stockID)
 	b = append(b, `,"counts":{`...)

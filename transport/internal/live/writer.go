@@ -74,7 +74,7 @@ func (c *conn) flush() bool {
 type writerState uint8
 
 const (
-	writerBusy writerState = iota // also before the writer has started and after it has ended; no other goroutine may write
+	writerBusy writerState = iota // a goroutine is writing, or the writer has not started or has ended; no other goroutine may write
 	writerIdle
 	writerQueued
 )

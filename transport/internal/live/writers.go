@@ -20,7 +20,7 @@ type writers struct {
 	spare bool // a goroutine has been started, and has not taken a connection yet
 }
 
-// turnsPerWriter ends the extra goroutines that were started while others were blocked, even if the queue is never empty.
+// turnsPerWriter limits a goroutine's life, so that those started while others were blocked end even if the queue is never empty.
 const turnsPerWriter = 512
 
 // add requires that c's writer has not ended.

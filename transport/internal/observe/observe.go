@@ -49,7 +49,7 @@ var lines = [reasons]struct {
 	rejected:    {"rejected", slog.LevelDebug, "a request was rejected"},
 }
 
-// New accepts nil for traces.
+// New returns an Observer. traces may be nil.
 func New(log *slog.Logger, slow time.Duration, traces trace.TracerProvider) *Observer {
 	o := &Observer{log: log, slow: slow, rejected: log.Enabled(context.Background(), slog.LevelDebug)}
 	o.Requests = prometheus.NewCounterVec(prometheus.CounterOpts{

@@ -23,8 +23,8 @@ const scope = "github.com/usherhq/usher/transport"
 
 func (o *Observer) Traces() bool { return o != nil && o.tracer != nil }
 
-// Start returns nil if tracing is off. A span in ctx, such as a batch's or a middleware's, takes precedence over the header as
-// the parent. A span that is not sampled need not be ended.
+// Start starts a request's span, or returns nil if tracing is off. A span in ctx, such as a batch's or a middleware's, takes
+// precedence over the header as the parent. A span that is not sampled need not be ended.
 func (o *Observer) Start(ctx context.Context, h request.Header, method, route string) trace.Span {
 	if !o.Traces() {
 		return nil

@@ -10,7 +10,8 @@ import (
 
 const backupType = "application/octet-stream"
 
-// backup drops the connection if it fails after the first byte, so that the client sees that the backup is incomplete.
+// backup streams a backup. After a failure past the first byte it drops the connection, so that the client sees that the backup
+// is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
 	body := response.NewStream(w, backupType, nil)
 	body.Allowed = func() error { return o.backend.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }

@@ -143,7 +143,7 @@ func (o *Ops) beginAudit(r *http.Request, reason string) (entry uint32, err erro
 	return dispatch.BeginAudit(r.Context(), o.backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: reason})
 }
 
-// jsonBody leaves any error to the result's Done method.
+// jsonBody reads a request's JSON object. Any error is returned by the result's Done method.
 func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	_, badKey := request.IdempotencyKey(r.Header)
 	if err := cmp.Or(request.NoQuery(r), badKey, request.CheckContentType(r.Header, response.TypeJSON)); err != nil {

@@ -45,7 +45,7 @@ func isPublic(a netip.Addr) bool { return guest.NetworkOf(a).IsValid() }
 
 var localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
-// peerAddr allows for a middleware that has removed the port.
+// peerAddr parses [http.Request.RemoteAddr], from which a middleware may have removed the port.
 func peerAddr(remote string) netip.Addr {
 	if peer, err := netip.ParseAddrPort(remote); err == nil {
 		return plain(peer.Addr())
@@ -70,8 +70,8 @@ func AllegedAddr(r *http.Request) netip.Addr {
 // https://cloud.google.com/load-balancing/docs/https#x-forwarded-for_header
 var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), netip.MustParsePrefix("130.211.0.0/22")}
 
-// walk reads the list from its end, because each proxy appends its own peer, starting from the trusted proxy at addr. isOrigin is
-// false if the list goes on before the result.
+// walk finds the client's address behind the trusted proxy at addr. It reads the list from its end, because each proxy appends
+// its own peer. isOrigin is false if the list goes on before the result.
 func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (_ netip.Addr, isOrigin bool) {
 	list := backwardList{lines: forwarded}
 	read := forwardedElement

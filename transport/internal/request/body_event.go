@@ -67,8 +67,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 	return spec
 }
 
-// readSaleTime returns the text instead of a time if it has no offset and the request no zone, since only the engine knows the
-// venue's zone.
+// readSaleTime reads when a sale begins or ends. If the time has no offset and the request no zone, it returns the text instead, since
+// only the engine knows the venue's zone.
 func readSaleTime(body *Fields, name, timezone string) (at *time.Time, local string) {
 	if timezone != "" {
 		return body.TimeIn(name, timezone), ""
@@ -84,7 +84,8 @@ func readSaleTime(body *Fields, name, timezone string) (at *time.Time, local str
 	return &t, ""
 }
 
-// readChartID leaves it to the engine whether a stock or an event with a waiting room, which may be standalone, needs a chart.
+// readChartID requires chart_id, except of a stock or an event with a waiting room, which may be standalone. For those the engine
+// decides.
 func readChartID(body *Fields) string {
 	if body.Has("waiting_room") || body.Has("stock_id") {
 		return body.TextOrEmpty("chart_id")
@@ -161,7 +162,7 @@ func readRoom(body *Fields) *engine.WaitingRoom {
 	return room
 }
 
-// readTiers leaves the ratios, such as "3:1", for the engine to check.
+// readTiers reads each tier's ratio, such as "3:1", which the engine checks.
 func readTiers(body *Fields) map[string]string {
 	tiers := map[string]string{}
 	for _, name := range body.Names() {

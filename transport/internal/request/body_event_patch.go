@@ -21,7 +21,7 @@ var settingNames = strings.Fields(`venue_id event_date show_time space timezone 
 // EventDocument is a JSON object whose numbers are json.Number, so that they stay exact.
 type EventDocument map[string]any
 
-// EventPatch leaves fields other than settings unread, so that they are refused even if they are null.
+// EventPatch reads the settings in a merge patch. It leaves other fields unread, so that they are refused even if they are null.
 func EventPatch(body *Fields) EventDocument {
 	patch := EventDocument{}
 	for _, name := range settingNames {

@@ -116,7 +116,7 @@ func readAmountOrPercent(body *Fields) (*engine.Money, engine.Percent) {
 	return nil, p
 }
 
-// readPercent avoids floating point, to stay exact.
+// readPercent reads "percent" exactly, without floating point.
 func readPercent(body *Fields, to json.Unmarshaler, ifMissing string) {
 	switch raw := body.Any("percent"); {
 	case raw == nil:
@@ -184,7 +184,7 @@ func readTypeCounts(body *Fields) (counts map[string]int) {
 	return counts
 }
 
-// readTicketTypes takes an empty areaID for the best seats, or for the request as a whole.
+// readTicketTypes reads the number of places of each ticket type. areaID is empty for the best seats, or for the request as a whole.
 func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketRequest) {
 	if !body.Has("ticket_types") {
 		return nil
@@ -198,7 +198,7 @@ func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketReques
 	return tickets
 }
 
-// AreaByType covers the places that have no ticket type with a last, untyped entry.
+// AreaByType reads an area's ticket types. A last entry without a type covers the remaining places.
 func AreaByType(body *Fields, a engine.AreaRequest) []engine.TicketRequest {
 	tickets := readTicketTypes(body, a.AreaID)
 	rest := a.Quantity

@@ -172,7 +172,7 @@ func readExpected(body *Fields) engine.SeatVersion {
 	return engine.SeatVersion{SeatID: body.Text("seat_id"), Version: uint64(body.Integer("version", 0, MaxExact))}
 }
 
-// Best requires that the caller has already read the ticket types, if it accepts any.
+// Best reads the criteria for the best seats. The caller must have read their ticket types, if it accepts any.
 func Best(body *Fields) *engine.BestRequest {
 	best := &engine.BestRequest{
 		Quantity:    int(body.Integer("quantity", 1, engine.MaxSeatsPerHold)),

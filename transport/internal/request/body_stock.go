@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Adjustment leaves it to the engine to check which fields go together.
+// Adjustment reads a change of counts. The engine checks which fields go together.
 func Adjustment(body *Fields) engine.Adjustment {
 	a := engine.Adjustment{
 		Counts:   Counts(body, "counts", -engine.MaxOnHand),

@@ -52,13 +52,13 @@ type document struct {
 	members []member
 	ends    []int // so that reading a list need not scan it again; at most maxEnds
 
-	// What Fields.Value has decoded so far.
+	// What Fields.Value has decoded so far, which is limited because it takes much memory.
 	untypedFields, untypedElements int
 }
 
 var documents = sync.Pool{New: func() any { return &document{syntax: new(jsonread.Checker)} }}
 
-// ReadObject leaves any error to Done.
+// ReadObject reads text as one JSON object. Done reports any error.
 func ReadObject[T string | []byte](text T) *Fields {
 	s := string(text)
 	f, withinLimits := readObject(s)
@@ -254,7 +254,7 @@ const (
 	emptyRefused = false
 )
 
-// take marks a member as read. It returns "" if there is none, or after an error.
+// take returns a member's JSON text, and marks it as read. It returns "" if the member is absent, or after an error.
 func (f *Fields) take(name string, required bool) string {
 	if f.doc.err != nil {
 		return ""

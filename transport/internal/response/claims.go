@@ -189,7 +189,7 @@ func appendNonzero(to []byte, field string, n int64) []byte {
 	return AppendInt(to, field, n)
 }
 
-// appendAmount leaves the object open.
+// appendAmount appends a fee or a discount, without its closing brace.
 func appendAmount(to []byte, eventID, field, name string, amount engine.Money) []byte {
 	to = appendOptional(append(to, '{'), `"event_id":`, eventID)
 	to = AppendString(to, field, name)

@@ -62,7 +62,7 @@ type piece struct {
 // pieceSeed is random, so that nobody can make two pieces with the same hash.
 var pieceSeed = maphash.MakeSeed()
 
-// gzip reuses the pieces that an earlier version had too.
+// gzip compresses the body, and reuses the pieces that an earlier version had too.
 func (e *Entry) gzip() []byte {
 	var earlier []piece
 	if p := e.pieces.Load(); p != nil {

@@ -78,7 +78,7 @@ type State struct {
 const (
 	Private     = "private, no-store"
 	Unshared    = "private, no-cache"
-	Revalidated = "no-cache, max-age=0" // Fastly ignores no-cache
+	Revalidated = "no-cache, max-age=0" // has max-age because Fastly ignores no-cache
 	Immutable   = "public, max-age=31536000, immutable"
 )
 

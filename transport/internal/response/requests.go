@@ -28,7 +28,7 @@ func (q *Requests) Find(k Key) *Asked {
 	return q.by[k]
 }
 
-// Keep forgets all other requests when there are too many. The usual ones soon come again.
+// Keep caches a request. When there are too many, it first forgets all others, since the usual ones soon come again.
 func (q *Requests) Keep(k Key, asked *Asked) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -39,7 +39,7 @@ func Marshal(v any) ([]byte, error) {
 // each long one would grow a new buffer, and leave several times its size in garbage.
 var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-// JSON forbids caching unless Cache-Control is set already.
+// JSON responds with v, and forbids caching unless Cache-Control is set already.
 func JSON(w http.ResponseWriter, status int, v any) error {
 	data, err := Marshal(v)
 	if err != nil {

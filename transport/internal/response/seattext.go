@@ -45,8 +45,8 @@ func (t *SeatTexts) forChart(index *chart.Index) *seatText {
 	return found.text()
 }
 
-// seatText is the JSON of a chart's seats without their status, the only part that changes. Seat i is text[ends[i-1]:ends[i]].
-// 90,000 seats take about 9 MB.
+// seatText is the JSON of a chart's seats without their status, the only part that changes. The text of seat i is
+// text[ends[i-1]:ends[i]]. 90,000 seats take about 9 MB.
 type seatText struct {
 	text []byte
 	ends []uint32

@@ -29,7 +29,7 @@ func CheckEvents(caller *access.Identity, eventIDs ...string) error {
 	return nil
 }
 
-// CheckVenues takes a stock's ID for its venue.
+// CheckVenues returns ErrForbidden if a venue is out of scope. A stock's ID stands for its venue.
 func CheckVenues(caller *access.Identity, venueIDs ...string) error {
 	for _, id := range venueIDs {
 		if !caller.Reaches(id) {

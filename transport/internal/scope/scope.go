@@ -20,7 +20,7 @@ func Event[In any](r *dispatch.Request, _ In) error {
 	return CheckEvents(r.Caller.Identity, r.Path("event_id"))
 }
 
-// Stock tells a key for other venues why it cannot create the stock. The result depends only on the ID, so it does not show
+// Stock checks {stock_id}. A key for other venues gets ErrForbidden. The result depends only on the ID, so it does not show
 // whether the stock exists.
 func Stock[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("stock_id"))
@@ -30,7 +30,7 @@ func Venue[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("venue_id"))
 }
 
-// Chart leaves the decision to the engine if the id could also belong to another venue.
+// Chart checks that a key's venues own {chart_id}. If the id could also belong to another venue, the engine decides.
 func Chart[In any](r *dispatch.Request, _ In) error { return checkChart(r) }
 
 func checkChart(r *dispatch.Request) error {
@@ -62,7 +62,7 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 	return err
 }
 
-// Booking limits a request that names a holder to that holder's bookings, even if its credentials have no limits.
+// Booking checks {booking_id}. A request that names a holder finds only that holder's bookings, even if its credentials have no limits.
 func Booking[In any](r *dispatch.Request, _ In) error { return checkBooking(r) }
 
 func checkBooking(r *dispatch.Request) error {
@@ -79,7 +79,7 @@ func checkBooking(r *dispatch.Request) error {
 	return nil
 }
 
-// WaitlistEntry limits a request that names a holder to that holder's entries.
+// WaitlistEntry checks {entry_id}. A request that names a holder finds only that holder's entries.
 func WaitlistEntry[In any](r *dispatch.Request, _ In) error { return checkWaitlistEntry(r) }
 
 func checkWaitlistEntry(r *dispatch.Request) error {

@@ -119,7 +119,7 @@ func (s *Service) readBrowser(c *dispatch.Request) browser {
 
 func (b browser) secure() bool { return strings.HasPrefix(b.origin, "https:") }
 
-// setCookie removes the cookie if ttl is 0.
+// setCookie sets a cookie, or removes it if ttl is 0.
 func (b browser) setCookie(name, value string, ttl time.Duration) {
 	path := b.base + cookiePath
 	if strings.HasPrefix(name, hostOnly) {

@@ -68,7 +68,7 @@ func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispat
 // URLOf returns the origin and base path at which a request has reached the main listener.
 func (s *Service) URLOf(c *dispatch.Request) string { return s.originOf(c) + c.BasePath() }
 
-// originOf believes the Origin header only from this server's own pages.
+// originOf returns the origin at which a request arrived. It believes the Origin header only from this server's own pages.
 func (s *Service) originOf(c *dispatch.Request) string {
 	if origin := header(c.Header, "Origin"); isOrigin(origin) && checkOwnPage(c) == nil {
 		return origin
@@ -117,7 +117,7 @@ type linkRequest struct {
 
 func (r *linkRequest) Exposed() any { return &r.NewLink }
 
-// readLink needs no idempotency key: a link that was made twice expires unused.
+// readLink decodes a request for a sign-in link. It needs no idempotency key: a link that was made twice expires unused.
 func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	if s.RequireURL {
 		guessed = ""

@@ -115,7 +115,7 @@ func signedIn(s access.Session) dispatch.Response {
 	return dispatch.Created("/v1/sessions/"+s.SessionID, s)
 }
 
-// signOut keeps the cookie after an error, so that a retry can finish.
+// signOut ends the named session, if any. The cookie stays after an error, so that a retry can finish.
 func (s *Service) signOut(ctx context.Context, b browser) error {
 	id := header(b.headers, Header)
 	secret, err := Secret(b.headers, id)

@@ -23,7 +23,7 @@ func (s *Service) staffRoutes() []dispatch.Route {
 	}
 }
 
-// readVenues returns nil for all venues.
+// readVenues returns nil, which means all venues, if the list is absent or empty.
 func readVenues(body *request.Fields) []string {
 	if !body.Has("venues") || body.TakeEmptyList("venues") {
 		return nil

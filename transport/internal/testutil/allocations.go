@@ -20,7 +20,7 @@ func AllocatedBytes(fn func()) int {
 // slack covers buffers, lazy initialization and the runtime's own goroutines.
 const slack = 1 << 20
 
-// AllocatesAtMost allows 1 MiB more than limit.
+// AllocatesAtMost fails the test if fn allocates more than limit bytes plus 1 MiB.
 func AllocatesAtMost(t testing.TB, limit int, fn func()) {
 	t.Helper()
 	if got := AllocatedBytes(fn); got > limit+slack {

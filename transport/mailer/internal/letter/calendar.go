@@ -80,7 +80,8 @@ func entriesOf(o *mail.Order) (all []calendarEntry) {
 	return all
 }
 
-// setDates takes a length of 0 if a night's duration is unknown. The end is exclusive (RFC 5545, section 3.6.1).
+// setDates makes an entry span its nights. length is a night's duration, or 0 if that is unknown. The end is exclusive (RFC 5545,
+// section 3.6.1).
 func setDates(entry *ics.VEvent, nights []mail.Event, length time.Duration) {
 	first := &nights[0]
 	last := &nights[len(nights)-1]

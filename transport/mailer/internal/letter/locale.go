@@ -82,7 +82,7 @@ func (l locale) time(at time.Time) string {
 	return at.Format("15:04")
 }
 
-// money returns "" for nil. Package currency knows the symbols, but not where a language puts them.
+// money formats an amount, or returns "" for nil. Package currency knows the symbols, but not where a language puts them.
 func (l locale) money(m *payment.Money) string {
 	if m == nil {
 		return ""

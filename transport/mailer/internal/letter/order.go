@@ -38,6 +38,7 @@ func (w *writer) order(whole *mail.Order) error {
 	owned := valid + o.ForResale
 	ownedInWhole := validInWhole + whole.ForResale
 
+	// Write the introduction, the money, and the notices.
 	hasOtherTickets := ownedInWhole > owned
 	onlySomeNights := len(o.Events) < len(whole.Events)
 	w.introduce(o, valid, hasOtherTickets)

@@ -31,7 +31,7 @@ func (w *writer) receipt(o *mail.Order) {
 	}
 }
 
-// items returns no rows if the whole total is for tickets.
+// items returns the rows that say what the total is for, or none if all of it is for tickets.
 func (w *writer) items(o *mail.Order) []summaryRow {
 	b := &o.Balance
 	other := w.texts.Other
@@ -65,8 +65,8 @@ const (
 	minus = -1
 )
 
-// row returns no row for a nil total, which means that the amount does not apply. b may be nil. Every price in a message contains
-// all taxes, so included and added taxes are shown alike.
+// row returns an amount's row, or none if total is nil. b splits it into net and taxes, and may be nil. Every price in a message
+// contains all taxes, so included and added taxes are shown alike.
 func (w *writer) row(label string, total *payment.Money, b *tax.Breakdown, sign int64) []summaryRow {
 	if total == nil {
 		return nil

@@ -30,7 +30,7 @@ func (w *writer) stay(whole *mail.Order, codes int) error {
 	return nil
 }
 
-// passCard lists the places by date unless they are the same throughout.
+// passCard returns the card of a span's passes. It lists the places by date unless they are the same throughout.
 func (w *writer) passCard(o *mail.Order) eventCard {
 	runs := runsOf(o, isOnPass)
 	card := eventCard{Name: stayName(slices.Concat(runs...)), When: w.whenOfAll(runs), Where: where(mainEvent(o))}
@@ -121,7 +121,7 @@ func runsOf(o *mail.Order, wanted func(*mail.Event) bool) [][]mail.Event {
 	})
 }
 
-// stayName names the legs of a journey after the first and the last.
+// stayName returns the name that nights share. The legs of a journey are named after the first and the last.
 func stayName(nights []mail.Event) string {
 	first := eventName(&nights[0])
 	last := eventName(&nights[len(nights)-1])
@@ -139,8 +139,8 @@ func (w *writer) whenOfAll(runs [][]mail.Event) string {
 	return w.facts(texts...)
 }
 
-// whenOf leaves out a time of day that the first and last night share. In a hotel that is the check-in time, which beside the
-// last date would look like the time of departure.
+// whenOf returns a run's first and last date, without a time of day that both share. In a hotel that is the check-in time, which
+// beside the last date would look like the time of departure.
 func (w *writer) whenOf(run []mail.Event) string {
 	first := &run[0]
 	last := &run[len(run)-1]

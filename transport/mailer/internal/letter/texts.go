@@ -81,15 +81,15 @@ type texts struct {
 	// A waiting list's offer. A waiting room that holds tickets uses some of these too.
 	Offer, OfferIntro string
 	OfferEnds         string // takes the deadline
-	OfferInShop       string // if the message has no link
+	OfferInShop       string // for a message without a link
 	TypesDropped      string
 	Quantity          string
 	BookNow           string
 
 	// An admission from a waiting room.
 	Turn       string
-	TurnHeld   string // if tickets are held
-	TurnChoose string // if nothing is held
+	TurnHeld   string // the intro if tickets are held
+	TurnChoose string // the intro if nothing is held
 	TurnKept   string // replaces TurnChoose; takes the number of guaranteed tickets
 	TurnEnds   string // takes the deadline
 	TurnInShop string
