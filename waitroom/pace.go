@@ -21,8 +21,8 @@ const (
 	creditPerAdmission = minuteMS              // chosen so that a pace of n a minute earns n credits each ms
 )
 
-// minuteCounter is a sliding window over the last 60 s, which enforces the hard limit Config.NewPerMinute. Its count is never too
-// low, and includes nothing older than 60.1 s.
+// minuteCounter is a sliding window over the last 60 s. The one for admissions enforces the hard limit Config.NewPerMinute. Its
+// count is never too low, and includes nothing older than 60.1 s.
 type minuteCounter struct {
 	counts [buckets]uint32 // a ring: bucket b is at index b % buckets
 	newest int64           // the newest bucket's number, counted from 1970

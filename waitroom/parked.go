@@ -19,7 +19,8 @@ func (r *Room) keepsSharesOfPlaces() bool {
 	return r.Guarantees() && r.rooms.version() >= ShareTurnsVersion
 }
 
-// mustPark keeps an unparked ticket from overtaking the parked ones with the same mark. The event must be on sale.
+// mustPark reports whether an unparked ticket must wait for its network. It may not overtake the parked ones with the same mark.
+// The event must be on sale.
 func (r *Room) mustPark(now int64, n uint32) bool {
 	if !r.keepsSharesOfPlaces() {
 		return false

@@ -11,9 +11,9 @@ import (
 // Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest
 // and every invariant. An error wraps ErrBadSnapshot, and says where the fault is.
 //
-// A room whose events are all archived moves to the archive to as soon as it is read, so at most one is in memory at a time. If
-// the snapshot has it as a compressed block, the block is only copied, and Check verifies it. With a nil archive all rooms stay
-// in memory, and archived is not called.
+// A room whose events are all archived moves to the given archive as soon as it is read, so at most one is in memory at a time.
+// If the snapshot has it as a compressed block, the block is only copied, and Check verifies it. With a nil archive all rooms
+// stay in memory, and archived is not called.
 func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(len(snapshotMagic))) != snapshotMagic {
@@ -71,6 +71,7 @@ func beginsRoom(kind frame.Kind) bool { return kind == frameRoom || kind == fram
 
 // read begins at the current frame, and returns room no with the kind of the frame after it.
 func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
+	// The first frame holds the head, the schedules of the lanes, and the optional fields.
 	r := &Room{rooms: rs}
 	r.no = no
 	r.head.read(f)
@@ -100,6 +101,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		kind = f.Read()
 	}
 
+	// The records follow in any number of frames.
 	for ; f.Err == nil && holdsRecords(kind); kind = f.Read() {
 		switch kind {
 		case frameTickets:
@@ -123,7 +125,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	return r, kind
 }
 
-// readForgotten also validates the head, which is complete only now.
+// readForgotten reads what writeForgotten writes, and validates the head, which is complete only now.
 func (r *Room) readForgotten(f *frame.Reader) {
 	if r.forgotten > 0 {
 		for i := range r.lanes {
@@ -138,7 +140,7 @@ func (r *Room) readForgotten(f *frame.Reader) {
 	}
 }
 
-// hasAllPages relies on the newest page never being forgotten.
+// hasAllPages reports whether the pages that were read include the newest, which is never forgotten.
 func (r *Room) hasAllPages() bool {
 	if r.tickets == 0 {
 		return r.forgotten == 0

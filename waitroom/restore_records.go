@@ -108,7 +108,7 @@ func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 	}
 }
 
-// readMarks belongs to the page of tickets that was read last.
+// readMarks reads the marks of the page that was read last.
 func (r *Room) readMarks(f *frame.Reader) {
 	last := len(r.pages) - 1
 	pastTickets := r.active.byTicket.Len() > 0 || r.cfg.Invited
@@ -188,7 +188,7 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 	}
 }
 
-// readInvitations also makes the room one for invited buyers.
+// readInvitations reads a frame of invitations, which makes the room one for invited buyers.
 func (r *Room) readInvitations(f *frame.Reader) {
 	frameNo := f.U32()
 	lastNumber := f.U32()

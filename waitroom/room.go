@@ -47,7 +47,7 @@ type head struct {
 
 	no     uint32
 	id     string   // of its event or series
-	events []uint32 // a set of nights has bit i for events[i]
+	events []uint32 // their numbers in the group; a set of nights has bit i for events[i]
 	secret [32]byte // the key for ids and tokens
 	seed   [32]byte // the seed of the draw
 	epoch  [16]byte // tokens are valid in one epoch, which a restore from a backup ends
@@ -124,7 +124,7 @@ func (r *Room) init() {
 	}
 }
 
-// openIfDue starts a draw if anybody is in the lobby. Nobody enters the lobby afterwards.
+// openIfDue opens the room at its time, with a draw if anybody is in the lobby. Nobody enters the lobby afterwards.
 func (r *Room) openIfDue(now int64) {
 	if r.phase != Before || now < r.cfg.OpensAt {
 		return
@@ -168,7 +168,8 @@ func (r *Room) eventsWithSeats(now int64) (set uint64) {
 	return set
 }
 
-// hasSeats assumes that a standalone room, which knows no stock, has seats until the sale ends.
+// hasSeats reports whether the room's buyers can get anything of an event. A standalone room knows no stock, and assumes so until
+// the sale ends.
 func (r *Room) hasSeats(event uint32, now int64) bool {
 	if r.cfg.Standalone {
 		return !r.rooms.inv.Over(event, now)

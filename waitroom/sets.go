@@ -48,7 +48,7 @@ func (r *Room) notePossible(withSeats uint64) uint32 {
 	return count
 }
 
-// anyPossible only reads.
+// anyPossible reports whether a waiting ticket wants a night in withSeats. Read-only.
 func (r *Room) anyPossible(withSeats uint64) bool { return r.sets.anyWithin(withSeats) }
 
 // anyWithin accepts a nil s.

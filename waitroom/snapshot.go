@@ -9,7 +9,7 @@ import (
 )
 
 // A snapshot is a sequence of checksummed frames: a header, the frames of each room, and a trailer with the digest.
-// docs/internals/formats.md specifies the bytes.
+// Frozen.WriteTo and the methods that it calls define the bytes.
 
 // Freeze returns the rooms as they are now. It copies only the references to pages, about one for each thousand tickets. It also begins
 // a new generation, so commands copy an older page before they write to it.

@@ -10,7 +10,7 @@ import (
 )
 
 // Equal rooms must give equal bytes, so records are written in a fixed order, and optional data only if there is some. The write
-// methods return the digest of what they wrote.
+// methods of frozenRoom that have a result return the digest of what they wrote.
 
 func (z *frozenRoom) write(f *frame.Writer) uint64 {
 	f.Begin(frameRoom)

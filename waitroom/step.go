@@ -132,7 +132,7 @@ func (r *Room) mayAdmit(now int64) bool {
 	return r.inState[Waiting]+r.inState[Deferred] > 0 && r.allowedAdmissions(now) > 0 && r.hasNext(now)
 }
 
-// hasNext ignores the room's limits.
+// hasNext reports whether a ticket could be admitted if the room's limits allowed it.
 func (r *Room) hasNext(now int64) bool {
 	withSeats := r.eventsWithSeats(now)
 	if r.inState[Waiting] > 0 && r.anyPossible(withSeats) {

@@ -139,7 +139,7 @@ func (r *Room) distance(n uint32) uint64 {
 	return behindTheLine + 1
 }
 
-// succeed ends the old ticket only if it has a slot. Otherwise the caller makes it leave.
+// succeed gives ticket old its successor. It ends old only if that has a slot. Otherwise the caller makes it leave.
 func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 	before := *r.ticket(old)
 	entrant := &Entrant{ID: HashHolder(&r.entrantKey, t.To), Lane: before.lane, Wanted: r.wanted(old), Request: r.request(old)}
@@ -196,7 +196,7 @@ func (r *Room) addTicket(entrant *Entrant, setUp func(n uint32, t *ticket)) uint
 	return n
 }
 
-// passAdmission keeps the admission's deadline and promise.
+// passAdmission moves an admission, if there is one, with its deadline and promise.
 func (r *Room) passAdmission(from, to uint32) {
 	if r.search.ticket == from {
 		r.search = partialSearch{}

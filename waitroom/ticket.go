@@ -100,7 +100,7 @@ func (r *Room) setTicketState(number uint32, to TicketState) {
 	r.inState[to]++
 	r.sum += t.sum(number)
 
-	// Followers are told of every change except getting a slot in the draw.
+	// Processes that follow tickets are told of every change except getting a slot in the draw.
 	if to != Waiting {
 		r.noteChange(number)
 	}
@@ -128,7 +128,7 @@ func (r *Room) setTicketSlot(t *ticket, number, slot uint32) {
 	r.sum += t.sum(number)
 }
 
-// endTicket drops the personal data that only a live ticket needs: its mark and its contact.
+// endTicket gives a live ticket its final state, and drops its personal data: the mark and the contact.
 func (r *Room) endTicket(now int64, number uint32, final TicketState) {
 	networkID := r.mark(number).Network()
 	r.unmark(number)
