@@ -33,5 +33,5 @@ func UnescapeFormula(cell string) string {
 	return cell
 }
 
-// beginsFormula includes the wide forms, which are typed on East Asian keyboards.
+// beginsFormula reports whether a formula can begin with r. The wide forms are typed on East Asian keyboards.
 func beginsFormula(r rune) bool { return strings.ContainsRune("=+-@\t\r\n＝＋－＠", r) }
