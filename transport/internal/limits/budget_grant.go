@@ -112,7 +112,7 @@ func (g *Grant) release() {
 	g.element = nil
 }
 
-// add requires pool.mu. n may be negative.
+// add adds n units, which may be negative, to the grant and its accounts. The caller holds pool.mu.
 func (g *Grant) add(n int) {
 	g.n += n
 	if g.pool.watcher != nil {

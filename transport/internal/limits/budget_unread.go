@@ -43,7 +43,8 @@ func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant
 	return g
 }
 
-// dropExcess returns the last account for which it has dropped a response, or nil.
+// dropExcess drops unread responses until a and its ancestors are within their shares, or have none left. It returns the last
+// account for which it has dropped one, or nil.
 func (p *Pool) dropExcess(a *account) (full *account) {
 	for ; a != &p.root; a = a.parent {
 		for !p.fits(a, 0) {

@@ -123,7 +123,7 @@ func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (spent, error) {
 	return spent{ofCaller, ofAddress}, nil
 }
 
-// takeToken returns the time until the next token if the bucket is empty. allowed is the number of tokens in the limit's period.
+// takeToken takes a token, or returns the time until the next one. allowed is the number of tokens in the limit's period.
 func (l *Limiter) takeToken(hash uint64, limit Limit, allowed int, now int64) (taken takenToken, wait time.Duration) {
 	if allowed == 0 || hash == 0 {
 		return takenToken{}, 0 // the limit is off, or the caller is a visitor

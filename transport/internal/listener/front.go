@@ -85,7 +85,7 @@ func (s *Front) stop(end func(*frontConn)) {
 	}
 }
 
-// add ignores a connection while the server stops, since it ends with its first read.
+// add registers a connection, unless the server is stopping. The connection then ends with its first read.
 func (s *Front) add(c *frontConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

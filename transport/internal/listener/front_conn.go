@@ -134,7 +134,7 @@ func (c *frontConn) stateChanged(state http.ConnState) {
 	}
 }
 
-// Close spares a socket that a websocket has taken over, and one whose request the front is serving. In the latter case only a
+// Close closes the socket, unless a websocket has taken it over or the front is serving a request. In the latter case only a
 // shutdown calls Close, and the connection ends after the response.
 func (c *frontConn) Close() error {
 	c.phase.CompareAndSwap(phaseWaiting, phaseClosed)

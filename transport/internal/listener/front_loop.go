@@ -82,8 +82,8 @@ const (
 	headBegun = 4
 )
 
-// readHead returns an invalid head if it is unusual, too long or too slow, for net/http to judge. It fails only if reading fails
-// before a head has begun.
+// readHead reads the next head. The result is invalid if the head is unusual, too long or too slow, for net/http to judge. It
+// fails only if reading fails before a head has begun.
 func (c *frontConn) readHead(buffer []byte) (head, error) {
 	if len(c.unread) == 0 {
 		c.unread = buffer[:0:len(buffer)] // a larger buffer of the front's own is not kept while the connection is idle

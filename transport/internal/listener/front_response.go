@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Send calls beforeWaiting before any write that can wait for the client. If writing fails, the connection is closed.
+// Send writes the response. It calls beforeWaiting before any write that can wait for the client. If writing fails, the
+// connection is closed.
 func (x *Exchange) Send(status int, body []byte, beforeWaiting func()) {
 	// Consume the request's body even if nobody wanted it, because the next request begins after it.
 	_, _ = x.ReadBody()

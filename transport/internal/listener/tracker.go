@@ -28,7 +28,7 @@ type Tracker struct {
 	mu  sync.Mutex // held during a sweep, and by Shed
 }
 
-// TrackedConn is nil for a connection that is not tracked.
+// TrackedConn is a Tracker's entry. A nil pointer stands for a connection that is not tracked.
 type TrackedConn struct {
 	socket net.Conn // the connection below TLS, since closing a TLS connection may block
 	// changes counts the changes between idle and busy, and is odd while busy.
@@ -48,7 +48,7 @@ type cancelable struct {
 }
 
 const (
-	// sweepEvery is also the precision of the tracker's times.
+	// sweepEvery determines the precision of the tracker's times.
 	sweepEvery = 250 * time.Millisecond
 	// minIdle spares a client that has just connected or got a response, and is probably sending a request.
 	minIdle = 500 * time.Millisecond

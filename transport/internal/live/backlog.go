@@ -14,7 +14,7 @@ type backlog struct {
 	areas lastChanges[engine.AreaFree]
 }
 
-// add forgets the changes up to oldestVersion, which all subscribers have.
+// add records a delta, and forgets the changes up to oldestVersion, which all subscribers have.
 func (b *backlog) add(delta engine.Delta, oldestVersion uint64) {
 	b.seats.add(delta.Seats, func(c engine.SeatChange) uint32 { return c.Seat }, delta.To, oldestVersion)
 	b.areas.add(delta.Areas, func(a engine.AreaFree) uint32 { return a.Index }, delta.To, oldestVersion)

@@ -31,7 +31,7 @@ type Callers interface {
 	Count(c engine.Caller) (ended func(), err error)
 }
 
-// authenticate leaves the identity unchanged after an error. c.following must be held.
+// authenticate switches to the identity of the request's token, unless there is an error. c.following must be held.
 func (c *conn) authenticate(req clientFrame) error {
 	caller, err := c.recognise(c.withAskTimeout(c.life), req.token)
 	if err != nil {
@@ -125,7 +125,7 @@ func (c *conn) refreshCaller() context.Context {
 	return c.ctx
 }
 
-// tokenEnded requires c.following.
+// tokenEnded tells the client, and ends its private subscriptions. c.following must be held.
 func (c *conn) tokenEnded(why error) {
 	c.server.tokens.forget(c)
 	c.send(authFrame(AuthBody{Status: "ended", Reason: errorBody(why).Message}))

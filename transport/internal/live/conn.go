@@ -117,7 +117,7 @@ func (c *conn) send(f frame) {
 	c.enqueue(f)
 }
 
-// admitFrame requires conn.mu.
+// admitFrame reports whether a frame may be queued. The caller holds conn.mu.
 func (s *sub) admitFrame(f frame) bool {
 	if f.fresh {
 		s.needsSnapshot = false
@@ -154,13 +154,13 @@ func (c *conn) enqueue(f frame) {
 	}
 }
 
-// full requires mu. An empty queue takes a frame of any size.
+// full reports whether f does not fit. An empty queue takes a frame of any size. The caller holds mu.
 func (c *conn) full(f frame) bool {
 	return c.bytes > 0 && c.bytes+f.size > c.server.limits.QueueBytes
 }
 
-// dropSeatFrames reports whether next may be queued now. Subscriptions that lose frames get a snapshot once the client has read
-// the rest. The caller holds mu.
+// dropSeatFrames makes room in a full queue, and reports whether next may be queued now. Subscriptions that lose frames get a
+// snapshot once the client has read the rest. The caller holds mu.
 func (c *conn) dropSeatFrames(next frame) bool {
 	const reason = "the client reads too slowly"
 

@@ -57,8 +57,8 @@ const (
 
 // followableHolder returns the holder's canonical ID, if the client may list its holds and bookings.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
-	// Calls may be turned off so that a proxy can decide which lists a client may read, and an application may not serve the
-	// lists. A subscription to a holder would bypass both.
+	// An operator may turn calls off so that a proxy decides which lists a client may read. An application may also leave the
+	// lists unserved. A subscription to a holder would bypass both restrictions.
 	behindProxy := c.server.calls == nil || !c.reach.hasListsOf(ctx, req.eventID, req.holderID)
 	if behindProxy {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
@@ -93,7 +93,7 @@ func (f *holderFeed) C() <-chan time.Time {
 	return f.timer.C
 }
 
-// add leaves the response to the next poll. The holder's other followers get the same frame, which does no harm.
+// add registers a subscription, to which the next poll responds. The holder's other followers get the same frame, which does no harm.
 func (f *holderFeed) add(h *hub, s *holderSub) {
 	if f.watcher == nil {
 		*f = holderFeed{watcher: h.server.backend.Engine.WatchHolders(h.eventID), subs: map[string][]*holderSub{}, due: true}
@@ -121,7 +121,7 @@ func (f *holderFeed) all() (all []*holderSub) {
 	return all
 }
 
-// sendUpdates leaves a poll that fails due.
+// sendUpdates polls if a poll is due. A poll that fails stays due.
 func (f *holderFeed) sendUpdates(h *hub) error {
 	if !f.due {
 		return nil

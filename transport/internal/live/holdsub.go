@@ -103,7 +103,7 @@ func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, 
 	return hold, err
 }
 
-// mayFollowHolds accepts a renewal link without the permission, because the engine shows it only the renewal's hold.
+// mayFollowHolds checks the caller's permission. A renewal link needs none, because the engine shows it only the renewal's hold.
 func (c *conn) mayFollowHolds(ctx context.Context) error {
 	err := c.server.callers.May(ctx, access.ReadOwn)
 	if scope.Of(ctx).IsRenewalLink() {

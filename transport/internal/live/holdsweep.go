@@ -27,7 +27,7 @@ const (
 	holdTimeout  = time.Second // for each read
 )
 
-// sweep resumes with the subscription that failed, after an error.
+// sweep refreshes the dirty subscriptions. After an error, the next call starts with the one that failed.
 func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, wakeHub func()) error {
 	for range min(w.dirty, holdsPerTick) {
 		if w.next >= len(w.subs) {
@@ -69,7 +69,7 @@ func (w *holdSweep) remove(s sweptSub) {
 	w.subs[last] = nil
 	w.subs = w.subs[:last]
 
-	// An unfinished sweep may already be beyond the index to which that subscription moved, so it must cover all again.
+	// An unfinished sweep may already be beyond the index to which the last subscription moved, so it must cover all again.
 	if w.dirty > 0 {
 		w.markAll()
 	}

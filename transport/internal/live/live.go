@@ -54,7 +54,7 @@ type Server struct {
 	rooms  map[serving.Line[engine.Place]]*roomHub
 }
 
-// New returns only the errors of registry.
+// New returns a Server. The only errors are those of registry.
 func New(source *backend.Backend, callServer *calls.Server, callers Callers, limits Limits, log *slog.Logger, registry prometheus.Registerer) (*Server, error) {
 	collectors, err := newMetrics(registry)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// tickNights ends all subscriptions if the map is gone, and the last of them ends the hub.
+// tickNights is the tick of a combined map. If the map is gone, it ends all subscriptions, and the last of them ends the hub.
 func (h *hub) tickNights() error {
 	// All combined maps of the server share a rate of reads, in which a large map counts several times.
 	cost := min(slotsOf(h.nights.current.Seats), nightsReadsBurst)
@@ -59,7 +59,7 @@ func (h *hub) advanceNights() error {
 }
 
 // dropOutsidersOfNights ends the subscriptions of callers who may not see an unpublished night. Unpublishing always gives the map
-// a new epoch, so a public map is checked once in each. A gateway gets only what visitors may see.
+// a new epoch, so a public map is checked once in each epoch. A gateway gets only what visitors may see.
 func (h *hub) dropOutsidersOfNights(epoch string) error {
 	if h.server.Tunnels != nil || epoch == h.nights.publicEpoch {
 		return nil

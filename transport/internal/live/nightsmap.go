@@ -21,7 +21,8 @@ type nightsMap struct {
 	last    engine.Delta   // the changes that led to current
 }
 
-// set keeps the map's version if no seat or area differs, so that sales which do not affect it cause no frames.
+// set makes a read the current map. If no seat or area differs, the map keeps its version, so that sales which do not affect it
+// cause no frames.
 func (n *nightsMap) set(read *engine.SeatMap) {
 	// In a new epoch all subscribers get a snapshot, and need no delta.
 	if read.Epoch == n.current.Epoch {

@@ -6,8 +6,8 @@ import "time"
 // follower is "prompt" for a short time, and skips the wait, after an API call, after its buyer's write over HTTP, and after a
 // change of a followed hold or holder.
 
-// hurry asks the hub to make a subscription prompt. Any goroutine may call it. It leaves waking the hub to the change of seats,
-// which would otherwise miss that tick and wait for the next.
+// hurry asks the hub to make a subscription prompt. Any goroutine may call it. It does not wake the hub: a tick could then begin
+// before the change of seats has arrived, and the change would wait for the next tick.
 func (s *seatSub) hurry() {
 	alreadyPosted := s.hurriedAt.Swap(time.Now().UnixNano()) != 0
 	if !alreadyPosted {

@@ -24,7 +24,8 @@ func (req *clientFrame) readPriority(body *request.Fields) {
 	_ = body.Done()
 }
 
-// setPriority has no effect on a forwarded subscription to seats, which only staff have. The caller holds c.following.
+// setPriority passes the request to the hub. It has no effect on a forwarded subscription to seats, which only staff have. The
+// caller holds c.following.
 func (c *conn) setPriority(req clientFrame) {
 	if s, ok := c.subs[req.key()].(*seatSub); ok {
 		s.hub.post(op{verb: prioritize, sub: s, priority: *req.priority})

@@ -65,7 +65,7 @@ func (c *conn) readFrames() (parked bool) {
 	}
 }
 
-// takeMessage reports whether the message counts against the rate limit. API calls have their own limits.
+// takeMessage handles a message, and reports whether it counts against the rate limit. API calls have their own limits.
 func (c *conn) takeMessage(kind int, data []byte) (isRequest bool) {
 	if c.ended() {
 		return false // the reader only waits for the client to acknowledge the close frame

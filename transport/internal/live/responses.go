@@ -56,7 +56,7 @@ func (c *conn) queueResponse(reply queuedResponse) {
 	c.wakeWriter()
 }
 
-// writeResponses returns the arguments for responsesSent. Only the writer calls either.
+// writeResponses adds the queued responses to a batch, and returns the arguments for responsesSent. Only the writer calls either.
 func (c *conn) writeResponses(batch *writeBatch) (count, size int) {
 	c.mu.Lock()
 	var responses []queuedResponse

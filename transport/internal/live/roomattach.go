@@ -9,7 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// subscribeTicket treats the ticket as its holder's secret: anyone who knows it gets its admission token. The caller holds c.following.
+// subscribeTicket subscribes to a queue ticket, which is its holder's secret: anyone who knows it gets its admission token. The
+// caller holds c.following.
 func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err

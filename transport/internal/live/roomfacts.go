@@ -35,7 +35,7 @@ type commonFacts struct {
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
 		if mirror, ok := h.line.(mirroredLine); ok && mirror.Ahead(s.number) {
-			// The frames of the other tickets would not show this ticket's newer facts yet.
+			// On a gateway, this ticket may be newer than the others, whose frames would not show its facts yet.
 			continue
 		}
 		status, err := h.line.Place(h.ctx, s.number)
@@ -53,7 +53,7 @@ func (h *roomHub) readFacts() error {
 	return nil
 }
 
-// oneOfEachEvent also forgets the facts of events without a suitable follower.
+// oneOfEachEvent returns a follower of each event, from whose ticket the facts can be read. It forgets the facts of other events.
 func (h *roomHub) oneOfEachEvent() map[string]*ticketSub {
 	// A ticket in the lobby is preferred, because the lobby's frame is made from it.
 	samples := make(map[string]*ticketSub, len(h.facts))
@@ -130,7 +130,7 @@ func commonFactsOf(status engine.Place) commonFacts {
 	}
 }
 
-// compareFacts checks a new follower's first frame, since which the waiting room may have changed.
+// compareFacts compares the facts in a new follower's first frame with the hub's. The waiting room may have changed since that frame.
 func (h *roomHub) compareFacts(s *ticketSub) {
 	facts := h.facts[s.eventID]
 	switch {

@@ -114,7 +114,7 @@ func (h *roomHub) handleOps() {
 	}
 }
 
-// add marks the follower as dirty, because its ticket may have changed since its first frame.
+// add adds a follower as dirty, because its ticket may have changed since its first frame.
 func (h *roomHub) add(s *ticketSub) {
 	s.index = len(h.subs)
 	s.tick = h.tick
@@ -152,7 +152,7 @@ func (h *roomHub) remove(s *ticketSub) {
 	h.subs = h.subs[:last]
 	s.index = notInHub
 
-	// An unfinished sweep may already be beyond the index to which that follower moved, so it must cover all again.
+	// An unfinished sweep may already be beyond the index to which the last follower moved, so it must cover all again.
 	if h.dirty > 0 {
 		h.dirty = len(h.subs)
 	}

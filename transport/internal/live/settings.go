@@ -78,7 +78,8 @@ type settingsFeed struct {
 	due      bool // the settings may have changed
 
 	limited serving.LimitedTypes
-	// limitedUnsent stays set if the status changes back, because new subscribers may have been sent the status in between.
+	// limitedUnsent says that limited has changed since the last frame. It stays set if the status changes back, because new
+	// subscribers may have been sent the status in between.
 	limitedUnsent bool
 	sendAt        time.Time // the earliest time for the next frame that is only about limited
 }

@@ -30,7 +30,8 @@ type slots struct {
 	failures map[uint64]*rate.Limiter // lookups that lead to no slot, by the bucket of the client's network
 }
 
-// Take looks up an offered ticket only if the caller's own share is used up. Its error does not say why the ticket was of no use.
+// Take returns a slot. It looks up an offered ticket only if the caller's own share is used up. Its error does not say why the
+// ticket was of no use.
 func (s *slots) Take(ctx context.Context, offered []string) (*limits.Grant, error) {
 	party := limits.PartyOf(engine.CallerFrom(ctx))
 	if slot := s.pool.TryTake(party, 1); slot != nil {

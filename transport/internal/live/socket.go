@@ -79,8 +79,8 @@ func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 
 func (s *socket) HasInput() bool { return s.input.Buffered() > 0 || s.read != nil }
 
-// SkipPong waits for the next frame, and consumes it if it is an empty pong. The library would then block until a message comes.
-// Call it between messages. After a timeout it can be called again.
+// SkipPong waits for the next frame, and consumes it if it is an empty pong. The library would consume it too, but then
+// block until a message comes. Call it between messages. After a timeout it can be called again.
 func (s *socket) SkipPong() (skipped bool, err error) {
 	const (
 		headerSize     = 2

@@ -131,7 +131,7 @@ func (b *writeBatch) write(data []byte) {
 	_, b.err = b.to.writeBy(b.deadline, data)
 }
 
-// writeBy fails forever after one failure. The caller holds s.mu.
+// writeBy writes with a deadline. After one failure, all later writes fail too. The caller holds s.mu.
 func (s *socket) writeBy(deadline time.Time, data []byte) (n int, err error) {
 	if s.failed == nil {
 		s.failed = s.Conn.SetWriteDeadline(deadline)

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// fill holds no buffer while it waits for input.
+// fill reads into a pooled buffer, but holds none while it waits for input.
 func (s *socket) fill() error {
 	var n int
 	var readErr error

@@ -18,7 +18,7 @@ func newStaleFeed(every time.Duration) staleFeed {
 	return staleFeed{ticker: time.NewTicker(every), due: true} // due at once, for the first follower
 }
 
-// check relies on the engine to respond from memory, even when the event cannot be read.
+// check tells the subscribers if the staleness has changed. The engine responds from memory, even when the event cannot be read.
 func (f *staleFeed) check(h *hub) error {
 	if !f.due {
 		return nil

@@ -72,8 +72,8 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 	c.send(errorFrame(id, err))
 }
 
-// subscribe replaces an earlier subscription to the same thing, because clients that notice a gap subscribe again. The caller
-// holds c.following.
+// subscribe starts a subscription. It replaces an earlier one to the same thing, because clients that notice a gap subscribe
+// again. The caller holds c.following.
 func (c *conn) subscribe(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err

@@ -90,7 +90,7 @@ type knownVersion struct {
 	waited  int // how many ticks the client has waited for this replica to reach version
 }
 
-// add ends an earlier subscription with the same key. The caller holds c.following.
+// add registers a subscription, and ends an earlier one with the same key. The caller holds c.following.
 func (c *conn) add(key string, s subscription) {
 	c.unsubscribe(key)
 	c.subs[key] = s

@@ -115,7 +115,7 @@ func milestonesAt(position int) int {
 	return reached
 }
 
-// noteSent returns the milestone that the client reaches with status, or "".
+// noteSent records what the client is being sent. It returns the milestone that the client reaches with it, or "".
 func (s *ticketSub) noteSent(status engine.Place) (milestone string) {
 	position := 0
 	if status.Position != nil {

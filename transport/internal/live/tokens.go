@@ -104,7 +104,7 @@ func (l *Server) groupIsValid(group *tokenGroup, now time.Time) bool {
 	return err == nil
 }
 
-// endToken leaves the work to the next check if the reader holds c.following.
+// endToken ends the subscriptions that need an expired token. If the reader holds c.following, the next check does that.
 func (c *conn) endToken(token *heldToken) {
 	if !c.following.TryLock() {
 		return
@@ -157,7 +157,8 @@ func (c *conn) watchToken() {
 	w.once.Do(func() { w.running.Go(func() { c.server.watchTokens() }) })
 }
 
-// accessCanEnd includes a client without a token, who is trusted only until the first key is created, if it has private subscriptions.
+// accessCanEnd reports whether the client can lose its access. A client without a token is trusted only until the first key is
+// created, which matters only for private subscriptions.
 func (c *conn) accessCanEnd(identity *access.Identity) bool {
 	if identity == nil {
 		return c.followsPrivate()
@@ -167,7 +168,8 @@ func (c *conn) accessCanEnd(identity *access.Identity) bool {
 
 const (
 	tokensEvery = time.Second
-	// warnBefore is cut to a fifth of a short token's lifetime, so that its client does not renew constantly.
+	// warnBefore is how long before expiry a client is warned. It is cut to a fifth of a short token's lifetime, so that the
+	// client does not renew constantly.
 	warnBefore = time.Minute
 	// groupSeconds is how far apart the tokens of a group may expire.
 	groupSeconds = 10

@@ -171,7 +171,7 @@ func (t *turns) due() (n int) {
 
 // pay divides the event's rate, in turns a second, between the lanes, and reduces their debts.
 func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
-	// A normal follower gets at most one turn in each tick, and the low lane the rest of the rate.
+	// A normal follower gets at most one turn in each tick. The low lane gets the rest of the rate.
 	normalCount := float64(t.lanes[normal].queue.Len())
 	lowCount := float64(t.lanes[low].queue.Len())
 	weightedCount := normalCount + lowCount/lowSlowdown

@@ -55,7 +55,7 @@ func chooseProtocol(r *http.Request) (string, error) {
 	return "", nil
 }
 
-// upgrade returns the error for the HTTP response, or nil if there is nobody left to tell.
+// upgrade completes the handshake. It returns the error for the HTTP response, or nil if there is nobody left to tell.
 func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string, reach Reach) error {
 	uncount, err := l.callers.Count(engine.CallerFrom(r.Context()))
 	if err != nil {

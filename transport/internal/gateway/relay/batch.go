@@ -59,7 +59,8 @@ func (b *batch) admit(needs access.Right) []*dispatch.Request {
 	return admitted
 }
 
-// admit returns api.ErrNotAsync for any failure to authenticate, which may be due only to not waiting.
+// admit checks one call's caller without waiting. It returns api.ErrNotAsync for any failure to authenticate, which may be due
+// only to not waiting.
 func (x *exchange) admit(needs access.Right) error {
 	if x.session.Pipeline.StartSpan(&x.Request) {
 		return api.ErrNotAsync // a batch records no spans

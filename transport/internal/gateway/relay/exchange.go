@@ -61,7 +61,7 @@ func (x *exchange) free() {
 	exchanges.Put(x)
 }
 
-// begin returns false if the target is malformed.
+// begin resets the request, and finds its route. It returns false if the target is malformed.
 func (x *exchange) begin() bool {
 	c := &x.call
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: c.Header, Text: c.Body, Nested: c.Nested, Counted: c.Counted && c.IsRead()}

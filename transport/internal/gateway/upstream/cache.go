@@ -258,7 +258,8 @@ func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	return res
 }
 
-// staleHeader changes the ETag, because otherwise a cache would keep Usher-Stale with the body after the outage.
+// staleHeader returns the headers of a stale response. It changes the ETag, because otherwise a cache would keep Usher-Stale with
+// the body after the outage.
 func (c *cached) staleHeader() http.Header {
 	h := c.Header.Clone()
 	if h == nil {

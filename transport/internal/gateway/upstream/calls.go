@@ -48,7 +48,7 @@ type inFlight struct {
 	byNetwork [1024]atomic.Int32 // by the hash of the client's network
 }
 
-// add returns the new total, and the count of the address's network.
+// add changes the counts by n. It returns the new total, and the count of the address's network.
 func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	if network := guest.NetworkOf(from); network.IsValid() {
 		index := maphash.Comparable(seed, network.Addr().As16()) % uint64(len(f.byNetwork))

@@ -143,7 +143,7 @@ func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error)
 	return res, err
 }
 
-// clientOf returns an empty client for a provider webhook.
+// clientOf returns the client for whom a call is made, which is empty for a provider webhook.
 func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string) {
 	switch {
 	case r.Caller.Name != "":

@@ -113,7 +113,7 @@ func (u *upload) end() {
 	u.ended = true
 }
 
-// download aborts the client's connection if the response is cut off, to show that it is incomplete.
+// download relays a response. If the response is cut off, it aborts the client's connection, to show that it is incomplete.
 func download(w http.ResponseWriter, res *http.Response) {
 	for name, values := range res.Header {
 		if name == "Vary" {

@@ -2,9 +2,9 @@ package upstream
 
 import "time"
 
-// A batch costs each replica a log entry, a sync and a round of messages, as much as a hundred joins. So the gateway waits for
-// more calls before it sends: 1 ms for every busyCalls in flight. Above busyLinger it waits half as long, because the delay also
-// limits the throughput of a fixed number of callers.
+// A batch costs each replica a log entry, a sync and a round of messages, whatever its size. That is the cost of a hundred joins.
+// So the gateway waits for more calls before it sends: 1 ms for every busyCalls in flight. Above busyLinger it waits half as
+// long, because the delay also limits the throughput of a fixed number of callers.
 const (
 	busyCalls  = 16
 	busyLinger = 5 * time.Millisecond
@@ -13,8 +13,8 @@ const (
 	loadMemory = 100 * time.Millisecond
 )
 
-// weight makes joins form large batches: nobody notices when a join takes 40 ms longer, and in a small batch its overhead is many
-// times its own cost.
+// weight is how many calls one call counts as. Joins count more, so that they form large batches: nobody notices when a join
+// takes 40 ms longer, and in a small batch its overhead is many times its own cost.
 func (c Class) weight() int {
 	if c == Join {
 		return 8

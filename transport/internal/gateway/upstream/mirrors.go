@@ -81,7 +81,7 @@ func (e *mirrored) Events(ctx context.Context, f engine.EventFilter) (page engin
 	return page, err
 }
 
-// read treats any response that cannot be cached as an unknown event.
+// read decodes a public GET through the cache. A response that cannot be cached counts as an unknown event.
 func (e *mirrored) read(ctx context.Context, target string, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*staleWait) // the buyers' page can be served without this data
 	defer cancel()

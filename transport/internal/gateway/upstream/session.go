@@ -143,7 +143,7 @@ func (s *session) linger() time.Duration {
 	return s.load.linger(time.Now(), s.calls)
 }
 
-// receive ends an exchange at any record but a subscription's frame.
+// receive delivers the records of one message. Every record but a subscription's frame ends its exchange.
 func (s *session) receive(records []link.Record) {
 	for _, r := range records {
 		switch r.Kind {

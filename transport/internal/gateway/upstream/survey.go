@@ -37,7 +37,7 @@ func (u *Upstream) startSurveys() {
 	<-wait.Done()
 }
 
-// keepSurveying also covers the upstream in use, because its URL may lead to other machines by now.
+// keepSurveying surveys one upstream, even while it is in use, because its URL may lead to other machines by now.
 func (u *Upstream) keepSurveying(base string, asked func()) {
 	for logged := false; ; {
 		if u.survey(base) == errReplaced && !logged {

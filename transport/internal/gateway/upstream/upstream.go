@@ -324,7 +324,7 @@ func (c *candidates) offer(s *session, inOtherCluster bool) (won bool) {
 	return !inOtherCluster
 }
 
-// best is called once, after all offers.
+// best returns the winner, or else the last resort. It is called once, after all offers.
 func (c *candidates) best() *session {
 	winner := c.winner.Load()
 	lastResort := c.lastResort.Load()
