@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// compactChart has the content of a chart in a tenth of the bytes: what a row's seats have in common is written once, and
-// coordinates as by coordinateSteps. The page's client/chart.js reads this format.
+// compactChart has the content of a chart in a tenth of the bytes. What a row's seats have in common is written once, and
+// coordinateSteps encodes their coordinates. The page's client/chart.js reads this format.
 type compactChart struct {
 	Name        string            `json:"name"`
 	Categories  []compactCategory `json:"categories"`

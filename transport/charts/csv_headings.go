@@ -40,7 +40,7 @@ func (in *sheetReader) findHeadings() {
 	}
 }
 
-// isHeading ignores cells in columns that Usher does not read.
+// isHeading reports whether a line has no seat and only one cell of text. Columns that Usher does not read do not count.
 func (in *sheetReader) isHeading(row spreadsheet.Row) bool {
 	if in.numberOf(row) != "" || in.cell(row, colCategory) != "" {
 		return false

@@ -140,7 +140,7 @@ func isMonth(start string) bool {
 	return false
 }
 
-// longerMonths lists whole words, because "Main 1" and "Deck 2" begin like a month.
+// longerMonths lists the months' names of four or five letters. A prefix would not do: "Main 1" and "Deck 2" begin like a month.
 var longerMonths = spreadsheet.WordSet("March, April, June, July, Sept, Febr, März, Juni, Juli, janv, févr, mars, avril, juin, juil, août, enero, marzo, abril, mayo, junio, julio")
 
 // isDate matches 1-Feb, 01. Feb, Feb-32, 2026-02-01, 1/2/2026 and 01.02.2026.

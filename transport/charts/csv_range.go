@@ -49,7 +49,7 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	return in.expand(row, cell, ranges)
 }
 
-// expand notes a problem and returns nil if there are too many seats.
+// expand returns the seat numbers of the ranges. If there are too many, it notes a problem and returns nil.
 func (in *sheetReader) expand(row spreadsheet.Row, cell string, ranges []seatRange) []string {
 	n := 0
 	count := in.countOf(row)

@@ -99,7 +99,7 @@ func (r seatRange) overlaps(o seatRange) bool {
 	return o.prefix == r.prefix && endsOverlap && paritiesMeet
 }
 
-// hashCells counts an empty cell as the one above it, which above remembers.
+// hashCells adds some cells of a line to h. An empty cell counts as the one above it, which above remembers.
 func hashCells(h *maphash.Hash, row spreadsheet.Row, columns []int, above []string) {
 	for i, at := range columns {
 		above[i] = cmp.Or(row.Cell(at), above[i])

@@ -40,7 +40,7 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 	}
 }
 
-// markIn requires a cell that is not empty.
+// markIn returns the mark that a cell sets. The cell must not be empty.
 func (in *sheetReader) markIn(row spreadsheet.Row, m markColumn) (meaning column, isSet bool) {
 	cell := row.Cells[m.at]
 	word := spreadsheet.Word(cell)

@@ -23,8 +23,8 @@ var ErrUnknownFormat = errors.New("unknown chart format")
 
 const forms = "Usher reads spreadsheets, pretix's seating plans, seats.io's charts and its own JSON"
 
-// detect ignores the content type, because a wrong file name produces a wrong one. It fails if the bytes are definitely not in
-// the named format.
+// detect returns the format of the bytes, and fails if it is definitely not the named one. It ignores the content type, because a
+// wrong file name produces a wrong one.
 func detect(data []byte, named string) (string, error) {
 	if other := otherFile(data); other != "" {
 		return "", noChart("is " + other)
@@ -79,8 +79,8 @@ func isJSON(data []byte) bool {
 	return bytes.HasPrefix(data, []byte("[")) && json.Valid(data)
 }
 
-// detectJSON counts a broken or indistinct document as Usher's own, whose reader says what is wrong. other describes JSON that is
-// not a chart.
+// detectJSON tells the JSON formats apart. A broken or indistinct document counts as Usher's own, whose reader says what is
+// wrong. other describes JSON that is not a chart.
 func detectJSON(data []byte) (format string, certain bool, other string) {
 	const lenient = true
 	r, problem := jsonread.New(data, lenient)

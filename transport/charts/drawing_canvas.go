@@ -133,7 +133,8 @@ func readDrawnList[T any](r *jsonread.Reader, readElement func(*jsonread.Reader)
 	l := drawnList[T]{path: r.Where()}
 	problems := r.Aside(func() {
 		jsonread.List(r, func(r *jsonread.Reader, _ *struct{}) {
-			// Aside catches the problem that Count reports above the limit.
+			// Count reports a problem once the document has too many drawings. Aside catches that problem, so that the element
+			// only counts as excess.
 			if over := r.Aside(func() { r.Count("drawings", chart.MaxDrawings) }); len(over) > 0 {
 				l.excess++
 			} else {

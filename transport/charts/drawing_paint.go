@@ -20,7 +20,7 @@ type paint struct {
 
 var rgb = regexp.MustCompile(`^rgba?\( ?(\d{1,3})[, ]+(\d{1,3})[, ]+(\d{1,3})(?:[,/ ]+([01]?\.?\d+))? ?\)$`)
 
-// paint leaves a colour in an unknown notation to the theme, with a warning.
+// paint converts a CSS colour. An unknown notation is left to the theme, with a warning.
 func (c *canvas) paint(path, css string) paint {
 	css = strings.ToLower(css)
 	hex := css

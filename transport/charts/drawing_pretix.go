@@ -137,7 +137,7 @@ func gridCell(p chart.Point) [2]int {
 	return [2]int{int(math.Floor(p.X / chairReach)), int(math.Floor(p.Y / chairReach))}
 }
 
-// newDrawnRows requires a chart that has all its seats.
+// newDrawnRows indexes a chart, which must have all its seats.
 func newDrawnRows(c *chart.Chart) *drawnRows {
 	rows := &drawnRows{c, map[[2]int]drawingOwner{}}
 	for i := range c.Sections {

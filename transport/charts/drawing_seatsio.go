@@ -79,7 +79,7 @@ var backgroundFields = []jsonread.Field[seatsioShape]{
 	jsonread.May("showOnRenderedCharts", func(r *jsonread.Reader, o *seatsioShape) { o.hidden = !r.Bool() }),
 }
 
-// readSeatsioShape does not move the reader.
+// readSeatsioShape returns the next object's appearance, without moving the reader.
 func readSeatsioShape(r *jsonread.Reader) *seatsioShape { return shapeReader(seatsioShapeFields)(r) }
 
 // shapeReader returns a function that only looks ahead, so that the caller can read the same object again for its seats.

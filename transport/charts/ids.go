@@ -119,8 +119,8 @@ type alphabet map[rune]string
 
 const cutDigits = 6
 
-// id includes the given number of digits of the text's hash. A long result is cut in the middle, because the ends name the
-// section and the seat.
+// id converts a text to an id, with the given number of digits of its hash. A long result is cut in the middle, because the ends
+// name the section and the seat.
 func (a alphabet) id(text string, digits int) string {
 	id := a.ascii(text)
 	if digits == 0 && len(id) <= chart.MaxID {

@@ -19,7 +19,7 @@ const (
 // A tally counts the size of a chart while it is built, so that an importer can stop at a limit.
 type tally struct{ seats, rows, texts int }
 
-// seat reports whether there is room for more.
+// seat counts a seat, and reports whether there is room for more.
 func (t *tally) seat(s *chart.Seat) bool {
 	t.seats++
 	t.texts += len(s.SeatID) + len(s.Number) + len(s.Category)

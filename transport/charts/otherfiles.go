@@ -153,7 +153,7 @@ func markup(text []byte) string {
 	}
 }
 
-// webPage allows for applications that save a web page as .xls.
+// webPage says what to do with a web page. Some applications save one as .xls.
 func webPage(text []byte) string {
 	if bytes.Contains(bytes.ToLower(text), []byte("<table")) {
 		return "a web page with a table: open it in a spreadsheet application and save it as .xlsx or CSV. " + forms

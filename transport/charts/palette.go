@@ -13,7 +13,8 @@ func colorOf(i int) string { return palette[i%len(palette)] }
 
 var hexColor = regexp.MustCompile(`^#([0-9a-fA-F]{3}|[0-9a-fA-F]{6})$`)
 
-// colorOr falls back to the palette. Other notations ("rgb(…)", names) are not worth refusing a chart for.
+// colorOr replaces a colour that is not hexadecimal with one of the palette. Other notations ("rgb(…)", names) are not worth
+// refusing a chart for.
 func colorOr(color string, i int) string {
 	if hexColor.MatchString(color) {
 		return color

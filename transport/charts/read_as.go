@@ -39,7 +39,8 @@ func (in *sheetReader) choose(option string, userChoice *bool, guess bool, examp
 	return guess
 }
 
-// readAs previews a sheet without a recognized header with the likeliest one, so that the user can say what the columns are.
+// readAs describes how the sheet was read. If no header was recognized, it uses the likeliest one, so that the user can say what
+// the columns are.
 func (in *sheetReader) readAs() ReadAs {
 	t := in.table
 	as := ReadAs{Sheet: t.Sheet, Sheets: t.Sheets, Choices: in.choices}

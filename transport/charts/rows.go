@@ -83,7 +83,7 @@ func (c *rowCollector) noteRepeat(section string, row *chart.Row, path string) {
 	}
 }
 
-// canAppend requires positions for all seats, since only they show who sits side by side.
+// canAppend reports whether piece can join row. All seats must have positions, since only those show who sits side by side.
 func (l *lastRow) canAppend(row, piece *chart.Row) bool {
 	if piece.Whole || row.Whole {
 		return false

@@ -240,7 +240,7 @@ func (b *batch) readWhole(body io.Reader, buffer *bytes.Buffer) error {
 	return nil
 }
 
-// readAnswer ignores a malformed answer, and keeps no part of the decoder's text.
+// readAnswer settles the passenger that an answer is for. It ignores a malformed answer, and keeps no part of the decoder's text.
 func (b *batch) readAnswer(d *wire.Decoder) {
 	id := -1
 	var r reply

@@ -175,7 +175,7 @@ func (c *call) filledPath() (string, error) {
 // repeatable reports whether the call takes effect at most once, however often it is sent.
 func (c *call) repeatable() bool { return c.method == http.MethodGet || c.keyed || c.isConfirmation() }
 
-// isConfirmation reports a call whose hold and reference do the work of an idempotency key.
+// isConfirmation reports whether the call confirms a hold. Its hold and reference do the work of an idempotency key.
 func (c *call) isConfirmation() bool { return c.path == "/v1/reservations/{hold_id}/confirm" }
 
 func (c *call) payment() *PaymentRequest {

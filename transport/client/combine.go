@@ -134,7 +134,7 @@ func (s *server) enqueue(k *call) (*passenger, *time.Timer) {
 	return p, nil
 }
 
-// take requires q.mu.
+// take empties the queue into a batch. The caller holds q.mu.
 func (q *queue) take() *batch {
 	b := newBatch(q.waiting, q.bytes)
 	q.waiting = make([]*passenger, 0, len(q.waiting))

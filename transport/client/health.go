@@ -61,7 +61,7 @@ func (s *server) checkRoutinely() {
 	}
 }
 
-// isLost reuses a check that is no older than maxAge. A failed check moves the client to another server.
+// isLost reports whether s is unresponsive, by a check that is no older than maxAge. A failed check moves the client to another server.
 func (s *server) isLost(maxAge time.Duration) bool {
 	h := &s.health
 	h.mu.Lock()

@@ -17,7 +17,8 @@ type reply struct {
 	stream                *http.Response // in place of body, for a streamed call that has succeeded
 }
 
-// sendAlone reads the whole response unless the call is streamed, so that a truncated one counts as lost.
+// sendAlone makes one attempt outside a batch. It reads the whole response unless the call is streamed, so that a truncated one
+// counts as lost.
 func (s *server) sendAlone(ctx context.Context, k *call) (reply, *Error) {
 	x := s.begin(ctx, s.cluster.config.Timeout+k.wait(), k.repeatable())
 	defer x.stopTimers()
@@ -62,7 +63,7 @@ func readReply(response *http.Response) (reply, error) {
 	return reply{status: response.StatusCode, body: body.String(), requestID: h.Get("X-Request-Id"), retryAfter: h.Get("Retry-After")}, err
 }
 
-// newRequest requires an escaped target.
+// newRequest returns a request with the client's credentials. target must be escaped.
 func (s *server) newRequest(ctx context.Context, method, target string, body []byte) *http.Request {
 	request, _ := http.NewRequestWithContext(ctx, method, s.url+target, bytes.NewReader(body)) // cannot fail: New has checked the URL
 	if key := s.cluster.config.Key; key != "" {

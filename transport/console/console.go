@@ -21,7 +21,8 @@ import (
 
 const root = "/console/"
 
-// policy also allows the QR decoder, which is WebAssembly, and images that a script has made or read from a file.
+// policy extends the usual Content-Security-Policy to allow the QR decoder, which is WebAssembly, and images that a script has
+// made or read from a file.
 var policy = strings.NewReplacer(
 	"script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'",
 	"img-src 'self'", "img-src 'self' blob:",
@@ -66,7 +67,8 @@ func (h handler) page(r *http.Request) *content.File {
 	return content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+h.banner(r)), 1))
 }
 
-// namesFile tells files from screens. Further down than texts/, a dot can belong to an ID: /console/charts/hall.seated.
+// namesFile tells files from screens. Files are only in the root and in texts/. Further down, a dot can belong to an ID:
+// /console/charts/hall.seated.
 func namesFile(urlPath string) bool {
 	dir, name := path.Split(urlPath)
 	dirHasFiles := dir == root || dir == root+"texts/"

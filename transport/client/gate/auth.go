@@ -104,7 +104,8 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 	return original
 }
 
-// authorize ends the turn at once on a path of Config.Done, because the gate does not see whether the site's response is a success.
+// authorize reports whether a request may reach the site. A path of Config.Done ends the turn at once, because the gate does not
+// see whether the site's response is a success.
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
 	kind.guarded = kind.guarded || g.namesGuardedPath(r)

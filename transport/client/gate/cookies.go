@@ -50,7 +50,7 @@ func (v visitor) holder() string {
 	return "gate-" + encoding.EncodeToString(sign([]byte(v), "holder")[:18])
 }
 
-// setVisitor sets a second cookie for the host alone if the browser may reject the domain.
+// setVisitor sets the visitor's cookie, and a second one for the host alone if the browser may reject the domain.
 func (g *Gate) setVisitor(w http.ResponseWriter, r *http.Request, v visitor) {
 	domain, isGuess := g.cookieDomain(r)
 	setCookie(w, r, http.Cookie{Name: visitorCookie, Value: string(v), Domain: domain, Path: "/"}, visitorLifetime)
@@ -186,8 +186,8 @@ func siteCookies(r *http.Request) (header string, changed bool) {
 	return strings.Join(kept, "; "), changed
 }
 
-// setCookie lets browsers send the cookie over HTTPS with the POST that comes back from a payment page. That is safe, because a
-// permit authorizes nothing at the site. In another site's frame, most browsers keep only a partitioned cookie.
+// setCookie completes and sets a cookie. Over HTTPS, browsers also send it with the POST that comes back from a payment page. That is
+// safe, because a permit authorizes nothing at the site. In another site's frame, most browsers keep only a partitioned cookie.
 func setCookie(w http.ResponseWriter, r *http.Request, cookie http.Cookie, lifetime time.Duration) {
 	cookie.MaxAge = int(lifetime.Seconds())
 	cookie.HttpOnly = true

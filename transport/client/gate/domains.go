@@ -53,7 +53,8 @@ func isDomain(name string) bool {
 	return notAddress != nil && hasLabels && (&http.Cookie{Name: "a", Domain: name}).Valid() == nil
 }
 
-// needsSharedID is false for a visitor who comes from the queue page, and so has fetched the id before.
+// needsSharedID reports whether an entrance must first fetch the visitor's id from the first domain. A visitor who comes from the
+// queue page has fetched it before.
 func (g *Gate) needsSharedID(r *http.Request) bool {
 	domain := g.listedDomain(hostOf(r.Host))
 	if domain == "" || domain == g.config.Domains[0] {

@@ -32,7 +32,7 @@ const (
 	pollInterval = 250 * time.Millisecond
 	maxPolling   = 256 // visitors who wait in the gate at once
 	nearPosition = 100 // visitors further back go straight to the queue page
-	// A line that has not moved for this long presumably has a full room.
+	// If the line has not moved for this long, the room is presumably full.
 	standstill = 1250 * time.Millisecond
 
 	// With Config.FailOpen, a provisional permit lasts for provisionalLease, and then as long as Usher's outage, up to
@@ -43,7 +43,7 @@ const (
 	maxToken = 1024 // bytes of an admission token
 )
 
-// turnAway joins no queue, so a client without cookies takes no position.
+// turnAway responds to a request that lacks a permit. It joins no queue, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	// While the room has space, a visitor who returns gets a whole turn.
 	isNew := visitorOf(r) == ""
@@ -117,8 +117,8 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	p, ticket, err := g.takeTurn(r, v, returnURL)
 	g.room.noteJoin()
 
-	// Joining under the same id would return the admission that another browser has used. A guest's token may come from somebody
-	// else's link, and is no reason to change the id.
+	// If another browser has used the admission, the visitor needs a new id, or joining would return it again. A guest's token
+	// may come from somebody else's link, and is no reason to change the id.
 	if codeOf(err) == "admission_in_use" && !isGuestsTurn(r.URL.Query()) {
 		v = newVisitor()
 	}
@@ -193,7 +193,7 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 		if !isOver(err) {
 			return p, "", err
 		}
-		// After any other refusal, the visitor joins like anybody else.
+		// The visitor is told if another browser uses a guest's token. After any other refusal, they join like anybody else.
 		if isGuestsTurn(query) && codeOf(err) == "admission_in_use" {
 			return p, "", err
 		}
@@ -251,8 +251,8 @@ func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 	return at
 }
 
-// isNear is also true at Position 0: a ticket that is kept out of the line because its network has too many. It is admitted soon
-// if nobody else waits.
+// isNear reports whether the turn may come within shortWait. Position 0 counts too: that ticket is kept out of the line because
+// its network has too many tickets, and is admitted soon if nobody else waits.
 func (p position) isNear() bool {
 	inMovingLine := p.State == "waiting" && p.Phase == "line" && !p.Paused
 	return inMovingLine && p.Position <= nearPosition

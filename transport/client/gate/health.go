@@ -49,7 +49,7 @@ func (h *health) begin(request context.Context, ticket string) *probe {
 	return p
 }
 
-// isSlow requires health.mu.
+// isSlow reports whether the request has passed the threshold. The caller holds health.mu.
 func (p *probe) isSlow() bool {
 	if p.pausedAt.IsZero() {
 		return time.Since(p.began) >= p.health.threshold

@@ -46,7 +46,7 @@ func pageOf(r *http.Request, target string) string {
 	return target
 }
 
-// entranceTo sets the cookies that the entrance needs. It returns "" if the target is too long.
+// entranceTo returns the address of a target's entrance, and sets the cookies that it needs. It returns "" if the target is too long.
 func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
 	if len(target) <= maxShortTarget {
 		return enterPath + "?to=" + encoding.EncodeToString([]byte(target))
@@ -67,7 +67,8 @@ func longEntrance(target string) string {
 	return enterPath + "/" + encoding.EncodeToString(sign(nil, target)[:9])
 }
 
-// enteredTarget falls back to "/". The target begins with a slash, so that it cannot lead away from the origin that is put before it.
+// enteredTarget returns an entrance's target, or "/" if it has no valid one. The target begins with a slash, so that it cannot
+// lead away from the origin that is put before it.
 func enteredTarget(r *http.Request) string {
 	target, complete := carriedTarget(r)
 	hasSpaceOrControl := strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c == 0x7f })

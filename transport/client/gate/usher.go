@@ -97,7 +97,8 @@ type position struct {
 	Token    string `json:"admission_token"`
 }
 
-// join sends returnURL only so that Usher checks it. A wrong setting then shows with the first visitor, and not with the first rush.
+// join puts a visitor into the queue. It sends returnURL only so that Usher checks it. A wrong setting then shows with the first
+// visitor, and not with the first rush.
 func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p position, err error) {
 	body := map[string]any{"holder_id": holder, "visitor_address": from, "return_url": returnURL}
 	err = u.call(ctx, http.MethodPost, u.eventPath()+"/queue", body, &p)

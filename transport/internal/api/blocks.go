@@ -78,8 +78,8 @@ func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found
 	return found, err
 }
 
-// tryChannelKey applies the bot check and the limit on wrong keys of joins and claims, so that a read is not a cheaper way to
-// guess keys.
+// tryChannelKey runs a read that takes a channel key. It applies the same bot check and limit on wrong keys as joins and claims,
+// so that the read is not a cheaper way to guess keys.
 func (a *API) tryChannelKey(ctx context.Context, eventID, key string, read func() error) error {
 	if key != "" {
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, eventID); err != nil {

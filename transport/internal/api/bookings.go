@@ -175,7 +175,8 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	return err
 }
 
-// payingHold adds the payment provider's next step from cause, the error of Book. No other response contains that step.
+// payingHold returns a hold whose payment is pending, with the provider's next step from cause, the error of Book. No other
+// response contains that step.
 func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	h, err := a.holdByID(ctx, holdID)
 	if err != nil { // the hold's id is enough for the client to ask again

@@ -60,7 +60,7 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	return r, body
 }
 
-// readNights returns nil if the request is about all events of the booking.
+// readNights returns the events to which a change is limited, or nil for all events of the booking.
 func readNights(body *request.Fields) []string {
 	body.AtMost("event_ids", engine.MaxItems)
 	return nonEmptyTexts(body, "event_ids")

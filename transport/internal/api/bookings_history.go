@@ -84,7 +84,7 @@ type auditedAction struct {
 	auditlog.Effect
 }
 
-// actionsOn merges all attempts of a request into one action.
+// actionsOn returns the requests that may have changed a booking. All attempts of a request are one action.
 func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedAction) {
 	for _, e := range entries {
 		method, target, _ := strings.Cut(e.Action, " ")

@@ -50,7 +50,7 @@ type callerShown struct {
 	Permissions []access.Right `json:"permissions"`
 }
 
-// utcOrZero returns the very zero value for a zero time, because JSON omits no other.
+// utcOrZero returns t in UTC. JSON omits a zero time only if it is exactly time.Time{}.
 func utcOrZero(t time.Time) time.Time {
 	if t.IsZero() {
 		return time.Time{}

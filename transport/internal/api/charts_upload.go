@@ -117,7 +117,7 @@ func uploadInScope(c *Request, r chartUpload) error {
 	return scope.Chart(c, r)
 }
 
-// putChart needs no leader for a dry run, unless that names events.
+// putChart stores a chart. A dry run needs no leader, unless it names events.
 func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport, err error) {
 	var info engine.ChartInfo
 	var created bool
@@ -145,9 +145,9 @@ func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport,
 	return report, err
 }
 
-// storeChart reports whether it has created a chart. Earlier releases imported charts without drawings and display names, and the
-// same upload must still give the same result. So by default they are dropped if the ID already holds this chart in its plain
-// form.
+// storeChart stores an upload, and reports whether that has created a chart. Earlier releases imported only plain charts, without
+// drawings and display names, and the same upload must still give the same result. So by default, a chart that is already stored
+// plain stays so.
 func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartInfo, bool, error) {
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
 		return a.Engine.PutChart(engine.WithChartCondition(ctx, upload.ifSHA256), upload.chartID, c)
@@ -224,7 +224,7 @@ func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
 	return r
 }
 
-// firstListed never returns nil.
+// firstListed cuts a list to maxListed entries, and never returns nil.
 func firstListed[T any](list []T) []T { return response.NeverNull(list[:min(len(list), maxListed)]) }
 
 func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
@@ -250,7 +250,7 @@ func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, err
 	return moves, err
 }
 
-// eventMove has no null lists.
+// eventMove is what moving an event to an uploaded chart would do. Its lists are never null.
 type eventMove struct {
 	EventID      string                `json:"event_id"`
 	Possible     bool                  `json:"possible"`

@@ -44,7 +44,7 @@ func readClaim(c *Request) engine.HoldRequest {
 	return claim
 }
 
-// claimInScope leaves the other nights of a package or a span to the engine.
+// claimInScope checks a claim's holder, events and tier. The engine checks the other nights of a package or a span.
 func claimInScope(c *Request, claim engine.HoldRequest) error {
 	identity := c.Caller.Identity
 	if identity == nil { // a trusted caller
@@ -140,7 +140,8 @@ func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketReq
 	return len(tickets) > 0 && c.Caller.Identity.IsStaffOf(eventID)
 }
 
-// claimedNights returns nil if the nights cannot be read, because the claim itself will report the error.
+// claimedNights returns the events of a span or package. It returns nil if they cannot be read, because the claim itself will
+// report the error.
 func claimedNights(c *Request, span engine.SpanQuery, packageName string) (ids []string) {
 	ctx := engine.WithConsistency(c.Context(), engine.Local)
 	if span.Through != "" {

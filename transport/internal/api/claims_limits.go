@@ -78,7 +78,8 @@ func hasSecretCode(claim *engine.HoldRequest) bool {
 	return claim.Voucher != "" || claim.ChannelKey != ""
 }
 
-// countAlternativeKeys counts the channel keys of a claim with AnyOf. For differ, a missing key counts as different.
+// countAlternativeKeys counts the distinct channel keys of a claim with AnyOf. differ reports whether any two items differ in
+// their key, even by lacking one.
 func countAlternativeKeys(claim *engine.HoldRequest) (distinct int, differ bool) {
 	if !claim.AnyOf {
 		return 0, false

@@ -50,7 +50,7 @@ func (a *API) Refusal(ctx context.Context, claim engine.HoldRequest, err error, 
 // MaySearch reports whether a refused claim gets alternatives, and counts the search. It is separate from Refusal so that a
 // caller knows beforehand whether Refusal will wait for the engine.
 func (a *API) MaySearch(claim engine.HoldRequest, err error) bool {
-	// Alternatives for several nights would be free on only one.
+	// A claim for several nights gets no alternatives, because they would be free on only one night.
 	hasSeveralNights := claim.Package != "" || claim.Through != ""
 	if len(claim.SeatIDs) == 0 || hasSeveralNights {
 		return false

@@ -81,7 +81,7 @@ func pageState(page *engine.EventPage, own bool) (state response.State) {
 	return state
 }
 
-// stateOf makes the fuller view of an event, which staff and some buyers get, private.
+// stateOf returns the state by which an event's response is cached. The fuller view that staff and some buyers get is private.
 func stateOf(e *engine.Event) response.State {
 	return response.State{Name: settingsTag(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }

@@ -134,8 +134,8 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	return page, nil
 }
 
-// ownFeedPage skips empty pages before the feed's end for a caller with a limited scope. Their items were replaced by later
-// changes, and may have been other callers' bookings, which must not end this caller's long poll.
+// ownFeedPage reads the next page. For a caller with a limited scope, it skips empty pages before the feed's end. Their items
+// were replaced by later changes, and may have been other callers' bookings, which must not end this caller's long poll.
 func (a *API) ownFeedPage(ctx context.Context, q engine.FeedQuery) (engine.FeedPage, error) {
 	callersCursor := q.After
 	deadline := time.Now().Add(q.Wait)

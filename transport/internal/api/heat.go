@@ -22,7 +22,7 @@ func (a *API) heatRoutes() []Route {
 	return []Route{a.cached("/v1/events/{event_id}/heat", a.wantHeat)}
 }
 
-// wantHeat sets no ETag, because other nodes have other counts at the same moment.
+// wantHeat serves the report that all callers share. It sets no ETag, because other nodes have other counts at the same moment.
 func (a *API) wantHeat(c *Request) *response.Wanted {
 	q := c.Query()
 	given := q.Has("seats")

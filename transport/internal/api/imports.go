@@ -101,7 +101,7 @@ func importInScope(c *Request, r engine.ImportRequest) error {
 	return nil
 }
 
-// itemInScope leaves the events between the ends of a span to the engine.
+// itemInScope checks the events that an item names. The engine checks those between the ends of a span.
 func itemInScope(c *Request, item *engine.ImportItem) error {
 	events := []string{item.EventID, cmp.Or(item.Through, item.EventID)}
 	for _, night := range item.LaterNights {

@@ -151,7 +151,7 @@ type importedFile struct {
 	Items    []importedRow   `json:"items"`
 }
 
-// readingOf accepts a nil list.
+// readingOf describes how a file's columns were understood. list may be nil.
 func readingOf(list *bookinglist.List) codelist.Reading {
 	if list == nil {
 		return codelist.Reading{}

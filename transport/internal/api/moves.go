@@ -34,7 +34,8 @@ func (a *API) moveBooking(ctx context.Context, r engine.MoveRequest) (moved, err
 	return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 }
 
-// moveInScope need not check EventIDs, which only selects among the booking's events, before or after the move.
+// moveInScope checks the booking and the events that it moves to. EventIDs needs no check, because it only selects among the
+// booking's events, before or after the move.
 func moveInScope(c *Request, r engine.MoveRequest) error {
 	err := cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
 	for _, night := range r.Nights {

@@ -85,7 +85,8 @@ func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsRead
 	return want
 }
 
-// nightsSeats marks the state private if visitors cannot read the map, as when a night is unpublished.
+// nightsSeats returns the combined map and its cache state. The state is private if visitors cannot read the map, as when a night
+// is unpublished.
 func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bool) (*engine.SeatMap, response.State, error) {
 	seatMap, err := read(ctx, versionOnly)
 	if err != nil {

@@ -137,7 +137,7 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	return err
 }
 
-// checkJoiner's rate limit also limits the guessing of invitations.
+// checkJoiner applies the bot check and the rate limit of joins, which also limits the guessing of invitations.
 func (a *API) checkJoiner(ctx context.Context, action botcheck.Action, holderID, eventID string) error {
 	if err := a.People.Check(ctx, action, holderID, eventID); err != nil {
 		return err
@@ -162,7 +162,7 @@ func takeoverInScope(c *Request, r engine.TakeoverRequest) error {
 	return cmp.Or(scope.CheckEvents(c.Caller.Identity, r.EventID), scope.CheckHolder(c.Caller.Identity, r.HolderID))
 }
 
-// takeOver needs no bot check, because the guest has passed theirs.
+// takeOver gives a holder an anonymous guest's places. It needs no bot check, because the guest has passed one.
 func (a *API) takeOver(ctx context.Context, r engine.TakeoverRequest) ([]engine.Place, error) {
 	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func readTicket(c *Request) ticketRequest {
 	return ticketRequest{c.Path("ticket"), c.Query().Text("return_url")}
 }
 
-// position gives the admission token to anyone who has the ticket.
+// position returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
 func (a *API) position(ctx context.Context, r ticketRequest) (ticketPosition, error) {
 	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {

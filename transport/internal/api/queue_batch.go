@@ -84,7 +84,7 @@ func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 	return err == nil
 }
 
-// readQuickJoin requires a published event in the caller's scope.
+// readQuickJoin decodes and checks a join. The event must be published, and in the caller's scope.
 func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	solution := request.First(c.Header.Values(botcheck.Header))
 	// A backend gets no bot challenge itself, but it can forward a visitor's solution. A solution that only another service can verify

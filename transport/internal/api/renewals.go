@@ -28,7 +28,7 @@ func readRenewals(c *Request) renewal.Request {
 	}
 }
 
-// renewalsInScope leaves the other nights of both seasons to the engine.
+// renewalsInScope checks the two events that the request names. The engine checks the other nights of both seasons.
 func renewalsInScope(c *Request, r renewal.Request) error {
 	return scope.CheckEvents(c.Caller.Identity, r.EventID, r.FromEventID)
 }

@@ -104,7 +104,7 @@ func quoteInScope(c *Request, r engine.QuoteRequest) error {
 
 // quote applies a claim's bot check and limit on guesses, so that it is not a cheaper way to try vouchers and keys.
 func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
-	// The quote may reveal whether a code is right, or which seats are best.
+	// A quote that reveals whether a code is right, or which seats are best, needs the bot check.
 	if r.NeedsAdmission() {
 		if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
 			return q, err
@@ -226,8 +226,8 @@ type fenced struct {
 	ServerTime   time.Time         `json:"server_time"`
 }
 
-// fence confirms from the log, not this replica's memory, that the seats still belong to the hold with this token. The response
-// is true only for the moment, and is never cached.
+// fence is for systems that are about to act for a holder. It confirms from the log, not this replica's memory, that the seats
+// still belong to the hold with this token. The response is true only for the moment, and is never cached.
 func (a *API) fence(ctx context.Context, r fenceRequest) (fenced, error) {
 	h, err := a.Engine.Fence(ctx, r.holdID, r.token)
 	if err != nil {

@@ -55,7 +55,7 @@ func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Backend.WriteEntrants(ctx, eventID, w) }), nil
 }
 
-// wantProgress relies on the engine, which gives all callers the same document for a second.
+// wantProgress describes a line's progress document to the cache. The engine gives all callers the same document for a second.
 func (a *API) wantProgress(c *Request) *response.Wanted {
 	eventID := c.Path("event_id")
 	lineID := c.Line()

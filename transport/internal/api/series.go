@@ -32,7 +32,8 @@ func (a *API) seriesRoutes() []Route {
 		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Office.Calendar, dispatch.OK).Costly().Then(shareCalendar),
 		change("PATCH", "", access.Make, readSeriesSettings),
 
-		// ShiftUntil ends each night's block at the same offset from its start as for the event in the path.
+		// ShiftUntil gives each night its own end of the block, as far from that night's start as the request's end is from the
+		// start of the event in the path.
 		change("POST", "/seats", access.Run, func(c *Request, r *seriesChange) {
 			r.ShiftUntil = c.Query().Flag("shift_until")
 			r.Block = new(readBlock(c))

@@ -71,7 +71,7 @@ func (a *API) stocks(ctx context.Context, filter engine.EventFilter) (engine.Eve
 	return page, err
 }
 
-// wantLevels relies on every change of a level advancing the version, and a new item beginning an epoch.
+// wantLevels describes a stock's levels to the cache. Every change of a level advances the version, and a new item begins an epoch.
 func (a *API) wantLevels(c *Request) *response.Wanted {
 	stockID := dispatch.ReadID("stock_id")(c)
 	level := engine.ConsistencyFrom(c.Context())

@@ -74,7 +74,8 @@ func unclearFile(err error, r codelist.Reading) *problem.Problem {
 	return p
 }
 
-// addQuestions says where the charset goes, the only answer that is not a query parameter.
+// addQuestions adds a file's questions to a problem. The detail says where the charset goes, because only that answer is not a
+// query parameter.
 func addQuestions(p *problem.Problem, questions []spreadsheet.Question) {
 	p.Extra["questions"] = questions
 	if questions[0].Option == "charset" {
