@@ -101,8 +101,8 @@ func (f *Files) Run(ctx context.Context, warn func(text string)) {
 	})
 }
 
-// poll acts only once two polls in a row have found the same content, because files that are being replaced may be incomplete or
-// not match each other.
+// poll reloads changed files. It acts only once two polls in a row have found the same content, because files that are being
+// replaced may be incomplete or not match each other.
 func (f *Files) poll(now time.Time) {
 	text, pair, err := f.read()
 	found := text

@@ -60,7 +60,7 @@ type node struct {
 	gateKeyID atomic.Pointer[string] // nil until prepare has the key
 }
 
-// startNode calls stopped when the node has stopped, whether by close or by itself.
+// startNode starts the embedded node. It calls stopped when the node has stopped, whether by close or by itself.
 func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger, stopped func()) (*node, error) {
 	address := cmp.Or(f.NodeListen, defaultNodeListen)
 	local, err := server.IsLoopback(address)

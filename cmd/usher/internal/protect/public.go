@@ -73,7 +73,7 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 		public.HandleFunc(method+" "+queuePath+path, asVisitor)
 	}
 
-	// The mux would redirect any of the site's paths that contain // or a dot segment.
+	// Only the queue's requests go through the mux, which would redirect any of the site's paths that contain // or a dot segment.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, queuePath) {
 			public.ServeHTTP(w, r)

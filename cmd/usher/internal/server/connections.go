@@ -49,7 +49,7 @@ func limitsWithin(files int, l transport.Limits) transport.Limits {
 	return l
 }
 
-// retrying is for plain http.Servers; package transport retries a failed Accept itself.
+// retrying logs and retries a failed Accept. It is for plain http.Servers; package transport does that itself.
 func retrying(ln net.Listener, log *slog.Logger) net.Listener {
 	return guard.Retrying(ln, func(err error) {
 		log.Error("usher: a connection could not be accepted; retrying", "listener", ln.Addr().String(), "err", err)

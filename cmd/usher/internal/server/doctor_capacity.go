@@ -69,5 +69,5 @@ func checkGroups(f *nodeFacts) transport.Finding {
 	fullest := slices.Index(events, slices.Max(events))
 	group := fullest + 1 // the list begins with group 1, because group 0 holds no events
 	return shouldDo(id, fmt.Sprintf("Group %d has had %d of the %d events that a group can have.", group, events[fullest], engine.MaxGroupEvents),
-		"Put new organizers on another cluster: see docs/operations/several-clusters.md.")
+		"Put new organizers on another cluster: see docs/operations/capacity.md#several-clusters.")
 }

@@ -105,7 +105,8 @@ func checkEndlessKeys(f *nodeFacts) transport.Finding {
 
 const unusedAfter = 7 * 24 * time.Hour
 
-// checkUnusedKeys knows only of the calls that this node has served since its start, so in a cluster its result is uncertain.
+// checkUnusedKeys finds keys that nobody uses. A node knows only of the calls that it has served since its start, so in a cluster
+// the result is uncertain.
 func checkUnusedKeys(f *nodeFacts) transport.Finding {
 	const id = "unused_keys"
 	active := f.active()

@@ -58,7 +58,7 @@ func checkPanics(f *nodeFacts) transport.Finding {
 	if len(halted) == 0 {
 		return noFinding
 	}
-	return mustDo("panics", strings.Join(halted, " "), "usher cluster status, and then docs/operations/panics.md")
+	return mustDo("panics", strings.Join(halted, " "), "usher cluster status, and then docs/operations/troubleshooting.md")
 }
 
 func checkZones(f *nodeFacts) transport.Finding {

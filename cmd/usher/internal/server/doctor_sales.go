@@ -41,7 +41,8 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 	}
 }
 
-// checkOnlineSales never prevents production, since a venue may sell only at its counter.
+// checkOnlineSales warns of events that nobody can buy online. That never prevents production, since a venue may sell only at its
+// counter.
 func checkOnlineSales(f *nodeFacts) transport.Finding {
 	const id = "online_sales"
 	switch events := f.Sales[guest.NoSignIn]; {

@@ -23,7 +23,8 @@ type BackupFlags struct {
 	BackupSnapshotInterval *cli.Period `placeholder:"D" help:"How often all data is uploaded in full. A restore replays the changes since then. Default: 6h, or a quarter of the retention if that is less."`
 }
 
-// Backup returns nil without --backup-to. It does not contact the store, so that a node can start while the store is down.
+// Backup returns the backup's configuration, or nil without --backup-to. It does not contact the store, so that a node can start
+// while the store is down.
 func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.ContinuousBackup, error) {
 	keys := strings.Fields(strings.Join(f.BackupPublicKey, " "))
 	if f.BackupTo == "" {

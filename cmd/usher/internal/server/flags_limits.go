@@ -9,7 +9,7 @@ import (
 )
 
 type LimitFlags struct {
-	Limit []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
+	Limit []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/security.md#rate-limits lists the names."`
 }
 
 func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
@@ -35,7 +35,7 @@ func parseLimit(value string) (n int, ok bool) {
 	return n, err == nil && n > 0
 }
 
-// LimitsOff must be called after [LimitFlags.Limits] has validated the flags.
+// LimitsOff names the limits that are off. Call it after [LimitFlags.Limits] has validated the flags.
 func (f *LimitFlags) LimitsOff() (names []string) {
 	for _, given := range f.Limit {
 		if name, value, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(value), "off") {

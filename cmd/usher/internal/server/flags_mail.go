@@ -83,7 +83,8 @@ func checkMailConfig(c mailer.Config) error {
 	return err
 }
 
-// Open does not connect, because a mail server that is down must not stop sales. On an error, it closes the site's listeners.
+// Open creates the sender. It does not connect, because a mail server that is down must not stop sales. On an error, it closes
+// the site's listeners.
 func (m *Mail) Open(ctx context.Context, s *Site) (err error) {
 	m.config.PublicURL = cmp.Or(m.config.PublicURL, s.URL())
 	m.Sender, err = mailer.New(m.config)

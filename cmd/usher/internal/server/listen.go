@@ -59,7 +59,7 @@ func ListenAdmin(addr string, say func(string)) (net.Listener, error) {
 
 const defaultAdmin = "127.0.0.1:9090"
 
-// ListenNear falls back to any free port if addr fails and is only the default, so that a demo can run beside a server.
+// ListenNear opens addr. If that fails and addr is only the default, it takes any free port, so that a demo can run beside a server.
 func ListenNear(what, addr, defaultAddr string, say func(string)) (net.Listener, error) {
 	ln, err := listen(what, addr, 0)
 	if err == nil || addr != defaultAddr {
@@ -87,8 +87,8 @@ func CloseListeners(all ...net.Listener) {
 	}
 }
 
-// listenTCP sends keep-alive probes only after a minute of silence, so healthy websockets, which are pinged more often, get none.
-// Go's default would probe every idle client every 15 s.
+// listenTCP opens a listener that sends keep-alive probes only after a minute of silence, so healthy websockets, which are pinged
+// more often, get none. Go's default would probe every idle client every 15 s.
 func listenTCP(addr string) (net.Listener, error) {
 	c := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: time.Minute}}
 	return c.Listen(context.Background(), "tcp", addr)

@@ -83,7 +83,7 @@ func (n *Node) Serve(ctx context.Context) error {
 // could not be restarted.
 const closeTimeout = 20 * time.Second
 
-// Close returns an error if the engine does not stop in time. The process should exit even then.
+// Close stops the engine. If that takes too long, it returns an error, and the process should exit anyway.
 func (n *Node) Close() error {
 	closed := make(chan error, 1)
 	go func() { closed <- n.Engine.Close() }()

@@ -74,7 +74,7 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	return lines, mode, nil
 }
 
-// linesAgain fails if the file has become a pipe or a device, since opening that might block forever.
+// linesAgain rereads the file. It fails if the file has become a pipe or a device, since opening that might block forever.
 func (f *flagFile) linesAgain() ([]string, fs.FileMode, error) {
 	if info, err := os.Stat(f.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, 0, fmt.Errorf("%s: %s is not a regular file any more", f.flag, f.path)

@@ -25,7 +25,7 @@ type Secrets struct {
 // NewSecrets returns a Secrets that logs to log, but never what is in a file.
 func NewSecrets(log *slog.Logger) *Secrets { return &Secrets{log: log, every: time.Second} }
 
-// read registers a file for Watch, which calls use on later changes of its content.
+// read reads a file, and registers it for Watch, which calls use on later changes.
 func (s *Secrets) read(flag, path string, maxSecrets int, use func(lines []string, e *engine.Engine) error) ([]string, error) {
 	f := &flagFile{flag: flag, path: path, maxSecrets: maxSecrets, use: use}
 	lines, mode, err := f.lines()
@@ -84,8 +84,8 @@ func (s *Secrets) Watch(ctx context.Context, e *engine.Engine) {
 	}
 }
 
-// poll acts only once two polls in a row have found the same content, because a file that is edited in place is empty or half
-// written for a moment.
+// poll reloads a changed file. It acts only once two polls in a row have found the same content, because a file that is edited in
+// place is empty or half written for a moment.
 func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 	lines, mode, err := f.linesAgain()
 	found := strings.Join(lines, "\n")

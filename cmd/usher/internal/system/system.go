@@ -55,10 +55,11 @@ func FileKey(path string) string {
 	return path
 }
 
-// AnybodyReads is false on Windows, where an access control list decides, and Go makes the mode up.
+// AnybodyReads reports whether all users may read a file. It is false on Windows, where an access control list decides, and Go
+// makes the mode up.
 func AnybodyReads(mode fs.FileMode) bool { return hasModes && mode.IsRegular() && mode&0o004 != 0 }
 
-// AnybodyWrites is always false on Windows.
+// AnybodyWrites is like [AnybodyReads], for writing.
 func AnybodyWrites(mode fs.FileMode) bool { return hasModes && mode.IsRegular() && mode&0o002 != 0 }
 
 // ScratchFile creates a file that the system deletes when it is closed, even if the process is killed. It is in dir, or in the

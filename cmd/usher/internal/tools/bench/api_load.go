@@ -58,7 +58,7 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 	return &apiSpeed{ClaimsPerSecond: t.WinsPerSecond, Latency: t.Won, CPUPerClaim: microsEach(l.CPU, t.Wins), Claims: t.Wins, Duration: t.Seconds}, nil
 }
 
-// runWaves times only the claims, not admitting the buyers or checking their seats.
+// runWaves runs waves of real buyers for d. Only the claims are timed, not admitting the buyers or checking their seats.
 func (l *apiLoad) runWaves(ctx context.Context, d time.Duration, way apiCaller, runWorkers func(limit time.Duration)) (err error) {
 	_, buyersCallDirectly := way.(httpCaller)
 	for l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
@@ -82,7 +82,7 @@ func (l *apiLoad) runWaves(ctx context.Context, d time.Duration, way apiCaller, 
 	return nil
 }
 
-// client needs more than one connection only if each claim has a new TLS handshake.
+// client calls until the run ends. It reconnects only if each claim has a new TLS handshake.
 func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w worker) error {
 	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 	secure := l.tls.Clone()

@@ -57,7 +57,8 @@ func claimBody(b *realBuyer) string {
 		b.event.ID, b.best.Quantity, buyer.ChildTicket, b.holder, int(buyer.HoldTTL.Seconds()))
 }
 
-// record adds the buyers' seats to the ledger. Each must have got the named pair or, for best available, two adjacent seats in one row.
+// record adds the buyers' seats to the ledger. Each buyer must have got the named pair or, for best available, two adjacent seats
+// in one row.
 func (s *apiSale) record(buyers []apiBuyer) error {
 	for i := range buyers {
 		b := &buyers[i]

@@ -16,7 +16,7 @@ type checkoutLoad struct {
 	orders bool
 }
 
-// caller treats a refusal as an error, because no two callers ask for the same seat.
+// caller buys one seat after the other. A refusal is an error, because no two callers ask for the same seat.
 func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 	holder := holderName(w)
 	for l.Running() {

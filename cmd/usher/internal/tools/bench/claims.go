@@ -38,7 +38,7 @@ With --chart, parties have 1 (20 %), 2 (50 %), 3 (10 %) or 4 (20 %) people, and 
 The CPU time per win is that of the whole process: all replicas and the clients.`
 }
 
-// claimsReport calls a claim that got its seats a win.
+// claimsReport holds the results. A win is a claim that got its seats.
 type claimsReport struct {
 	Bench string `json:"bench"`
 	totals

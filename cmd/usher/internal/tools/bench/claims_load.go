@@ -132,7 +132,7 @@ func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engin
 	return cmp.Or(l.Engine.ReleaseMany(ctx, releases)...)
 }
 
-// pick returns a nil event if all seats are sold.
+// pick returns the next seat to claim, or a nil event if all are sold.
 func (l *claimLoad) pick(rng *rand.Rand) (e *Event, seat int) {
 	if l.cmd.Hot > 0 {
 		return l.Events[0], rng.IntN(l.cmd.Hot)

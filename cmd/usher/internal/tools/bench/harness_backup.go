@@ -22,8 +22,8 @@ func (f *backupFlags) backup(ctx context.Context, data string) (*engine.Continuo
 	return flags.Backup(ctx, data)
 }
 
-// whileBackingUp fails unless the backup works before measure and catches up afterwards, because a broken backup would appear to
-// cost nothing.
+// whileBackingUp calls measure. It fails unless the backup works before and catches up afterwards, because a broken backup would
+// appear to cost nothing.
 func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure func() error) error {
 	if !e.BackupStatus().Enabled {
 		return measure()

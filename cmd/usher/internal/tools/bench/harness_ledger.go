@@ -24,7 +24,7 @@ func NewEvent(id string, seats int) *Event {
 	return &Event{ID: id, granted: make([]atomic.Uint64, (seats+63)/64)}
 }
 
-// Grant counts a double allocation if somebody has the seat already.
+// Grant records a grant, and counts a double allocation if somebody has the seat already.
 func (e *Event) Grant(seat int) {
 	bit := uint64(1) << (seat % 64)
 	before := e.granted[seat/64].Or(bit)
@@ -33,10 +33,10 @@ func (e *Event) Grant(seat int) {
 	}
 }
 
-// Free must be called before the seat is released, because another client may get it right after that.
+// Free marks a seat as free. Call it before the release, because another client may get the seat right after that.
 func (e *Event) Free(seat int) { e.granted[seat/64].And(^(uint64(1) << (seat % 64))) }
 
-// Grant counts a seat that is not on the chart as a double allocation.
+// Grant records seats by id. One that is not on the chart counts as a double allocation.
 func (s *stage) Grant(e *Event, seatIDs []string) {
 	for _, id := range seatIDs {
 		if seat, ok := s.Index.Find(id); ok {

@@ -127,7 +127,7 @@ func (w worker) Count(took time.Duration, won, refused int) {
 	}
 }
 
-// Record returns err, unless that only says that the seats were taken.
+// Record counts a claim. It returns err, unless that only says that the seats were taken.
 func (w worker) Record(took time.Duration, err error) error {
 	switch {
 	case err == nil:

@@ -29,7 +29,7 @@ func RealSpec(c *chart.Chart) engine.EventSpec {
 	return spec
 }
 
-// addTaxAndCap sets a cap that every claim is counted against, but that none reaches.
+// addTaxAndCap adds taxes, and a cap that every claim is counted against, but that none reaches.
 func addTaxAndCap(spec *engine.EventSpec, seats int) {
 	spec.Taxes = tax.Rates{"VAT": {Percent: 7_0000, Included: true}} // 7 %
 	for name, fee := range spec.Fees {

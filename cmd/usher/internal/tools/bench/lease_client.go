@@ -170,7 +170,7 @@ func (c *leaseClient) withinLease() time.Duration {
 	return time.Duration(c.rng.Int64N(int64(leaseTTL) * 9 / 10))
 }
 
-// endUse adds a lease to the ledger or, for a late holder, schedules a call at the time at that will add it.
+// endUse adds a lease to the ledger. For a late holder, it instead schedules a late call, which will add the lease.
 func (c *leaseClient) endUse(lease scheduledCall, at time.Duration) {
 	if !lease.late {
 		c.ledger.add(c.No, lease.leaseRecord)
@@ -192,7 +192,7 @@ func (c *leaseClient) renew(lease scheduledCall) {
 	c.endUse(lease, time.Since(c.start)+leaseTTL+lateAfter)
 }
 
-// release reads the hold afterwards, to learn at what log time the lease ended.
+// release ends a lease early, and then reads the hold to learn at what log time it ended.
 func (c *leaseClient) release(lease scheduledCall) {
 	seen := c.seen
 	asked := micros(time.Since(c.start))

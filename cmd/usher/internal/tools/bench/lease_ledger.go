@@ -57,7 +57,8 @@ func (l *leaseLedger) add(client int, r leaseRecord) {
 // before seen, the newest log time that the holder knew when it asked.
 func leaseEnd(expires, seen, reported int64) int64 { return min(expires, max(seen, reported)) }
 
-// verify must be called after all clients are done. A repeated token counts as a double allocation, and a missing one as a lost grant.
+// verify checks every lease. Call it after all clients are done. A repeated token counts as a double allocation, and a missing
+// one as a lost grant.
 func (l *leaseLedger) verify() (a Audit) {
 	all := l.sorted()
 	a.DoubleAllocations, a.LostGrants = tokenFaults(all)
@@ -84,8 +85,8 @@ func (l *leaseLedger) sorted() []leaseRecord {
 	return all
 }
 
-// seatDoubles takes one seat's leases in order of their tokens. It compares a grant with all earlier leases, because the last one
-// may have ended before another.
+// seatDoubles counts the double grants among one seat's leases, given in order of their tokens. It compares a grant with all
+// earlier leases, because the last one may have ended before another.
 func seatDoubles(leases []leaseRecord) (doubles int64) {
 	latestEnd, latestReleaseAsked := leases[0].end, leases[0].releaseAskedAt
 	for i := 1; i < len(leases); i++ {
@@ -98,7 +99,7 @@ func seatDoubles(leases []leaseRecord) (doubles int64) {
 	return doubles
 }
 
-// tokenFaults relies on an event numbering its grants without gaps.
+// tokenFaults counts repeated and missing tokens. An event numbers its grants without gaps.
 func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 	if len(all) == 0 {
 		return 0, 0

@@ -40,7 +40,7 @@ const (
 	enterCall          // begin to use an admission
 	claimCall
 	bookCall
-	releaseCall // and leave the waiting room
+	releaseCall // release a hold, and leave the waiting room
 	leaveCall
 )
 

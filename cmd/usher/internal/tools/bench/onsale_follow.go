@@ -75,7 +75,7 @@ func (s *onsale) act(step fanStep, now int64) {
 // send queues a call, whose response arrives in onsale.returned.
 func (s *onsale) send(call *engineCall) { s.queue = append(s.queue, call) }
 
-// arrive does not count a person with a ticket, who is coming back.
+// arrive lets a person in. One who has a ticket is coming back, and is not counted again.
 func (s *onsale) arrive(who uint32, person *fan, now int64) {
 	if person.ticket == 0 {
 		s.People++
@@ -207,7 +207,7 @@ func (s *onsale) endLobby(now int64) {
 	}
 }
 
-// recordAdmission takes at as the engine's time, in Unix milliseconds.
+// recordAdmission notes an admission. at is the engine's time, in Unix milliseconds.
 func (s *onsale) recordAdmission(who uint32, person *fan, at, now int64) {
 	person.state = fanAdmitted
 	s.Admitted++

@@ -117,7 +117,6 @@ func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 	return f
 }
 
-// fanTiers lists the waiting room's priority tiers.
 var fanTiers = [...]string{"", "gold", "platinum"}
 
 func arrival(rng *rand.Rand) int64 {

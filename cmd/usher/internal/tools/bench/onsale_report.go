@@ -65,7 +65,6 @@ type onsaleColumn struct {
 	Real       float64 `json:"real_s"`
 }
 
-// sumUp derives the results that are not plain counters.
 func (s *onsale) sumUp() *onsaleColumn {
 	latency := s.latency.Latency()
 	c := s.onsaleColumn

@@ -39,7 +39,7 @@ func (s *onsale) accepted(call *engineCall, who uint32, person *fan, now int64) 
 	s.schedule.add(now+min(looking+deciding, longestDecision).Milliseconds(), who, toDecide)
 }
 
-// countRefusal relies on a person with a request making a claim only if no seats fitted it.
+// countRefusal counts a refused claim. A person with a request makes a claim only if no seats fitted the request.
 func (s *onsale) countRefusal(who uint32) {
 	s.Refused++
 	if s.line != nil && s.cmd.HasRequest(int(who)) {

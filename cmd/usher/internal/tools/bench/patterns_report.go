@@ -73,7 +73,6 @@ type metric struct {
 	decimals int
 }
 
-// measured lists the fields of which a median is taken.
 func (l *patternRow) measured() []metric {
 	return []metric{
 		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4},

@@ -95,7 +95,7 @@ func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
 	return nil
 }
 
-// checkOffers needs the room to be paused.
+// checkOffers checks the holds that admissions have made. The room must be paused.
 func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	var admitted []uint32
 	if err := q.line.View(func(v serving.LineView) {

@@ -51,7 +51,7 @@ func minSeats(real bool) int {
 }
 
 // pairs returns the buyers of the events from number first on, in the order in which they claim. The chart must be a stadium.
-// Each wants the best available pair, or one that nobody else wants.
+// Each buyer wants the best available pair, or one that nobody else wants.
 func (s *realStage) pairs(first int, best bool) []realBuyer {
 	pairs := buyer.PairsOf(len(s.SeatIDs))
 	perEvent := pairs.Buyers()

@@ -388,7 +388,7 @@ func (s *shop) seatMap(event, query string) call {
 	return newCall(func(ctx context.Context) error { return errOf(s.SeatMap(ctx, event, 0)) }, "GET /v1/events/%s/seats%s", event, query)
 }
 
-// claim takes "/counter" as desk for a sale at the counter, and otherwise "".
+// claim completes a request. desk is "/counter" for a sale at the counter, and otherwise "".
 func (s *shop) claim(desk string, r engine.HoldRequest) call {
 	r.HolderID = s.visitor()
 	fields := wantedSeats(r.SeatIDs, r.Best)

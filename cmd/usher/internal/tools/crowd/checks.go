@@ -18,7 +18,7 @@ type outcome struct {
 	seats engine.SeatMap
 }
 
-// admitted relies on nobody leaving the line in any other way.
+// admitted counts the people who have left the line, which nobody does except by admission.
 func (o *outcome) admitted() int { return o.room.Joined - o.room.Waiting }
 
 type checks struct {
@@ -58,7 +58,7 @@ func (c *checks) addPositions(o *outcome) {
 	}
 }
 
-// keptPosition relies on everybody waiting in one line, and leaving it only by admission.
+// keptPosition reports whether a person kept the drawn position. Everybody waits in one line, and leaves it only by admission.
 func keptPosition(r personRecord, admitted int) bool {
 	if r.Moved {
 		return false

@@ -79,7 +79,7 @@ func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 
 func (c *Cmd) pacedBuyers() int { return (warmUpSeconds + int(c.Duration.Seconds())) * c.Admissions }
 
-// mapCosts admits all watchers, so that they get frames at the full rate. Others claim at a fixed pace.
+// mapCosts measures live seat maps. All watchers are admitted, so that they get frames at the full rate. Others claim at a fixed pace.
 func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	sale := s.admitAll(ctx, size{people: s.Watchers + s.pacedBuyers(), connected: s.Watchers}, s.front())
 	sale.runStep(stepFollowTopics)
@@ -104,7 +104,6 @@ func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	return sale
 }
 
-// mapAge has a sample for each seat change and each watcher.
 func mapAge(changes []seatChange, arrivals []frameArrival) bench.Latency {
 	slices.SortFunc(changes, func(a, b seatChange) int { return cmp.Compare(a.Version, b.Version) })
 	h := bench.NewHistogram()

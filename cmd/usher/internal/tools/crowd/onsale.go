@@ -38,18 +38,21 @@ func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected, watchers: s.Watchers, polls: s.Polls}, s.front(), withLobby)
 	counts := &sale.tally
 
+	// People join the lobby, and some keep a websocket open.
 	memoryBefore := sale.read(s.front().LiveMemory)
 	sale.measure("lobby", "joins", &counts.Joins, func() { sale.runStep(stepJoin) })
 	sale.measure("connect", "websockets", &counts.Connections, func() { sale.runStep(stepConnect) })
 	report.IdleBytes = (sale.read(s.front().LiveMemory) - memoryBefore) / int64(s.Connected)
 	sale.measure("topics", "websockets", new(int64(s.Connected)), func() { sale.runStep(stepFollowTopics) })
 
+	// After the draw, people without a websocket fetch their positions, and poll until their turn is near.
 	sale.measure("draw", "websockets", new(int64(s.Connected)), sale.draw)
 	sale.runStep(stepAwaitLine)
 	sale.measure("places", "fetches", &counts.PositionFetches, func() { sale.runStep(stepFetchPositions) })
 	sale.runStep(stepApproach)
 	sale.measure("progress", "polls", &counts.Polls, func() { sale.runStepN(stepPoll, maxSample) })
 
+	// Sell for a while, and then through a failover.
 	sale.runStepN(stepWatch, s.Watchers)
 	report.OpenBefore = sale.read(sale.websockets)
 	sale.measure("sale", "bookings", &counts.Bookings, func() {
@@ -62,6 +65,7 @@ func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 		sale.close()
 	})
 
+	// Check that everybody's seat map and position are still right.
 	sale.measure("maps", "snapshots", &counts.Snapshots, func() {
 		sale.runStepN(stepWatch, s.Connected)
 		sale.compareMaps(s.Connected)

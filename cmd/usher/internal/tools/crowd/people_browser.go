@@ -94,7 +94,7 @@ func (s *share) connect(p *person) error {
 
 func (b *browser) isConnected() bool { return !b.following.IsZero() }
 
-// await calls done with the browser's mutex held.
+// await waits until done is true of each person's browser. It calls done with the browser's mutex held.
 func (s *share) await(people []*person, what string, done func(*browser) bool) error {
 	deadline := time.Now().Add(maxWait)
 	for len(people) > 0 {

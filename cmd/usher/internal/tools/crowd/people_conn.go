@@ -198,7 +198,8 @@ const (
 
 var writeBuffers sync.Pool
 
-// openSocket presents the queue ticket of people at the front, because a full server keeps some websockets in reserve for them.
+// openSocket opens a websocket. People at the front present their queue ticket, because a full server keeps some websockets in
+// reserve for them.
 func (s *share) openSocket(p *person, atFront bool) (*websocket.Conn, error) {
 	d := websocket.Dialer{
 		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial(s.Servers, s.tls) },

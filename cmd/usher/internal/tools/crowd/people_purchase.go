@@ -124,7 +124,7 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 	return nil
 }
 
-// retryAfter does nothing if the connection has changed meanwhile, because a new one resends everything itself.
+// retryAfter calls retry after a delay, unless the connection has changed, because a new one resends everything itself.
 func (b *browser) retryAfter(delay time.Duration, retry func()) {
 	ws := b.ws
 	b.share.record(func(t *tally) { t.Retries++ })

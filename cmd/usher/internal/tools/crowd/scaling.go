@@ -26,6 +26,7 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		name    string
 		divisor int
 	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
+		// Bring the crowd up to the moment before the first admission.
 		scaled := size{
 			people: s.People / crowd.divisor, connected: s.Connected / crowd.divisor,
 			watchers: s.Watchers / crowd.divisor, polls: s.Polls / crowd.divisor,

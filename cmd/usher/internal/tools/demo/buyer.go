@@ -38,7 +38,7 @@ type shopper struct {
 	offered string // the hold that the admission has made, until the buyer has seen it
 }
 
-// visit lets the first buyers decide sooner, so that seats are sold from the first second.
+// visit takes the buyer through the shop. The first buyers decide sooner, so that seats are sold from the first second.
 func (b *shopper) visit(ctx context.Context) {
 	ownHabits := habits
 	ownHabits.Deciding = func(rng *rand.Rand) time.Duration { return min(habits.Deciding(rng), time.Since(b.crowd.begun)) }

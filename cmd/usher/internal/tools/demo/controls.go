@@ -150,7 +150,7 @@ func (c *controls) reset(ctx context.Context) error {
 	return c.endRush(ctx)
 }
 
-// endRush is called with changing held.
+// endRush sends the crowd home, and takes its event off sale. The caller holds changing.
 func (c *controls) endRush(ctx context.Context) error {
 	c.mu.Lock()
 	r := c.rush

@@ -34,7 +34,7 @@ var (
 	cutNode  = fault{(*cluster.Cluster).Cut, "cut off"}
 )
 
-// breakNode returns the node's id. It measures any failover in the background.
+// breakNode injects a fault, and returns the node's id. It measures any failover in the background.
 func (c *controls) breakNode(id string, f fault) (string, error) {
 	c.breaking.Lock()
 	defer c.breaking.Unlock()

@@ -193,7 +193,7 @@ func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transpo
 	}
 }
 
-// run returns an error if a node halts or a listener fails.
+// run serves the demo. It returns an error if a node halts or a listener fails.
 func (d *demo) run(interrupted context.Context) error {
 	running, ctx := errgroup.WithContext(d.cluster.Context())
 	serving, stopServing := context.WithCancel(ctx)

@@ -79,7 +79,8 @@ func (in *inbox) serve(w http.ResponseWriter, id string) {
 	_ = inboxMarkup.Execute(w, map[string]any{"Messages": all, "Size": inboxSize})
 }
 
-// buyersPage keeps the method First visible through pages. The server looks for it on its page handler, to learn what to preload.
+// buyersPage is the page handler that the type pages wraps. A plain http.Handler would hide First, from which the server learns
+// what to preload.
 type buyersPage interface {
 	http.Handler
 	First(eventID, chartID, chartSHA256 string) []string

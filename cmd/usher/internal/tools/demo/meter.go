@@ -186,7 +186,7 @@ func (m *meter) latest() measurement {
 	return m.samples[len(m.samples)-1]
 }
 
-// read takes a Unix time in milliseconds.
+// read returns the samples after a Unix time in milliseconds.
 func (m *meter) read(since int64) (watched, []measurement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -98,7 +98,7 @@ func (d *demo) serveState(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, sale.controls.state(since))
 }
 
-// serveControl goes on if the visitor leaves the page meanwhile.
+// serveControl carries out a button's action, even if the visitor leaves the page meanwhile.
 func (d *demo) serveControl(w http.ResponseWriter, r *http.Request, do func(context.Context, *controls, *http.Request) error) {
 	sale := d.onSale.Load()
 	if sale == nil {

@@ -167,8 +167,8 @@ func (p *programme) take(entry *showSpec) *engine.Event {
 	return &event
 }
 
-// isEventOf goes by the time in the event's id, which a postponement keeps. The demo's fee or limit tells a renamed show from an
-// event that a visitor has created for that time.
+// isEventOf recognizes a show's stored event by the time in the event's id, which a postponement keeps. The demo's fee or limit
+// tells a renamed show from an event that a visitor has created for that time.
 func (p *programme) isEventOf(entry *showSpec, ev *engine.Event) bool {
 	if !strings.HasSuffix(ev.EventID, ":"+entry.time) || (entry.gated && ev.WaitingRoom == nil) {
 		return false

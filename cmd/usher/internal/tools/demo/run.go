@@ -50,7 +50,8 @@ func (p *programme) openRun(ctx context.Context, run *runSpec, first engine.Even
 	return p.tolerate(ctx, "The "+run.title+" is not on sale", p.openPackage(ctx, run, first, nights))
 }
 
-// openPackage keeps a stored package, which a visitor may have changed, if that is on sale and has only these nights.
+// openPackage puts the package on sale. It keeps a stored package, which a visitor may have changed, if that is on sale and has
+// only these nights.
 func (p *programme) openPackage(ctx context.Context, run *runSpec, first engine.Event, nights []engine.Event) error {
 	stored, err := p.engine().Packages(ctx, first.EventID)
 	if err != nil {

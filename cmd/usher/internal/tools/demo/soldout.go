@@ -49,7 +49,7 @@ func (s *soldOut) run(ctx context.Context, failed func(context.Context, error)) 
 	}
 }
 
-// step first sells the seats that the previous step gave back.
+// step sells the seats that the previous step gave back, gives back more, and refills the waiting list.
 func (s *soldOut) step(ctx context.Context) error {
 	if err := errors.Join(s.takeOffers(ctx), s.buyLeftovers(ctx)); err != nil {
 		return err
@@ -119,7 +119,7 @@ func (s *soldOut) book(ctx context.Context, holdID string) error {
 	return err
 }
 
-// giveBack lists seats for resale that suit the first possible waiting party.
+// giveBack finds the first waiting party that simulated buyers have seats for, and lists those seats for resale.
 func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) error {
 	m, err := s.engine().SeatMap(ctx, s.event, 0)
 	if err != nil {
