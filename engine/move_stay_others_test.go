@@ -18,8 +18,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file combines stays with other features.
-
 func TestLateGuestIsNotCheckedInForTheWrongNight(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 2, func(_ int, s *engine.EventSpec) {

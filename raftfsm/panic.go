@@ -17,7 +17,7 @@ import (
 
 // A panic halts a shard group's state machine, but not its Raft. So the replica still votes and stores entries: all others learn
 // that the entry is committed and halt too, nodes can be added and removed, and an operator can log an entry that skips the
-// command (skip.go). docs/internals/panics.md has the reasoning.
+// command (skip.go). docs/internals/design.md#panics has the reasoning.
 
 const (
 	superviseEvery = time.Second
@@ -82,7 +82,7 @@ func (r *recovery) NewMachine() machine.Machine { return r.g.newMachine(r.dir) }
 
 // Panicked may be called while raft is still starting.
 func (r *recovery) Panicked(p *machine.Panic) {
-	r.g.node.cfg.Logger.Error("usher: the state machine of a group panicked: its events are not sold until it resumes, see docs/operations/panics.md",
+	r.g.node.cfg.Logger.Error("usher: the state machine of a group panicked: its events are not sold until it resumes, see docs/operations/troubleshooting.md",
 		"group", p.Group, "entry", p.Index, "command", p.Position, "commands", p.Commands, "type", p.Command, "cause", p.Cause, "stack", p.Stack)
 	if p.Index > r.g.Applied() {
 		r.warnUnrecorded(r.Unapplied.Panicked(p.Index, p.Term))

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file plays one greedy network against honest buyers. The rate limits are off, since a patient script stays below them, and
+// One greedy network plays against honest buyers. The rate limits are off, since a patient script stays below them, and
 // since they are per process. What the network has is counted from outside: honest buyers pay at once, so all that is held is its.
 
 // The house, and what one network may have of it.

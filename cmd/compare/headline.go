@@ -55,7 +55,7 @@ func (p purchase) row(callers, seats int) row {
 	return r
 }
 
-// batchedSalesRow gives Valkey each batch as a pipeline with one WAIT.
+// batchedSalesRow compares sales in batches. Valkey gets each batch as a pipeline with one WAIT.
 func batchedSalesRow(seats int) row {
 	const work = "Sales, batched"
 	b := load.Backend{Seats: seats, Callers: 2, Batch: 1000, Book: true}

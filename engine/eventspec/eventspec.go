@@ -31,7 +31,7 @@ type Limits struct {
 	MaxHoldSeconds int `json:"max_hold_seconds,omitempty"`
 	// NetworkPercent limits what the guests of one network (IP address or prefix) may take together, 1…100. It applies separately
 	// to places in unpaid holds, the waiting room, the waiting list and idempotency keys. Anonymous guests stop at half the
-	// share. 0 means 5, and with 100 there is no bound. See guest.NetworkOf, and docs/reference/networks.md.
+	// share. 0 means 5, and with 100 there is no bound. See guest.NetworkOf, and docs/reference/waiting-room.md#guests-and-networks.
 	NetworkPercent int `json:"network_percent,omitempty"`
 	// PerProduct limits what one holder may have of a product, held plus booked: 1…1000. The product "air" is all items or areas whose
 	// ID is "air" or begins with "air.", also those that are added later.

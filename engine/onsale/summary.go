@@ -27,8 +27,9 @@ type Summary struct {
 	BookingsLastMinute int `json:"bookings_last_minute"`
 
 	Demand *Demand `json:"demand,omitempty"` // nil without a waiting room
-	// SellOutSeconds estimates the time until the free and held places are all sold, if sales go on as in the last minute. It is 0 if
-	// that pace cannot be expected to last: see docs/console/events.md.
+	// SellOutSeconds estimates the time until the free and held places are all sold, if sales go on as in the last minute. It is 0
+	// unless that minute had five orders, the line moves, and its demand covers all remaining places. Without a waiting room, it
+	// looks at most 30 minutes ahead.
 	SellOutSeconds int `json:"sell_out_seconds,omitempty"`
 
 	// History has at most 200 points, the oldest first. It is empty until somebody has booked or joined the waiting room. If Minutes

@@ -14,7 +14,7 @@ import (
 // functions named sim… and Sim… that the patches call are in testdata/overlay.
 
 // patch changes a copy of a file of Go's standard library. The compiler reads the copies through -overlay.
-// docs/internals/simulator.md says what to do when a patch no longer applies.
+// The package comment says what to do when a patch no longer applies.
 type patch struct {
 	file     string // below GOROOT/src
 	in       string // the function, as declared up to its parameters; "" means the whole file
@@ -147,7 +147,7 @@ func overlay(src, dir string) (map[string][]byte, error) {
 		}
 		files[path], err = p.apply(files[path])
 		if err != nil {
-			return nil, fmt.Errorf("%s is different in this release of Go: %w; see docs/internals/simulator.md", p.file, err)
+			return nil, fmt.Errorf("%s is different in this release of Go: %w; see go doc ./proptest/sim", p.file, err)
 		}
 	}
 	return files, nil

@@ -7,7 +7,7 @@ import (
 
 // A process learns of a committed entry by applying it, or from a forwarded batch or its response. Its [VectorClock] has the last
 // such entry of each group, and each entry that it proposes carries that [Vector]. A continuous backup uses the vectors to find
-// consistent cuts without a pause: see package continuous, and docs/internals/continuous-backup.md.
+// consistent cuts without a pause: see package continuous, and docs/internals/design.md#continuous-backup.
 
 const (
 	maxGroups = 65 // with the directory

@@ -1,5 +1,5 @@
 // Package bookinglist reads other systems' bookings from spreadsheets: CSV in any common encoding, XLSX and ODS.
-// docs/reference/booking-files.md lists the supported columns.
+// docs/reference/files.md#bookings lists the supported columns.
 //
 // [Read] does not guess. If a column or a value could change which seats are booked, for which event, for how much, or whether an
 // order is valid, and Read does not understand it, the error is an [UnclearError]. The mappings in [Options] answer its

@@ -18,7 +18,7 @@ const defaultSection = "Main"
 const defaultCategory = "Standard"
 
 // readTable reads a spreadsheet, as text or a workbook. It records in *as how the file was interpreted, even if it has problems.
-// docs/reference/chart-files.md describes the supported layouts.
+// docs/reference/files.md#charts describes the supported layouts.
 func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
 	table, err := openSheet(ctx, data, spreadsheet.Options{Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {

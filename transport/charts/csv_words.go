@@ -36,8 +36,8 @@ const (
 
 var columnNames = [columns]string{"seat_id", "section", "row", "number", "category", "x", "y", "last seat", "number of seats", "accessible", "companion", "restricted_view", "seat type", "whole"}
 
-// columnWords lists each column's headers in English, German, French and Spanish, as docs/reference/chart-files.md does. Letter
-// case, accents, punctuation, spaces and text in brackets do not matter.
+// columnWords lists each column's headers in English, German, French and Spanish. The manual links here. Letter case,
+// accents, punctuation, spaces and text in brackets do not matter.
 var columnWords = [columns]string{
 	colSeatID: "seat_id, id, guid, seat_guid, uuid, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, identifiant, ID siège, ID place, identificador, ID asiento",
 	colSection: "section, section name, block, stand, sector, area, Sektion, Sektor, Bereich, Tribüne, Abschnitt, " +

@@ -41,7 +41,7 @@ type Options struct {
 	Format, ContentType string // as for Read
 	Sheet               string // the sheet of a workbook; empty: the first that has a header
 	// Columns says what the columns of a spreadsheet are, by header: a name such as "section" or "row", or "ignore".
-	// docs/reference/chart-files.md lists the names.
+	// docs/reference/files.md#charts lists the names.
 	Columns map[string]string
 
 	// AllowDuplicateSeats accepts seats with different ids and the same section, row and number. It is passed on in the chart.

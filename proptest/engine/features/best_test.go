@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file has the model's search for the best seats, which tries every group. It follows the comment of seating.Best.
+// The model's search for the best seats tries every group. It follows the comment of seating.Best.
 
 // The geometry of the hall, in which no two groups of one size are equally near to the stage.
 const seatWidth, stageX = 10, 21

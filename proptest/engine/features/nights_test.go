@@ -8,8 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file has the nights of a booking, which change alone if they are of a series.
-
 // of returns those of some tickets that are for the night.
 func (n *night) of(tickets []*ticket) []*ticket {
 	return where(tickets, func(t *ticket) bool { return t.night == n })

@@ -2,8 +2,8 @@ package features
 
 import "slices"
 
-// This file has the model's arithmetic for a share of some money, such as what a cancellation keeps. Each figure of a share is
-// rounded as a running total, so that they add up. The order in which tickets and fees take their turns is left to the engine.
+// Each figure of a share of some money, such as what a cancellation keeps, is rounded as a running total, so that they add up.
+// The order in which tickets and fees take their turns is left to the engine.
 
 // component sums up the tickets, or the fees, that have the same taxes.
 type component struct {

@@ -10,8 +10,6 @@ import (
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
-// This file sells spans: the same places on consecutive nights of the series, each at its usual prices.
-
 // span is consecutive nights of the series.
 type span []*night
 

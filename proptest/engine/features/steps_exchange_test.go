@@ -96,7 +96,7 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 // opensChannel reports whether a ticket may take the channel's seats without naming it.
 func opensChannel(t *ticket) bool { return isInChannel(t) || t.arrived() && t.channel != "" }
 
-// price follows the tables in docs/reference/nights.md.
+// price follows the tables in docs/reference/series.md#nights-of-a-booking.
 func (x *exchange) price() {
 	var old, repriced []*ticket
 	for i, t := range x.next {

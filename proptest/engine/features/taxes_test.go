@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file has the model's arithmetic of tax. Of package tax it uses only the types.
+// The model has its own arithmetic of tax, and uses only the types of package tax.
 
 // currency is that of all nights.
 type currency struct {

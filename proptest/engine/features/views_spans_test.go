@@ -9,8 +9,6 @@ import (
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
-// This file has the steps that change the nights of a stay while its views are compared.
-
 // canBeStay reports whether a booking was sold as a span or for one night of the series, and still has tickets.
 func (s *sale) canBeStay() bool {
 	return len(s.now.Tickets) > 0 && s.now.Series != "" && s.now.Package == "" && (s.now.Through != "" || len(s.nights) == 1)

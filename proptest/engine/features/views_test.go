@@ -17,7 +17,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// This file tests that all views of a booking agree exactly. That needs no prediction, so the steps (views_steps_test.go) go beyond
+// All views of a booking must agree exactly. That needs no prediction, so the steps (views_steps_test.go) go beyond
 // the model, and the engine may reject any of them. views_compare_test.go has the comparisons.
 
 func TestViewsAgree(t *testing.T) {

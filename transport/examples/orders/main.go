@@ -1,5 +1,5 @@
 // Command orders is a shop that keeps its orders in SQL, takes payments itself, and leaves its stock to Usher. It may be killed at any
-// moment. docs/guides/own-database.md explains it, and shows steps.go and recovery.go.
+// moment. docs/guides/own-database.md explains it. Begin with steps.go and recovery.go.
 package main
 
 import (

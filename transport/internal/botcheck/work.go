@@ -15,8 +15,7 @@ import (
 )
 
 // The proof of work (ALTCHA) is to find the counter whose slow hash has a given prefix. The browser tries each counter in turn,
-// whereas the server verifies the solution without a slow hash. docs/operations/rate-limits.md says how long that takes on a
-// phone.
+// whereas the server verifies the solution without a slow hash. That takes a slow phone several seconds.
 const (
 	algorithm = "PBKDF2/SHA-256"
 	rounds    = 1000 // of one slow hash

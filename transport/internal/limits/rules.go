@@ -31,7 +31,8 @@ const (
 // Rates holds the value of each limit, in the unit of its rule. 0 means the default, and a negative value means no limit.
 type Rates [count]int
 
-// docs/operations/rate-limits.md gives the reasons for these values.
+// The defaults for holders are well above what real buyers do: the built-in page makes about ten calls when it opens, and an
+// undecided buyer abandons a dozen holds. Those for addresses only stop floods, because thousands of people can share one.
 var rules = [count]struct {
 	name         string        // in errors, metrics and flags
 	defaultValue int           // 0 means no limit

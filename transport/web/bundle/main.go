@@ -82,7 +82,7 @@ func run(sources, out string) error {
 	return nil
 }
 
-const clientBanner = `/* Usher's client for browsers and Node 26 or later. See docs/reference/javascript-client.md in Usher's source. */`
+const clientBanner = `/* Usher's client for browsers and Node 26 or later. See docs/reference/components.md in Usher's source. */`
 
 // build targets the browsers that have been current since 2022.
 func build(o api.BuildOptions) ([]api.OutputFile, error) {

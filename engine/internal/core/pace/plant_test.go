@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file simulates a crowd, a waiting room and a shop on virtual time.
+// A crowd, a waiting room and a shop are simulated on virtual time.
 
 const (
 	ticksPerSecond = 10

@@ -2,7 +2,7 @@
 // has a [Layout]. Start at [Open]. Whoever writes a spreadsheet calls [EscapeFormula].
 //
 // What is assumed is reported as [Guessed]. What could change the import and is not understood becomes a [Question], which the
-// user answers with a mapping. docs/reference/spreadsheets.md has the rules.
+// user answers with a mapping. docs/reference/files.md#spreadsheets has the rules.
 package spreadsheet
 
 import (
