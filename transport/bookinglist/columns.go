@@ -255,7 +255,9 @@ var risks = []spreadsheet.Risk{
 		Matters: spreadsheet.Varies, Could: "say which event is meant", Fields: "event_id, event_date or event_time",
 	},
 	{
-		Header:  header(`\b(price|amount|total|subtotal|paid|cost|rate|earnings|payout|revenue|tarifa|value|gross|net|fees?|charges?|surcharge|discount|tax|vat|prix|montant|frais|remise|precio|importe|descuento)\b|preis|betrag|summe|gebuhr|rabatt`),
+		Header: header(`\b(price|amount|total|subtotal|paid|cost|rate|earnings|payout|revenue|tarifa|value|gross|net|fees?|charges?|surcharge|discount|tax|vat|` +
+			`prix|montant|frais|remise|commissions?|supplement|taxes?|tva|precio|importe|descuento|comision(es)?|(re)?cargos?|gastos|suplemento|tasas?|impuestos?|iva|mw ?st|u ?st)\b|` +
+			`preis|betrag|summe|gebuhr|rabatt|zuschlag|steuer\b`),
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Unless:  []int{colTotal, colLineTotal}, Could: "change what was paid", Fields: "line_total, total, unit_price, add_to_price or subtract_from_price",
 	},
