@@ -1,7 +1,7 @@
 package inventory
 
 // Each page of holds, each block of pages and the event have a due time, before which nothing in them needs a sweep. A due time
-// may be too early, but never too late. Only in endBlocks does "block" mean seats that are off sale.
+// may be too early, but never too late. In endBlocks, a "block" is not a block of pages, but seats that are off sale.
 
 // Sweep ends expired holds, and drops old pages of holds and old idempotency results. It does at most limit of these things, and
 // returns how many it did. It adds the number of holds that it ended to out.Count. Regardless of limit, it also puts blocked and

@@ -42,8 +42,8 @@ func randomName() string {
 	return hex.EncodeToString(b[:])
 }
 
-// checkpointID names one attempt at a checkpoint. IDs sort by their number, which is one more than that of the location's latest
-// checkpoint.
+// checkpointID names one attempt at a checkpoint. IDs sort by their number. A new ID's number is one more than that of the
+// location's latest checkpoint.
 type checkpointID string
 
 func newCheckpointID(number uint64) checkpointID {

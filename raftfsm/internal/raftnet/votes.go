@@ -152,8 +152,8 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	return t.unfenced(func() error { return t.NetworkTransport.RequestVote(id, target, req, resp) })
 }
 
-// Stand starts an election at once, without a pre-vote. Voters do not treat it as a transfer. Raft must be running, and ignores
-// it on a candidate.
+// Stand starts an election at once, without a pre-vote. Voters do not treat it as a transfer. It waits until Raft has received
+// the request, so Raft must be running. A candidate ignores the request.
 func (t *Transport) Stand() {
 	t.votes.standing(nil)
 	req := raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}

@@ -102,7 +102,7 @@ func (c *chartImportCmd) printContents(t *cli.Term, result *transport.ChartRepor
 	printGrid(t, areas, result.ChartInfo.Areas, "areas")
 }
 
-// printGrid takes the number of rows that the complete table would have as total.
+// printGrid prints a table, and says how many of total rows it lacks.
 func printGrid(t *cli.Term, grid *cli.Grid, total int, plural string) {
 	if len(grid.Names) == 0 {
 		return
