@@ -141,7 +141,7 @@ function write({ page, types, source, title, guide }) {
 
 // The client comes first, because the components link to its types.
 write({
-  page: 'javascript-api.md', title: 'JavaScript client API', guide: '[JavaScript client](javascript-client.md)',
+  page: 'javascript-api.md', title: 'JavaScript client API', guide: '[JavaScript client](components.md#javascript-client)',
   types: 'transport/web/types/usher.d.ts', source: 'the JSDoc in transport/web/static',
 });
 write({

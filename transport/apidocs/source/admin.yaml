@@ -48,7 +48,7 @@ paths:
       tags: [Administration for back offices]
       x-right: govern
       summary: Read the status of the continuous backup
-      description: Any node can report the status of the [continuous backup](/docs/operations/backup).
+      description: Any node can report the status of the [continuous backup](/docs/operations/backup#continuous-backup).
       responses:
         '200':
           description: The status

@@ -50,7 +50,7 @@ info:
     or is unpublished, or if a package is deleted or has no nights left. There is no heat.
 
     Each map counts as one subscription of its websocket. One that nobody follows yet also needs room in your share of a
-    [budget](/docs/reference/guarantees#live-maps), or the response is `overloaded`.
+    [budget](/docs/reference/guarantees#shared-budgets), or the response is `overloaded`.
 
     ## Counts of a stock
 
@@ -169,7 +169,7 @@ info:
 
     Standing areas are sent in a [text frame](#standing-areas) immediately after their snapshot or delta. After `recovered`, the
     changes are followed by all areas, because the connection may have dropped before you received the latest counts. In JavaScript,
-    [`decodeFrame`](/docs/reference/components#live-updates) decodes binary frames.
+    [`decodeFrame`](/docs/reference/javascript-api#decodeframe) decodes binary frames.
 
     ## Close codes
 

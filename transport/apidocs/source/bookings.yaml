@@ -31,7 +31,7 @@ tags:
     hold and `reference` returns the booking, also after its key has expired. Refund the buyer after a
     [final rejection](/docs/api/#prepaid-requests) other than `already_booked` and `idempotency_mismatch`, or if the payment ends as `returned`. After a cancellation, the booking's
     [ledger](#the-ledger) says what you owe. Usher trusts this request, so allow
-    [only your own servers](/docs/operations/payments#payment-providers) to send it.
+    [only your own servers](/docs/operations/security#roles-and-permissions) to send it.
 
     ```http
     POST /v1/bookings
@@ -109,7 +109,7 @@ tags:
 
     | hold | `payment.status` | meaning |
     |---|---|---|
-    | `paying` | `pending` | the provider has not responded, or is waiting for the buyer. `expires_at` is extended by up to [`--payment-grace`](/docs/operations/payments#payment-providers) (30 s) |
+    | `paying` | `pending` | the provider has not responded, or is waiting for the buyer. `expires_at` is extended by up to [`--payment-grace`](/docs/reference/configuration#payments) (30 s) |
     | `booked` | `succeeded` | `booking_id` identifies the booking |
     | `released` | `declined` | `reason` is the human-readable cause and `decline_code` the machine-readable one. The seats are back on sale |
     | `held` | `declined` | the same, but the decline was temporary, or the event has `keep_after_decline`. The buyer can [pay again](/docs/operations/payments#declines) |

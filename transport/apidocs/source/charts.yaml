@@ -1,7 +1,7 @@
 tags:
 - name: Charts
   description: |
-    A chart is a venue's seat map, and can be shared by many events. [Chart files](/docs/reference/files#charts) describes how
+    A chart is a venue's seat map, and can be shared by many events. [Files that Usher imports](/docs/reference/files#charts) describes how
     spreadsheets, seats.io charts and pretix plans are imported.
 paths:
   /v1/charts:
@@ -61,12 +61,12 @@ paths:
       - name: drawings
         in: query
         description: |
-          Whether to keep [drawings and display names](/docs/reference/files#drawings). By default they are kept, unless the
+          Whether to keep [drawings](/docs/reference/files#drawings) and display names. By default they are kept, unless the
           file is not in Usher's own format and this id already has the same chart without them.
         schema: {type: string, enum: ['true', 'false']}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
-      - {name: ranges, in: query, description: 'Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is [detected](/docs/reference/files#columns-of-a-chart).', schema: {type: boolean}}
+      - {name: ranges, in: query, description: 'Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default they are several, unless such cells look like labels: `1-1`, `1-2`, `1-3`.', schema: {type: boolean}}
       - {name: split, in: query, description: 'Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected.', schema: {type: boolean}}
       - {name: headings, in: query, description: 'Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -336,7 +336,7 @@ components:
         seats: {type: integer, format: int64}
         standing: {type: integer, format: int64, description: Places in areas.}
         current: {type: boolean, description: New events get this version.}
-        stored_at: {type: string, format: date-time, description: 'Absent if it was stored before [cluster version](/docs/operations/upgrade) 16.'}
+        stored_at: {type: string, format: date-time, description: 'Absent if it was stored before [cluster version](/docs/operations/upgrade#cluster-versions) 16.'}
         events: {type: integer, format: int64, description: 'How many of the caller''s events are on this version.'}
     EventMovePreview:
       type: object
@@ -629,7 +629,7 @@ components:
         format: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio], description: The detected file format.}
         warnings:
           type: array
-          description: 'Up to 100 [likely errors](/docs/reference/files#charts).'
+          description: 'Up to 100 likely errors, such as two seats at one position, or categories whose names differ only in case.'
           items: {$ref: '#/components/schemas/Warning'}
         contents: {$ref: '#/components/schemas/ChartContents'}
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}

@@ -939,7 +939,7 @@ cluster_refused:
   title: The cluster cannot do this right now
   group: Clusters
   cause: 'The cluster''s current state does not allow the operation. `detail` says why.'
-  do: 'Fix the problem described in `detail`, such as an unreachable node. [Clusters](/docs/operations/cluster#commands) lists the preconditions of each command.'
+  do: 'Fix the problem described in `detail`, such as an unreachable node. Moving votes [while a group is selling](/docs/operations/cluster#commands) needs `during_sales`.'
 unknown_node:
   status: 404
   title: No such node

@@ -318,7 +318,7 @@ paths:
         and fully refunded. This continues in the background after the response, and survives server failures.
         [`GET`](#read-an-event) reports progress in `refunds` until all refunds are complete. Those of the counter and of imports are
         `owed` until you pay them out. A failed refund needs manual action;
-        [open payments](/docs/operations/payments#alarms) shows the cause.
+        [open payments](/docs/operations/payments#refunds) shows the cause.
 
         - With `"refund":false`, bookings are left as they are and nothing is refunded. You can then cancel them individually, or
           send the request again without this option.

@@ -14,7 +14,7 @@ info:
 
     A running server hosts this reference at `/docs`, where you can edit and send the examples. They use the event that
     [the first guide](/docs/guides/first-seat) puts on sale. There is a client
-    [for browsers](/docs/reference/javascript-client#getting-started). The [backend clients](/docs/reference/backend-clients) for
+    [for browsers](/docs/reference/components#javascript-client). The [backend clients](/docs/reference/backend-clients) for
     TypeScript, Go and other languages are generated from the [OpenAPI 3.1](/openapi.json) description.
 
     ## Conventions
@@ -24,9 +24,9 @@ info:
 
     **Bodies** are UTF-8 JSON, and are parsed strictly. An unknown, duplicate or wrongly typed field is rejected, with its path in
     `field` (`seat_ids[3]`). Unknown query parameters are rejected too. This reference marks optional fields with a question mark.
-    Responses may gain fields, so ignore any that you do not know. The size and depth of a body are [limited](/docs/reference/limits).
+    Responses may gain fields, so ignore any that you do not know. The size and depth of a body are [limited](/docs/reference/guarantees#limits-of-a-request).
 
-    **Lists** come in pages. A page of large items has [fewer than `limit`](/docs/reference/limits#pages), so follow `next` instead
+    **Lists** come in pages. A page of large items has [fewer than `limit`](/docs/reference/guarantees#limits-of-a-request), so follow `next` instead
     of counting them.
 
     **Times** are RFC 3339 in UTC, up to the year 9999. Base countdowns on `server_time`, the log's clock. It can differ from the wall clock, and
@@ -46,13 +46,13 @@ info:
     it.
 
     **CORS.** Pages on other websites may call the API if their origin is listed in
-    [`--allowed-origin`](/docs/operations/server#flags), or [by a venue](/docs/api/integrations#set-the-allowed-origins). The server's
-    own pages are always allowed, and `/usher.js` can be imported from any origin. Through a proxy, [public reads](/docs/operations/gateways#behind-a-cdn)
+    [`--allowed-origin`](/docs/reference/configuration#callers), or [by a venue](/docs/api/integrations#set-the-allowed-origins). The server's
+    own pages are always allowed, and `/usher.js` can be imported from any origin. Through a proxy, [public reads](/docs/operations/security#origins-of-a-venue)
     may allow every origin too.
 
     ## Request ids
 
-    Every response has an `X-Request-Id` header. With it, the operator can [explain a slow or failed call](/docs/operations/slow-calls),
+    Every response has an `X-Request-Id` header. With it, the operator can [explain a slow or failed call](/docs/operations/monitoring#explain-a-slow-call),
     so put it into your own logs. To choose the id, send the header with 1 to 128 ASCII letters, digits or characters of `-_.:+/=`, and
     without personal data. Any other value is replaced by a random id. The id stays the same through gateways, and pages of allowed
     origins can send and read it. It does not make a retry safe; an [idempotency key](#idempotency) does.
@@ -60,7 +60,7 @@ info:
     A call in a batch or over a websocket has its id in `headers`, in both directions. If a call in a batch brings none, it gets the
     batch's id, a dot and its index, such as `order-7.0`. A response from a browser's or a CDN's cache has the id of the request that was cached.
 
-    A W3C `traceparent` header makes the call part of your [trace](/docs/operations/slow-calls#traces), if the server has tracing on.
+    A W3C `traceparent` header makes the call part of your [trace](/docs/operations/monitoring#traces), if the server has tracing on.
 
     ## Idempotency
 
@@ -201,7 +201,7 @@ paths:
       x-right: ask
       summary: Open the websocket
       description: |
-        See [live updates](/docs/api/live) for the protocol. A [full server](/docs/reference/limits#when-websockets-run-out) responds
+        See [live updates](/docs/api/live) for the protocol. A [full server](/docs/reference/guarantees#when-websockets-run-out) responds
         with 503 and `Retry-After`. It does so without `Upgrade` too, because browsers cannot read the response to a handshake.
       parameters: [{$ref: '#/components/parameters/Holder'}]
       responses:
@@ -229,7 +229,7 @@ components:
     Column:
       name: column
       in: query
-      description: 'Says what a column of a [spreadsheet](/docs/reference/spreadsheets) is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.'
+      description: 'Says what a column of a [spreadsheet](/docs/reference/files#spreadsheets) is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.'
       schema: {type: array, items: {type: string}}
     Sheet:
       name: sheet
@@ -324,7 +324,7 @@ components:
             Settings and details can get `settings_too_long`, `ends_too_early`, `in_the_past`, `key_in_use`, `not_an_email` and `not_a_url`.
         limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.'}
         event_id: {$ref: '#/components/schemas/EventID', description: 'The conflicting event. With `ticket_foreign`: the ticket''s own, if the caller may see it.'}
-        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a [span](/docs/reference/spans#refusals): the events that are in the way, by date.'}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a [span](/docs/reference/series#spans): the events that are in the way, by date.'}
         version: {type: integer, format: int64, description: "That event's version."}
         conflicts:
           type: array
@@ -372,7 +372,7 @@ components:
         max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the maximum per claim.'}
         entry_id: {type: string, description: 'With `already_waiting`: the holder''s waiting list entry.'}
         still_held: {type: boolean, description: 'With `payment_declined`: whether the seats are still held, so that the buyer can try again.'}
-        decline_code: {type: string, description: 'With `payment_declined`: the reason, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
+        decline_code: {type: string, description: 'With `payment_declined`: the reason, if [the buyer can act on it](/docs/operations/payments#declines).'}
         ticket_type: {type: string, description: 'With `tickets_missing`: the ticket type that cannot be sold on its own. With `ticket_type_sold_out` or `ticket_type_not_on_sale`: the one that is unavailable.'}
         left: {type: integer, format: int64, description: 'With `ticket_type_sold_out`: how many more tickets of the type can be had.'}
         counts_left: {$ref: '#/components/schemas/Counts', description: 'With `out_of_stock`: how many units are left of each item that is short.'}
@@ -403,7 +403,7 @@ components:
               problem: {type: string}
         questions:
           type: array
-          description: 'For a [spreadsheet](/docs/reference/spreadsheets#questions): what must be settled before it can be imported, at most 100. With `bad_chart`, the only question is for the charset.'
+          description: 'For a [spreadsheet](/docs/reference/files#questions): what must be settled before it can be imported, at most 100. With `bad_chart`, the only question is for the charset.'
           items:
             type: object
             required: [where, problem]
@@ -422,7 +422,7 @@ components:
         check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: the challenge to solve.'}
     Check:
       type: object
-      description: 'A challenge that a buyer solves to pass [bot protection](/docs/operations/rate-limits#bot-protection). The JavaScript client solves `work` challenges automatically.'
+      description: 'A challenge that a buyer solves to pass [bot protection](/docs/operations/security#bot-protection). The JavaScript client solves `work` challenges automatically.'
       required: [kind]
       properties:
         kind: {type: string, enum: [work, verifier], description: 'Proof of work in the browser, or a third-party verification widget.'}

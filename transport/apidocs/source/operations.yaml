@@ -99,7 +99,7 @@ paths:
       x-right: govern
       summary: Create a backup
       description: |
-        Streams the server's complete state, in the format that [`usher backup`](/docs/operations/backup) writes. If the connection
+        Streams the server's complete state, in the format that [`usher backup`](/docs/operations/backup#backup-files) writes. If the connection
         is aborted, the backup is incomplete and unusable. All errors have status 503, regardless of their `code`.
       servers: *ops
       responses:

@@ -171,7 +171,7 @@ tags:
 
     - **Life.** A hold has `extendable_until` if its life is limited for the caller. A reservation or extension that would go beyond
       that time ends at it, and the next extension gets 409 [`not_extendable`](/docs/api/errors#not_extendable). The
-      [grace period](/docs/operations/payments) of a payment also ends there, and a payment that succeeds afterwards is a late
+      [grace period](/docs/reference/configuration#payments) of a payment also ends there, and a payment that succeeds afterwards is a late
       payment. Offers keep their grace period within the life of a hold, and holds that outlast that life keep all of it.
     - **Seats.** The count covers the holds that the buyer made with a token, and its offers, in every mode. Booked seats and holds
       made with an API key do not count. A claim beyond the limit gets 409 [`limit_exceeded`](/docs/api/errors#limit_exceeded).

@@ -101,7 +101,7 @@ paths:
       description: |
         Adds a party that could not find seats. If matching seats are available, the response is 409
         [`seats_left`](/docs/api/errors#seats_left), and you should claim them instead. A holder can have one entry per event, and
-        up to 100,000 parties can wait for an event at once. [Bot protection and the rate limit for joins](/docs/operations/security#rate-limits)
+        up to 100,000 parties can wait for an event at once. [Bot protection](/docs/operations/security#bot-protection) and the [rate limit for joins](/docs/operations/security#rate-limits)
         apply, and so do [the rules of the event's waiting room](#events-with-a-waiting-room). A guest whose network has
         [its share](/docs/api/guests#the-share-of-a-network) of the list gets 429 [`network_limit`](/docs/api/errors#network_limit).
       parameters:

@@ -15,7 +15,7 @@ tags:
     Anyone who has a queue ticket can get its admission token, so treat the ticket as a secret. These operations accept an
     `Idempotency-Key` but do not need one, because a holder has only one place and a session starts only once.
 
-    [How the waiting room works](/docs/reference/waiting-room) explains the lobby, the draw, the line and admissions.
+    [The waiting room](/docs/reference/waiting-room) explains the lobby, the draw, the line and admissions.
     [A guide](/docs/guides/waiting-room) walks through an on-sale, and the examples below use its event, `metalist:2030-06-01`.
 paths:
   /v1/events/{event_id}/queue:
@@ -387,7 +387,7 @@ paths:
 
         - a JSON list. A code is generated for each invitation without a `code`.
         - `{"count":100,"seats":2}`, which generates 100 codes.
-        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/files#spreadsheets) with the columns `code` and `seats`. Send it with `curl -T`.
+        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/files#invitations-and-vouchers) with the columns `code` and `seats`. Send it with `curl -T`.
 
         An existing code keeps its holder and takes the new `seats` value, so it is safe to resend a list. Retrying a request for
         generated codes with the same `Idempotency-Key` returns the same codes.
@@ -831,7 +831,7 @@ components:
         tickets_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
         bookings_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
         demand: {$ref: '#/components/schemas/SaleDemand'}
-        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless [that pace can be expected to hold](/docs/console/daily-work#the-on-sale-room).'}
+        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless that minute had at least five orders, the line moves, and its demand covers all remaining places. Without a waiting room, the estimate looks at most 30 minutes ahead.'}
         history: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/SalePoint'}, description: 'From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change.'}
         step_seconds: {type: integer, format: int64, description: 'The time between two points. The last one may be nearer.'}
     SaleDemand:
