@@ -239,3 +239,21 @@ func TestLostTicket(t *testing.T) {
 		t.Errorf("%s is not in %v", id, list.at("lost"))
 	}
 }
+
+// An import makes the buyer's address the holder, and a shop may do the same.
+func TestDoorSeesNoAddresses(t *testing.T) {
+	h := newServer(t)
+	h.post("/v1/bookings/import", `{"items":[{"event_id":"`+testEventID+`","order_reference":"old","seat_ids":["s0"],"email":"ann@example.org"}]}`).is(200)
+	h.tickets("bob", "s1")
+	as := func(role access.Role) string {
+		return "Authorization: Bearer " + must(h.engine.Access().Create(t.Context(), access.NewKey{Name: string(role), Role: role})).Secret
+	}
+	door, viewer := as(access.Door), as(access.Viewer)
+	for _, format := range []string{"json", "ndjson", "csv", "html"} {
+		list := testEvent + "/tickets?format=" + format
+		h.get(list, door).is(200).occurs("ann@example.org", 0).occurs("(hidden)", 1).has("bob")
+		h.get(list, viewer).is(200).occurs("ann@example.org", 1)
+	}
+	h.get(testEvent+"/tickets?format=csv&readable=true", door).is(200).occurs("ann@example.org", 0)
+	h.get(testEvent+"/door-list", door).is(200).occurs("ann@example.org", 0)
+}

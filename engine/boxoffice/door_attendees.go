@@ -3,9 +3,11 @@ package boxoffice
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -28,8 +30,8 @@ type GuestQuery struct {
 type Guest struct {
 	engine.Ticket
 	BookingID      string `json:"booking_id"`
-	BookingCode    string `json:"booking_code,omitempty"` // as in engine.Booking.Code
-	HolderID       string `json:"holder_id"`
+	BookingCode    string `json:"booking_code,omitempty"`    // as in engine.Booking.Code
+	HolderID       string `json:"holder_id"`                 // "(hidden)" for the role door, if it is an e-mail address
 	OrderReference string `json:"order_reference,omitempty"` // as in engine.OrderDetails
 	Door           string `json:"door,omitempty"`            // where the ticket was checked in
 	// LeftAt is the time of the ticket's exit, if it has not come in since.
@@ -75,7 +77,19 @@ func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 			page.Items[i].BookingCode = c.Code
 		}
 	}
+	if !engine.CallerFrom(ctx).Identity.May(access.Read) {
+		hideAddresses(page.Items)
+	}
 	return page, nil
+}
+
+// hideAddresses keeps e-mail addresses from the door. The holder of an imported order is its buyer's address by default.
+func hideAddresses(attendees []Guest) {
+	for i := range attendees {
+		if strings.Contains(attendees[i].HolderID, "@") {
+			attendees[i].HolderID = "(hidden)"
+		}
+	}
 }
 
 func (e *instance) attendeePage(v txn.View, q *GuestQuery, corrections records.Corrections) (GuestPage, error) {

@@ -376,7 +376,7 @@ components:
         name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
         booking_id: {type: string}
         booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
-        holder_id: {type: string}
+        holder_id: {type: string, description: 'The role `door` gets `(hidden)` in place of an e-mail address.'}
         order_reference: {type: string, description: 'The shop''s order number.'}
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
         door: {type: string, description: Where the ticket was checked in.}
