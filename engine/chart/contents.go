@@ -10,7 +10,7 @@ type Contents struct {
 	Drawings   int                `json:"drawings,omitempty"`
 }
 
-// SeatCount counts seats, in all and by flag.
+// SeatCount counts Seats, and how many of them are Accessible, Companion and RestrictedView ones.
 type SeatCount struct {
 	Seats          int `json:"seats"`
 	Accessible     int `json:"accessible"`
