@@ -2346,7 +2346,7 @@ type ChartReport struct {
 	// SHA256 The hex SHA-256 of the chart as the API returns it. Identical charts have the same hash.
 	SHA256 string `json:"sha256"`
 
-	// Warnings Up to 100 likely errors.
+	// Warnings Up to 100 likely errors, such as two seats at one position, or categories whose names differ only in case.
 	Warnings []Warning `json:"warnings"`
 }
 
@@ -2441,7 +2441,7 @@ type ChartVersion struct {
 	// Standing Places in areas.
 	Standing int64 `json:"standing"`
 
-	// StoredAt Absent if it was stored before cluster version 15.
+	// StoredAt Absent if it was stored before cluster version 16.
 	StoredAt time.Time `json:"stored_at,omitzero"`
 }
 
@@ -3699,7 +3699,7 @@ type Fee struct {
 	// Only Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
 	Only FeeOnly `json:"only,omitzero"`
 
-	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package pays those per booking once.
+	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package or a span pays those per booking once.
 	Per FeePer `json:"per"`
 
 	// Percent A percentage of the discounted price of the places, with at most two decimals.
@@ -3715,7 +3715,7 @@ type Fee struct {
 // FeeOnly Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
 type FeeOnly string
 
-// FeePer A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package pays those per booking once.
+// FeePer A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package or a span pays those per booking once.
 type FeePer string
 
 // FeedPage defines model for FeedPage.
@@ -3869,8 +3869,10 @@ type Guest struct {
 	Door string `json:"door,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
-	EventID  EventID `json:"event_id"`
-	HolderID string  `json:"holder_id"`
+	EventID EventID `json:"event_id"`
+
+	// HolderID The role `door` gets `(hidden)` in place of an e-mail address.
+	HolderID string `json:"holder_id"`
 
 	// LeftAt When the ticket left, if it has not come in since.
 	LeftAt time.Time `json:"left_at,omitzero"`
@@ -6984,7 +6986,7 @@ type SaleSummary struct {
 	// Revenue The `net` of the event's report in each currency, first in that of most bookings. Empty if nothing has a price.
 	Revenue []Money `json:"revenue"`
 
-	// SellOutSeconds How long the free and held places last at the last minute's pace. Absent unless that pace can be expected to hold.
+	// SellOutSeconds How long the free and held places last at the last minute's pace. Absent unless that minute had at least five orders, the line moves, and its demand covers all remaining places. Without a waiting room, the estimate looks at most 30 minutes ahead.
 	SellOutSeconds *int64 `json:"sell_out_seconds,omitempty"`
 
 	// StepSeconds The time between two points. The last one may be nearer.
@@ -8427,7 +8429,7 @@ type PutChartParams struct {
 	// Sheet The sheet of a workbook to read.
 	Sheet string `form:"sheet" json:"sheet,omitzero"`
 
-	// Ranges Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is detected.
+	// Ranges Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default they are several, unless such cells look like labels: `1-1`, `1-2`, `1-3`.
 	Ranges bool `form:"ranges" json:"ranges,omitzero"`
 
 	// Split Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected.

@@ -1,4 +1,4 @@
-// The types of <usher-chart-designer>, which /console/designer.js defines. docs/console/embedding.md describes the element.
+// The types of <usher-chart-designer>, which /console/designer.js defines. docs/console/designer.md#embed-the-designer describes the element.
 
 /** A failed call. `status` is 0 if the server was not reached. */
 export interface DesignerError extends Error {

@@ -330,7 +330,7 @@ export interface components {
 			standing: number;
 			/** New events get this version. */
 			current: boolean;
-			/** Absent if it was stored before cluster version 15. */
+			/** Absent if it was stored before cluster version 16. */
 			stored_at?: string;
 			/** How many of the caller's events are on this version. */
 			events: number;
@@ -613,7 +613,7 @@ export interface components {
 			 * The detected file format.
 			 */
 			format: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
-			/** Up to 100 likely errors. */
+			/** Up to 100 likely errors, such as two seats at one position, or categories whose names differ only in case. */
 			warnings: components["schemas"]["Warning"][];
 			contents: components["schemas"]["ChartContents"];
 			/** True if nothing was stored, absent otherwise. */
@@ -1008,7 +1008,7 @@ export interface components {
 		/** Requires either `amount` or `percent`. */
 		Fee: {
 			/**
-			 * A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package pays those per booking once.
+			 * A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package or a span pays those per booking once.
 			 */
 			per: "ticket" | "booking";
 			amount?: components["schemas"]["Money"];
@@ -3206,6 +3206,7 @@ export interface components {
 			booking_id: string;
 			/** The booking's short code. */
 			booking_code?: string;
+			/** The role `door` gets `(hidden)` in place of an e-mail address. */
 			holder_id: string;
 			/** The shop's order number. */
 			order_reference?: string;
@@ -3908,7 +3909,7 @@ export interface components {
 			/** Those of the last 60 seconds. */
 			bookings_last_minute: number;
 			demand?: components["schemas"]["SaleDemand"];
-			/** How long the free and held places last at the last minute's pace. Absent unless that pace can be expected to hold. */
+			/** How long the free and held places last at the last minute's pace. Absent unless that minute had at least five orders, the line moves, and its demand covers all remaining places. Without a waiting room, the estimate looks at most 30 minutes ahead. */
 			sell_out_seconds?: number;
 			/** From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change. */
 			history: components["schemas"]["SalePoint"][];
@@ -5406,7 +5407,7 @@ export interface operations {
 				column?: components["parameters"]["Column"];
 				/** The sheet of a workbook to read. */
 				sheet?: components["parameters"]["Sheet"];
-				/** Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is detected. */
+				/** Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default they are several, unless such cells look like labels: `1-1`, `1-2`, `1-3`. */
 				ranges?: boolean;
 				/** Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected. */
 				split?: boolean;

@@ -67,8 +67,8 @@ func approve(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusOK)
 }
 
-// serveNginx serves both of nginx's calls about a request. NginxCheckPath responds only with 200 or 401. After a 401, nginx fetches
-// nginxReplyPath, whose response goes to the visitor.
+// serveNginx serves both of nginx's calls. After a 401 from the check, nginx fetches nginxReplyPath, whose response goes to the
+// visitor.
 func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request, isCheck bool) {
 	if r.ContentLength != 0 {
 		w.Header().Set("Connection", "close") // auth_request announces the body but sends none, and net/http must not wait for it
@@ -94,7 +94,6 @@ func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request, isCheck bool) 
 	}
 }
 
-// describedRequest returns the visitor's request that a proxy asks about, or nil if the description is malformed.
 func describedRequest(r *http.Request, method, target string) *http.Request {
 	u, err := url.ParseRequestURI(target)
 	if err != nil || method == "" {
@@ -107,8 +106,8 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 	return original
 }
 
-// authorize reports whether a request may reach the site. A path of Config.Done, such as an order confirmation, ends the visitor's turn at
-// once, because the gate does not see whether the site's response is a success.
+// authorize reports whether a request may reach the site. A path of Config.Done ends the turn at once, because the gate does not
+// see whether the site's response is a success.
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
 	kind.guarded = kind.guarded || g.namesGuardedPath(r)
@@ -128,7 +127,7 @@ func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 // PathHeaders name a path that some frameworks serve in place of the URL's, so a visitor could request an open path and get a guarded one.
 var PathHeaders = []string{"x-original-uri", "x-original-url", "x-rewrite-url"}
 
-// namesGuardedPath reports whether one of PathHeaders does so. CGI reads any punctuation in a header's name as a hyphen.
+// namesGuardedPath checks PathHeaders. CGI reads any punctuation in a header's name as a hyphen.
 func (g *Gate) namesGuardedPath(r *http.Request) bool {
 	for name, values := range r.Header {
 		isSpelling := func(known string) bool {

@@ -58,12 +58,10 @@ func isFramed(r *http.Request) bool {
 	}
 }
 
-// isTopPage reports whether a request is for a page that fills its tab.
 func isTopPage(r *http.Request) bool { return isNavigation(r) && !isFramed(r) }
 
 func isCrossSite(r *http.Request) bool { return r.Header.Get("Sec-Fetch-Site") == "cross-site" }
 
-// isStaticFile reports whether a browser loads a page's resource.
 func isStaticFile(r *http.Request) bool {
 	switch r.Header.Get("Sec-Fetch-Dest") {
 	case "image", "style", "script", "font", "audio", "video", "track", "manifest":
@@ -124,7 +122,6 @@ func isUnintended(r *http.Request) bool {
 	return isPrefetch(r) || isCrossSite(r) && !isTopPage(r)
 }
 
-// isVisit reports whether the visitor has opened a page, or has submitted something.
 func isVisit(r *http.Request) bool {
 	opensPage := r.Method == http.MethodGet && isNavigation(r)
 	submits := !isRead(r) && r.Method != http.MethodOptions

@@ -104,7 +104,6 @@ func (c Config) validate() error {
 	return cmp.Or(checkPaths("Guard", c.Guard), checkPaths("Except", c.Except), checkPaths("Done", c.Done), checkPaths("LongPoll", c.LongPoll))
 }
 
-// isBaseURL reports whether text is an HTTP or HTTPS URL without credentials, a query or a fragment.
 func isBaseURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" {
@@ -128,7 +127,6 @@ func checkPaths(field string, list []string) error {
 	return nil
 }
 
-// isRouteQuery reports whether a query has parameters, and would match itself.
 func isRouteQuery(query string) bool {
 	wanted := parametersOf(query, "&")
 	names := map[string]bool{}

@@ -16,12 +16,10 @@ import (
 )
 
 const (
-	// visitorCookie identifies a browser while it waits.
 	visitorCookie = "usher_visitor"
-	// permitCookie proves that the waiting room has admitted the browser. It is signed, so the gate can check it without calling Usher.
-	permitCookie = "usher_pass"
+	permitCookie  = "usher_pass"
 
-	// visitorLifetime covers a long wait before a room opens. The cookie is renewed whenever the gate tries to get the visitor admitted.
+	// visitorLifetime covers a long wait before a room opens.
 	visitorLifetime = 7 * 24 * time.Hour
 	// maxPermits bounds the signatures that one request makes the gate check.
 	maxPermits = 6
@@ -40,7 +38,6 @@ type visitor string
 
 func newVisitor() visitor { return visitor(rand.Text()) }
 
-// visitorOf returns "" for a request without the cookie.
 func visitorOf(r *http.Request) visitor {
 	id := cookieValue(r, visitorCookie)
 	if len(id) < 16 || len(id) > 64 {
@@ -49,13 +46,13 @@ func visitorOf(r *http.Request) visitor {
 	return visitor(id)
 }
 
-// holder returns the id under which the visitor joins Usher's queue. The same id binds the admission to this browser. It is a hash, so
-// that Usher's logs do not reveal the cookie.
+// holder returns the id that joins the queue and binds the admission to this browser. It is a hash, so that Usher's logs do not
+// reveal the cookie.
 func (v visitor) holder() string {
 	return "gate-" + encoding.EncodeToString(sign([]byte(v), "holder")[:18])
 }
 
-// setVisitor sets the visitor's cookie. If the browser may reject its domain, it sets a second one for the host alone.
+// setVisitor sets the visitor's cookie, and a second one for the host alone if the browser may reject the domain.
 func (g *Gate) setVisitor(w http.ResponseWriter, r *http.Request, v visitor) {
 	domain, isGuess := g.cookieDomain(r)
 	setCookie(w, r, http.Cookie{Name: visitorCookie, Value: string(v), Domain: domain, Path: "/"}, visitorLifetime)
@@ -64,12 +61,11 @@ func (g *Gate) setVisitor(w http.ResponseWriter, r *http.Request, v visitor) {
 	}
 }
 
-// permit is the content of an admitted visitor's cookie: all that any gate needs to renew or end the visitor's session at Usher. Usher
-// keeps a session only for a short time, the lease, unless a gate renews it. A permit never changes, because a gate that only advises a
-// proxy (forward auth) cannot set a cookie on a request that it allows.
+// permit is an admitted visitor's signed cookie, with all that any gate needs to renew or end the session at Usher. It never
+// changes, because forward auth cannot set a cookie on a request that it allows.
 type permit struct {
 	Ticket  string    `json:"-"` // the queue ticket; "" for a provisional permit, which is given while Usher is unavailable
-	Token   string    `json:"t"` // the admission token
+	Token   string    `json:"t"`
 	Session string    `json:"s"` // the id of the browser to which the admission is bound
 	Lease   time.Time `json:"l"` // the end of the first lease
 	Ends    time.Time `json:"e"` // the latest end of the session
@@ -81,7 +77,6 @@ type permit struct {
 
 func (p *permit) isProvisional() bool { return p.Ticket == "" }
 
-// ticket returns "" for a nil permit.
 func (p *permit) ticket() string {
 	if p == nil {
 		return ""
@@ -89,7 +84,6 @@ func (p *permit) ticket() string {
 	return p.Ticket
 }
 
-// issue signs a permit, and gives it to the request's visitor.
 func (g *Gate) issue(w http.ResponseWriter, r *http.Request, p *permit) {
 	payload, _ := json.Marshal(p) // it has only text and times of this century
 	p.cookie = g.withMAC(p.Ticket + "." + encoding.EncodeToString(payload))
@@ -125,7 +119,6 @@ func (g *Gate) permitOf(r *http.Request) (newest *permit) {
 	return newest
 }
 
-// parsePermit returns nil unless the cookie is genuine.
 func (g *Gate) parsePermit(cookie string) *permit {
 	ticket, rest, _ := strings.Cut(cookie, ".")
 
@@ -149,7 +142,7 @@ func (g *Gate) parsePermit(cookie string) *permit {
 	return p
 }
 
-// cookiePairs yields the text of each cookie of a request, such as "a=b". Unlike [http.Request.Cookies], it changes and drops nothing.
+// cookiePairs, unlike [http.Request.Cookies], changes and drops nothing.
 func cookiePairs(r *http.Request) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, line := range r.Header["Cookie"] {
@@ -174,7 +167,6 @@ func cookieValues(r *http.Request, name string) iter.Seq[string] {
 	}
 }
 
-// cookieValue returns the value of the first cookie with that name, or "".
 func cookieValue(r *http.Request, name string) string {
 	for value := range cookieValues(r, name) {
 		return value
@@ -182,8 +174,7 @@ func cookieValue(r *http.Request, name string) string {
 	return ""
 }
 
-// siteCookies returns a request's Cookie header without the gate's cookies, and whether it had any. Page caches skip each request that
-// has an unknown cookie.
+// siteCookies removes the gate's cookies, because page caches skip each request that has an unknown cookie.
 func siteCookies(r *http.Request) (header string, changed bool) {
 	var kept []string
 	for pair := range cookiePairs(r) {

@@ -19,16 +19,13 @@ import (
 
 const (
 	sharePath = Prefix + "visitor"
-	// sharedID is a parameter of an entrance's URL, with the sealed id.
-	sharedID = "as"
+	sharedID  = "as"
 )
 
-// hostOf returns the name in a Host header, in lower case.
 func hostOf(hostPort string) string {
 	return strings.ToLower((&url.URL{Host: hostPort}).Hostname())
 }
 
-// listedDomain returns the domain of Config.Domains that a host is in, or "".
 func (g *Gate) listedDomain(host string) string {
 	for _, domain := range g.config.Domains {
 		if host == domain || strings.HasSuffix(host, "."+domain) {
@@ -58,8 +55,8 @@ func isDomain(name string) bool {
 	return notAddress != nil && hasLabels && (&http.Cookie{Name: "a", Domain: name}).Valid() == nil
 }
 
-// needsSharedID reports whether a request for an entrance should first fetch the visitor's id from the first domain. A visitor who comes
-// from the queue page has done so before.
+// needsSharedID reports whether an entrance must first fetch the visitor's id from the first domain. A visitor who comes from the
+// queue page has fetched it before.
 func (g *Gate) needsSharedID(r *http.Request) bool {
 	domain := g.listedDomain(hostOf(r.Host))
 	if domain == "" || domain == g.config.Domains[0] {

@@ -11,10 +11,9 @@ import (
 	"time"
 )
 
-// A visitor without a permit is redirected to the entrance: the gate's own URL /.usher/enter, which also carries the target, the path and
-// query that the visitor asked for. There the gate joins the queue for the visitor, under a holder id that it derives from a cookie. If
-// the turn comes at once, the visitor gets a permit and returns to the target. Otherwise they wait on Usher's queue page, which sends them
-// back to the entrance with an admission token.
+// A visitor without a permit is redirected to the entrance, /.usher/enter, whose URL carries the target: the path and query that
+// they asked for. There the gate joins the queue for them. If the turn comes at once, they get a permit and return to the target.
+// Otherwise they wait on Usher's queue page, which sends them back to the entrance with an admission token.
 
 // Parameters of the entrance's URL.
 const (
@@ -29,24 +28,24 @@ const (
 )
 
 const (
-	// A room spreads its admissions over time, so a small burst of visitors must wait briefly even if the room has space. The gate delays
-	// their responses for up to shortWait, which spares them the queue page.
+	// A room spreads its admissions over time, so even a small burst must wait briefly. The gate delays responses for up to
+	// shortWait to spare visitors the queue page.
 	shortWait    = 3 * time.Second
 	pollInterval = 250 * time.Millisecond
-	maxPolling   = 256 // the most visitors who wait in the gate at once
+	maxPolling   = 256 // visitors who wait in the gate at once
 	nearPosition = 100 // visitors further back go straight to the queue page
-	// If the line has not moved for this long, the room is presumably full, and the gate stops waiting.
+	// If the line has not moved for this long, the room is presumably full.
 	standstill = 1250 * time.Millisecond
 
-	// With Config.FailOpen, visitors get a provisional permit while Usher is unavailable. It lasts for provisionalLease, and then as long
-	// as the outage, up to provisionalSession.
+	// With Config.FailOpen, a provisional permit lasts for provisionalLease, and then as long as Usher's outage, up to
+	// provisionalSession.
 	provisionalLease   = time.Minute
 	provisionalSession = time.Hour
 
 	maxToken = 1024 // bytes of an admission token
 )
 
-// turnAway responds to a request that needs a permit and has none. It joins no queue, so a client without cookies takes no position.
+// turnAway responds to a request that lacks a permit. It joins no queue, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	// While the room has space, a visitor who returns gets a whole turn.
 	isNew := visitorOf(r) == ""
@@ -72,8 +71,8 @@ func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	redirect(w, r, originOf(r)+entrance+"&"+cookieSent)
 }
 
-// canEnter reports whether a request can be taken through the entrance. Only a whole page can wait on the queue page, so a frame or a
-// script enters only if the room has space. Redirects keep the body of a form or of a script's request.
+// canEnter lets a frame or a script enter only if the room has space, because only a whole page can wait on the queue page.
+// Redirects keep the request's body.
 func (g *Gate) canEnter(r *http.Request) bool {
 	if isTopPage(r) {
 		return true
@@ -88,8 +87,6 @@ func (g *Gate) maySetVisitor(r *http.Request) bool {
 	return origin == originOf(r) || origin != "" && isHTTPS(r) || origin == "null" && g.hasSpace(r.Context())
 }
 
-// enter serves an entrance. Visitors come here before the queue, and again at their turn. It sends a visitor with a valid permit on to the
-// target, and makes sure that any other visitor has a cookie before they join the queue.
 func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	target := enteredTarget(r)
 	v := visitorOf(r)
@@ -116,23 +113,21 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// enterVisitor tries to get a permit for a visitor who has a cookie. It then sends them to the target, to the queue page, or to a notice
-// that explains a failure.
 func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, target string) {
 	destination := originOf(r) + target
 	returnURL := g.returnURL(r, entranceTo(w, r, target))
 	p, ticket, err := g.takeTurn(r, v, returnURL)
 	g.room.noteJoin()
 
-	// If another browser has used this visitor's admission, joining under the same holder id would return that admission again, so the
-	// visitor gets a new id. A guest's token may come from somebody else's link, and is no reason to change the id.
+	// If another browser has used the admission, the visitor needs a new id, or joining would return it again. A guest's token
+	// may come from somebody else's link, and is no reason to change the id.
 	if codeOf(err) == "admission_in_use" && !isGuestsTurn(r.URL.Query()) {
 		v = newVisitor()
 	}
 	g.setVisitor(w, r, v)
 
 	switch {
-	case p != nil: // the visitor is admitted
+	case p != nil:
 		g.issue(w, r, p)
 		isNewTurn := g.sessions.add(p)
 		if isNewTurn && !isHTTPS(r) {
@@ -145,9 +140,9 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	case isFromSite(r) && g.welcomeBack(w, r, target): // the room seemed to have space
 	case !isRead(r) || !isTopPage(r): // a form's body would not survive the queue
 		requireAdmission(w, r, target)
-	case err == nil: // the visitor has a queue ticket, and must wait
+	case err == nil:
 		redirect(w, r, g.queuePage(returnURL+"&"+ticketMark+"="+markOf(ticket))+"#ticket="+url.QueryEscape(ticket))
-	case needsPage(err): // joining needs a check, an invitation or a confirmation, which only the queue page can ask for
+	case needsPage(err): // only the queue page can ask for a check, an invitation or a confirmation
 		redirect(w, r, g.queuePage(returnURL))
 	default:
 		noticeOf(err).write(w, destination)
@@ -160,7 +155,7 @@ func isFromSite(r *http.Request) bool {
 	return query.Has(cookieSent) && !query.Has(tokenParam)
 }
 
-// returnURL returns an entrance as the queue page needs it, which is absolute if that page has another origin.
+// returnURL is absolute if the queue page has another origin.
 func (g *Gate) returnURL(r *http.Request, entrance string) string {
 	if strings.HasPrefix(g.config.QueueURL, "/") {
 		return entrance
@@ -187,8 +182,7 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 	ctx := r.Context()
 	holder := v.holder()
 
-	// A visitor who returns from the queue page has an admission token. Starting a session binds the admission to this browser. Unless the
-	// token is a guest's, Usher also checks that it belongs to the visitor's holder id.
+	// Starting a session binds the admission to this browser. Unless the token is a guest's, Usher also checks its holder.
 	query := r.URL.Query()
 	token := query.Get(tokenParam)
 	if token != "" && len(token) <= maxToken {
@@ -198,11 +192,10 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 		}
 		p, err = g.sessions.start(ctx, claim)
 
-		// isOver means that Usher has refused the token permanently, for example as outdated or as another visitor's.
 		if !isOver(err) {
 			return p, "", err
 		}
-		// If another browser uses a guest's token, the visitor is told so. After any other refusal they join like anybody else.
+		// The visitor is told if another browser uses a guest's token. After any other refusal, they join like anybody else.
 		if isGuestsTurn(query) && codeOf(err) == "admission_in_use" {
 			return p, "", err
 		}
@@ -210,7 +203,6 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 	return g.joinQueue(r, holder, returnURL)
 }
 
-// joinQueue joins the queue under a visitor's holder id, and waits briefly for their turn. Its results are those of takeTurn.
 func (g *Gate) joinQueue(r *http.Request, holder, returnURL string) (p *permit, ticket string, err error) {
 	ctx := r.Context()
 
@@ -233,7 +225,6 @@ func (g *Gate) joinQueue(r *http.Request, holder, returnURL string) (p *permit, 
 	return p, "", err
 }
 
-// awaitTurn polls a queue ticket whose turn is near, and returns its latest state. It does not wait if maxPolling visitors wait already.
 func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 	select {
 	case g.polling <- struct{}{}:
@@ -262,8 +253,8 @@ func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 	return at
 }
 
-// isNear reports whether the turn may come within shortWait. That includes Position 0: a ticket that is kept out of the line because its
-// network has too many tickets. Such a ticket is admitted soon if nobody else waits.
+// isNear reports whether the turn may come within shortWait. Position 0 counts too: that ticket is kept out of the line because
+// its network has too many tickets, and is admitted soon if nobody else waits.
 func (p position) isNear() bool {
 	inMovingLine := p.State == "waiting" && p.Phase == "line" && !p.Paused
 	return inMovingLine && p.Position <= nearPosition

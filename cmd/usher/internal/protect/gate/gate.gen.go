@@ -128,7 +128,6 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 
-		// Both the timing and the end of a turn need to know when the site begins its response, and with which status.
 		observed := &observedResponse{ResponseWriter: w}
 		if endsTurn {
 			observed.onSuccess = func() { g.Done(w, r) }
@@ -140,10 +139,8 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 	})
 }
 
-// originalKey is the context key for the request that has the gate's cookies.
 type originalKey struct{}
 
-// withoutCookies returns a copy of a request without the gate's cookies.
 func withoutCookies(r *http.Request) *http.Request {
 	stripped := r.WithContext(context.WithValue(r.Context(), originalKey{}, r))
 	cookies, changed := siteCookies(r)
@@ -176,7 +173,7 @@ func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 }
 
-// letPass decides whether a request may reach the site, and notes what it means for the visitor's turn. The permit may be nil.
+// letPass decides whether a request may reach the site, and notes what it means for the visitor's turn. p may be nil.
 func (g *Gate) letPass(r *http.Request, kind pathKind, p *permit) bool {
 	if kind.guarded && g.admits(r, p) {
 		return true
@@ -221,8 +218,7 @@ func discardUpload(r *http.Request) {
 	}
 }
 
-// admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active. A provisional permit was
-// given during an outage of Usher. It is valid for a short time, its Lease, and then only while the outage lasts.
+// admits reports whether p, which may be nil, is valid, and notes that its visitor is active.
 func (g *Gate) admits(r *http.Request, p *permit) bool {
 	now := time.Now()
 	switch {
@@ -242,7 +238,6 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 	}
 }
 
-// serveOwn serves the paths below Prefix.
 func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case isBelow(r.URL.Path, enterPath):

@@ -68,10 +68,10 @@ func (p *probe) end(status int) {
 	delete(h.waiting, p)
 	slow := p.isSlow()
 	brokenOff := p.uploadError || p.request.Err() == context.Canceled
-	if !uncounted { // take has counted it while it hung
+	if !uncounted {
 		return
 	}
-	if brokenOff && !slow { // this says nothing about the site
+	if brokenOff && !slow {
 		return
 	}
 	h.requests++
@@ -104,8 +104,8 @@ func (h *health) take() counts {
 	return taken
 }
 
-// capWorstVisitor lowers the count of the visitor with the most slow requests to the count of the runner-up. An overloaded site is slow
-// for many visitors, whereas one visitor who keeps calling a broken page must not stop the line. The caller holds mu.
+// capWorstVisitor lowers the highest count of slow requests to the runner-up's, so that one visitor who keeps calling a broken
+// page cannot stop the line. The caller holds mu.
 func (h *health) capWorstVisitor() {
 	if len(h.slow) == 0 {
 		return
@@ -124,7 +124,6 @@ func (h *health) capWorstVisitor() {
 		limit = 0
 	}
 
-	// If others were slow, the limit is the highest of their counts.
 	for ticket, n := range h.slow {
 		if ticket != h.worst {
 			limit = max(limit, n)
@@ -140,7 +139,6 @@ func (h *health) report(ctx context.Context) {
 	}
 }
 
-// upload is a request's body that pauses its probe during each read.
 type upload struct {
 	io.ReadCloser
 	probe *probe

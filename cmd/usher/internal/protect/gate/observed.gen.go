@@ -8,8 +8,7 @@ import (
 	"net/http"
 )
 
-// observedResponse notices when the guarded site begins its response. The gate then stops timing the request, and may end the visitor's
-// turn in the waiting room.
+// observedResponse notices when the site begins its response.
 type observedResponse struct {
 	http.ResponseWriter
 	probe     *probe // times the request; nil if it is not measured
@@ -52,20 +51,16 @@ func (o *observedResponse) Write(data []byte) (int, error) {
 	return o.ResponseWriter.Write(data)
 }
 
-// Flush implements [http.Flusher], which has no way to report an error.
 func (o *observedResponse) Flush() { _ = o.FlushError() }
 
-// FlushError is called by [http.ResponseController].
 func (o *observedResponse) FlushError() error {
 	o.begin(http.StatusOK)
 	return http.NewResponseController(o.ResponseWriter).Flush()
 }
 
-// Hijack implements [http.Hijacker].
 func (o *observedResponse) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	o.begin(http.StatusSwitchingProtocols)
 	return http.NewResponseController(o.ResponseWriter).Hijack()
 }
 
-// Unwrap is called by [http.ResponseController].
 func (o *observedResponse) Unwrap() http.ResponseWriter { return o.ResponseWriter }

@@ -10,10 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// paths holds Config's lists of routes: Guard, Except, Done and LongPoll.
-//
-// The gate cannot know how the site interprets a URL, so in doubt it guards it. The guard /buy also matches /BUY and /buy.json, but
-// an exception matches only its exact spelling and the paths below it. A path that servers interpret differently is always guarded.
+// paths holds Config's routes. The gate cannot know how the site interprets a URL, so in doubt it guards it. The guard /buy also
+// matches /BUY and /buy.json, but an exception matches only its exact spelling and the paths below it.
 type paths struct {
 	guard                  []route // their paths after foldCase
 	except, done, longPoll []route
@@ -25,8 +23,7 @@ type route struct {
 	query []parameter
 }
 
-// pathKind says what the gate does with the requests for a URL. A guarded one is only for visitors whom the waiting room has admitted.
-// The response times of a measured one are reported to the room. A done one ends the visitor's turn.
+// pathKind says whether requests for a URL need a permit, are timed for the room's pace, and end the visitor's turn.
 type pathKind struct{ guarded, measured, done bool }
 
 func newPaths(c Config) paths {
@@ -64,7 +61,6 @@ func (p *paths) classify(u *url.URL) pathKind {
 	return pathKind{guarded: guarded, measured: guarded && !anyMatches(p.longPoll, u.Path, q), done: anyMatches(p.done, u.Path, q)}
 }
 
-// guards reports whether a URL matches a guard, and no narrower exception to that guard.
 func (p *paths) guards(u *url.URL, q *query) bool {
 	folded := foldCase(u.Path)
 	for _, guard := range p.guard {
@@ -84,7 +80,6 @@ func anyMatches(routes []route, path string, q *query) bool {
 	return slices.ContainsFunc(routes, func(r route) bool { return r.matches(path, q) })
 }
 
-// mayMatch is the generous match of a guard.
 func (r route) mayMatch(foldedPath string, q *query) bool {
 	lacks := func(wanted parameter) bool { return !q.mayHave(wanted) }
 	return mayBeBelow(foldedPath, r.path) && !slices.ContainsFunc(r.query, lacks)
@@ -112,7 +107,6 @@ func (r route) narrows(wider route) bool {
 	return saysMore && len(r.path) >= len(wider.path)
 }
 
-// isBelow reports whether path is prefix itself, or continues it after a slash.
 func isBelow(path, prefix string) bool {
 	rest, found := strings.CutPrefix(path, prefix)
 	endsSegment := rest == "" || rest[0] == '/'

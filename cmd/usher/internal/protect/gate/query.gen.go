@@ -9,14 +9,12 @@ import (
 	"unicode"
 )
 
-// maxParameters is the most parameters of a query that the gate reads. A longer query matches every guard and no other route: servers
-// ignore the parameters past some limit, PHP after 1,000.
+// A query beyond maxParameters matches every guard and no other route: servers ignore the parameters past some limit, PHP after 1,000.
 const maxParameters = 100
 
-// parameter is a decoded name and value of a query. In a route, the value "" stands for any.
+// parameter is decoded. In a route, the value "" stands for any.
 type parameter struct{ name, value string }
 
-// query is a request's query, which is parsed when the first route needs it.
 type query struct {
 	raw           string
 	parsed        bool
@@ -40,7 +38,7 @@ func (q *query) parse() {
 	}
 }
 
-// parametersOf splits a query at each of the separators. Text with an invalid escape is decoded as far as possible, as PHP does.
+// parametersOf decodes text with an invalid escape as far as possible, as PHP does.
 func parametersOf(raw, separators string) (all []parameter) {
 	for text := range strings.FieldsFuncSeq(raw, func(c rune) bool { return strings.ContainsRune(separators, c) }) {
 		name, value, _ := strings.Cut(text, "=")
@@ -97,7 +95,6 @@ func mayBeValue(value, wanted string) bool {
 	}
 }
 
-// squeeze keeps only the letters and digits of a text, in one case.
 func squeeze(text string) string {
 	return strings.Map(func(c rune) rune {
 		if unicode.IsLetter(c) || unicode.IsDigit(c) {

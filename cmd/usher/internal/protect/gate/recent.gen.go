@@ -46,13 +46,11 @@ func (r *recent) note(key string) time.Time {
 	return now
 }
 
-// renew records the present time for a key.
 func (r *recent) renew(key string) {
 	r.take(key)
 	r.note(key)
 }
 
-// at returns the time of a key, or the zero time.
 func (r *recent) at(key string) time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -61,7 +59,6 @@ func (r *recent) at(key string) time.Time {
 
 func (r *recent) has(key string) bool { return !r.at(key).IsZero() }
 
-// take is like at, and forgets the key.
 func (r *recent) take(key string) time.Time {
 	hash := maphash.String(r.seed, key)
 	r.mu.Lock()

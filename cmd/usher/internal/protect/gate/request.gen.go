@@ -40,7 +40,7 @@ func (g *Gate) lastSender(r *http.Request) (address netip.Addr, relayed bool) {
 		return address, r.Header["Forwarded"] != nil || r.Header["Via"] != nil || r.Header["X-Real-Ip"] != nil
 	}
 
-	// Each proxy has appended the address of its own peer. So go backwards through the list, for as long as the sender is trusted.
+	// Each proxy has appended the address of its own peer.
 	entries := strings.Split(strings.Join(forwarded, ","), ",")
 	for _, entry := range slices.Backward(entries) {
 		sender := parseAddress(strings.TrimSpace(entry))
@@ -67,7 +67,7 @@ func (g *Gate) trusts(address netip.Addr) bool {
 	return slices.ContainsFunc(g.config.TrustedProxies, func(network netip.Prefix) bool { return network.Contains(address) })
 }
 
-// parseAddress reads an address with or without a port. The result is invalid for any other text.
+// parseAddress accepts an optional port, and returns an invalid address for other text.
 func parseAddress(text string) netip.Addr {
 	host := text
 	if strings.Count(text, ":") == 1 || strings.Contains(text, "]:") {

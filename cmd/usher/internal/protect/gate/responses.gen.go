@@ -30,8 +30,7 @@ func notFound(w http.ResponseWriter, r *http.Request) {
 	http.NotFound(w, r)
 }
 
-// requireAdmission responds to a request for target that cannot wait in the queue. The address leads through the queue to the page that
-// has made the request.
+// requireAdmission responds to a request that cannot wait in the queue, with an address that leads through the queue to its page.
 func requireAdmission(w http.ResponseWriter, r *http.Request, target string) {
 	address := originOf(r) + entranceTo(w, r, pageOf(r, target))
 	w.Header().Set(QueueHeader, address)
@@ -58,7 +57,6 @@ func requireAdmission(w http.ResponseWriter, r *http.Request, target string) {
 	_ = json.NewEncoder(w).Encode(problem) // fails only if the client is gone
 }
 
-// notice is a small page that tells a visitor why they are not let in.
 type notice struct {
 	status       int
 	title, text  string
@@ -79,7 +77,6 @@ var (
 	unlistedProxy  = notice{http.StatusServiceUnavailable, "The waiting room is not set up", "It does not trust the proxy that hides your address. The site's operator must name that proxy in --trusted-proxy.", 60, false}
 )
 
-// noticeOf returns the notice for a failed call to Usher.
 func noticeOf(err error) notice {
 	if errors.Is(err, errOutage) {
 		return unavailable

@@ -21,7 +21,6 @@ const (
 	maxReturns = 3
 )
 
-// returns counts the returns at this gate.
 type returns struct {
 	length time.Duration // of a return: enough for the redirects, scripts and images of a result page
 
@@ -34,7 +33,7 @@ func newReturns(idle time.Duration) *returns {
 	return &returns{length: min(max(idle, doneGrace), time.Minute), begun: newRecent(), arrived: newRecent(), entered: newRecent()}
 }
 
-// begin begins a return of a turn unless one runs, and returns its end. ok is false if the turn has had all of its returns.
+// begin starts a return unless one runs. ok is false if the turn has had all of its returns.
 func (all *returns) begin(turn string) (ends time.Time, ok bool) {
 	for number := range maxReturns {
 		ends = all.begun.note(fmt.Sprint(turn, "/", number)).Add(all.length)
@@ -71,8 +70,8 @@ func (g *Gate) hasHadTurn(p *permit) bool {
 	return p != nil && time.Since(p.Ends) < returnWindow && !g.sessions.done.has(p.Ticket)
 }
 
-// welcomeBack gives a return permit to a request for target that belongs to a return, and reports whether it has. It repeats the request
-// by a redirect, since forward auth can set a cookie in no other way.
+// welcomeBack reports whether it has issued a return permit. It repeats the request by a redirect, since forward auth can set a
+// cookie in no other way.
 func (g *Gate) welcomeBack(w http.ResponseWriter, r *http.Request, target string) bool {
 	old := g.permitOf(r)
 	if !g.hasHadTurn(old) {
@@ -132,7 +131,7 @@ func (g *Gate) browserOf(r *http.Request) string {
 	return g.VisitorAddress(r).String() + " " + r.UserAgent()
 }
 
-// admitReturnWithoutCookies reports whether a request is such a POST, of a visitor who has a return left. It counts the return.
+// admitReturnWithoutCookies admits and counts another site's POST over plain HTTP, if the visitor has a return left.
 func (g *Gate) admitReturnWithoutCookies(r *http.Request) bool {
 	isForeignForm := r.Method == http.MethodPost && r.Header.Get("Origin") != "" && comesFromElsewhere(r, r.RequestURI)
 	if isHTTPS(r) || !isForeignForm || visitorOf(r) != "" {

@@ -12,7 +12,6 @@ import (
 // roomMaxAge bounds how often requests without a permit make the gate call Usher.
 const roomMaxAge = time.Second
 
-// roomStatus is what the gate needs to know of its waiting room and the room's event.
 type roomStatus struct {
 	err        error // of the calls; the other fields are then empty
 	hasSpace   bool  // anybody who joins would be admitted at once
@@ -63,7 +62,6 @@ func (c *roomCache) noteJoin() {
 	}
 }
 
-// hasSpace reports whether a new visitor would get in at once.
 func (g *Gate) hasSpace(ctx context.Context) bool {
 	s := g.room.status(ctx)
 	return s.hasSpace || g.config.FailOpen && errors.Is(s.err, errOutage)

@@ -10,11 +10,9 @@ import (
 	"time"
 )
 
-// Each admitted visitor has a session at Usher. A lease is the time for which Usher keeps a session without hearing of its visitor. A
-// visitor is done when the site has ended their turn, as after a purchase, and the gate then reports their departure.
-//
-// Usher ends a session whose lease is not renewed. Each gate renews the leases of the visitors that it sees, so gates need not know of
-// each other, and the places of a gate that dies become free.
+// Each admitted visitor has a session at Usher, which ends unless its lease is renewed. Each gate renews the leases of the
+// visitors that it sees, so gates need not know of each other, and the places of a gate that dies become free. A visitor is done
+// when the site has ended their turn, and the gate then reports their departure.
 
 const (
 	flushInterval = 500 * time.Millisecond
@@ -27,11 +25,10 @@ const (
 	maxSessions = 100_000
 )
 
-// sessions is what this gate knows of the permits that it has seen.
 type sessions struct {
 	usher      *usher
 	renewAfter time.Duration // the age of a lease from which a request renews it
-	lease      time.Duration // the length of each lease: Config.Idle + renewAfter + renewalMargin, rounded up to seconds
+	lease      time.Duration
 
 	// Only these remain of a visitor who has left. Once they have forgotten the visitor, Usher is asked again.
 	done    *recent // by ticket
@@ -70,20 +67,18 @@ func (all *sessions) start(ctx context.Context, a admission) (*permit, error) {
 	if err != nil || !all.done.has(p.Ticket) {
 		return p, err
 	}
-	// The site has ended this visitor's turn, but Usher still accepts the admission, because it has not got the departure yet. Send the
-	// departure now, and refuse the admission.
+	// The site has ended this turn, but Usher has not got the departure yet.
 	if err := all.usher.leave(ctx, p.Ticket); err != nil {
 		return nil, err
 	}
 	return nil, &refusal{Code: "admission_replayed"}
 }
 
-// isJustDone reports whether the turn of a permit, which may be nil, has ended within doneGrace.
 func (all *sessions) isJustDone(p *permit) bool {
 	return p != nil && time.Since(all.done.at(p.Ticket)) < doneGrace
 }
 
-// add records a permit that this gate has just issued, and reports whether it is the first of its turn here.
+// add records a permit that this gate has just issued.
 func (all *sessions) add(p *permit) (isFirst bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -98,7 +93,6 @@ func (all *sessions) add(p *permit) (isFirst bool) {
 	return old == nil
 }
 
-// permitOf returns the permit of a known session, or nil.
 func (all *sessions) permitOf(ticket string) *permit {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -109,7 +103,7 @@ func (all *sessions) permitOf(ticket string) *permit {
 	return s.permit
 }
 
-// of returns the session of a permit, which it adds if necessary, or nil if the session is known to be over. The caller holds mu.
+// of finds or adds a permit's session. It returns nil if the session is known to be over. The caller holds mu.
 func (all *sessions) of(p *permit) *session {
 	if s := all.byTicket[p.Ticket]; s != nil {
 		return s
@@ -118,7 +112,6 @@ func (all *sessions) of(p *permit) *session {
 		return nil
 	}
 
-	// Make room for the new session by evicting arbitrary others.
 	for _, other := range all.byTicket {
 		if len(all.byTicket) < maxSessions {
 			break
@@ -138,11 +131,8 @@ func (all *sessions) remove(s *session) {
 	delete(all.due, s)
 }
 
-// admits reports whether the session of a genuine permit continues, and notes that its visitor is active. It asks Usher only if the lease
-// seems to have run out.
-//
-// If Usher cannot be reached, the gate decides by itself. It turns away a visitor whom it has seen become idle. It lets in a visitor whom
-// it has never seen, because they may have been active at another gate.
+// admits reports whether a genuine permit's session continues, and notes that its visitor is active. If Usher cannot be reached,
+// it lets in a visitor whom it has never seen, because they may have been active at another gate.
 func (all *sessions) admits(ctx context.Context, p *permit, now time.Time) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -179,7 +169,6 @@ func (all *sessions) isActive(s *session, now time.Time) bool {
 	return renewalPending && now.Sub(s.seen) < all.lease
 }
 
-// finish notes that a visitor is done.
 func (all *sessions) finish(p *permit) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -252,7 +241,6 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	return true
 }
 
-// prune forgets the sessions whose leases have run out.
 func (all *sessions) prune() {
 	all.mu.Lock()
 	defer all.mu.Unlock()

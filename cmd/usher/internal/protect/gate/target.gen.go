@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// A target is the path and query that a visitor has asked for, byte for byte. The gate stores none. A short target travels in the query
-// of the entrance, which is the address at which the visitor enters. A long one would exceed the 500 bytes of a return_url, and travels in
-// cookies. Their path is that of their own entrance, so tabs do not overwrite each other, and no other request carries them.
+// The gate stores no targets, and keeps their bytes unchanged. A short one travels in the entrance's query. A long one would
+// exceed the 500 bytes of a return_url, and travels in cookies. Their path is that of their own entrance, so tabs do not
+// overwrite each other, and no other request carries them.
 
 const (
 	enterPath = Prefix + "enter"
@@ -25,7 +25,6 @@ const (
 
 var targetCookies = [...]string{"usher_target1", "usher_target2"}
 
-// targetOf returns the target of a request for the site.
 func targetOf(r *http.Request) string {
 	if strings.HasPrefix(r.RequestURI, "/") {
 		return r.RequestURI
@@ -33,8 +32,8 @@ func targetOf(r *http.Request) string {
 	return r.URL.RequestURI()
 }
 
-// pageOf returns the target of the site's page that has made a request for target. If there is none, it returns "/", or the target itself
-// for a page in another site's frame.
+// pageOf returns the site's page that has made a request. If there is none, it returns "/", or target for a page in another
+// site's frame.
 func pageOf(r *http.Request, target string) string {
 	rest, isOwn := strings.CutPrefix(r.Referer(), originOf(r)+"/")
 	switch {
@@ -49,8 +48,7 @@ func pageOf(r *http.Request, target string) string {
 	return target
 }
 
-// entranceTo returns the path and query of a target's entrance, and sets the cookies that it needs. It returns "" if the target is
-// too long.
+// entranceTo returns the address of a target's entrance, and sets the cookies that it needs. It returns "" if the target is too long.
 func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
 	if len(target) <= maxShortTarget {
 		return enterPath + "?to=" + encoding.EncodeToString([]byte(target))
@@ -66,14 +64,13 @@ func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
 	return path + "?to="
 }
 
-// longEntrance returns the path of a long target's entrance. It ends in a hash of the target, which shows whether the cookies are
-// complete.
+// longEntrance ends in a hash of the target, which shows whether the cookies are complete.
 func longEntrance(target string) string {
 	return enterPath + "/" + encoding.EncodeToString(sign(nil, target)[:9])
 }
 
-// enteredTarget returns the target of a request for an entrance, or "/" if it has no valid one. The target begins with a slash, so
-// that it cannot lead away from the origin that is put before it.
+// enteredTarget returns an entrance's target, or "/" if it has no valid one. The target begins with a slash, so that it cannot
+// lead away from the origin that is put before it.
 func enteredTarget(r *http.Request) string {
 	target, complete := carriedTarget(r)
 	hasSpaceOrControl := strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c == 0x7f })
@@ -83,7 +80,6 @@ func enteredTarget(r *http.Request) string {
 	return target
 }
 
-// carriedTarget decodes the target of a request for an entrance: a short target from the query, or a long target from the cookies.
 func carriedTarget(r *http.Request) (target string, complete bool) {
 	if r.URL.Path == enterPath {
 		short, err := encoding.DecodeString(r.URL.Query().Get("to"))

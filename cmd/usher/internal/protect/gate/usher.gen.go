@@ -23,7 +23,7 @@ const (
 	logInterval    = 10 * time.Second
 )
 
-// usher makes the gate's calls to Usher's HTTP API. It never retries, since either a visitor waits or a background job runs again.
+// usher calls the HTTP API. It never retries, since either a visitor waits or a background job runs again.
 type usher struct {
 	config Config
 	http   *http.Client
@@ -61,8 +61,7 @@ type refusal struct {
 
 func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Status, r.Code, r.Detail) }
 
-// isOutage reports whether the response means errOutage. A 429 for one visitor or network does not count.
-// Otherwise a flood of joins would open a gate with Config.FailOpen, which lets everybody in during an outage.
+// isOutage excludes a 429 for one visitor or network, or a flood of joins would open a gate with Config.FailOpen.
 func (r *refusal) isOutage() bool {
 	limit, _, _ := strings.Cut(r.Detail, ":") // the detail of a 429 begins with the name of the limit
 	ofVisitor := r.Code == "network_limit" || limit == "holder-joins" || limit == "address-joins"
@@ -71,7 +70,6 @@ func (r *refusal) isOutage() bool {
 	return r.Status >= 500 || overloaded || roomIsGone
 }
 
-// codeOf returns the code of a refusal, and "" for any other error.
 func codeOf(err error) string {
 	var r *refusal
 	if errors.As(err, &r) {
@@ -86,7 +84,6 @@ func isOver(err error) bool {
 	return strings.HasPrefix(code, "admission_") || code == "unknown_ticket"
 }
 
-// needsPage reports whether a join needs something that only the queue page can get from the visitor.
 func needsPage(err error) bool {
 	code := codeOf(err)
 	return code == "check_required" || code == "invitation_required" || code == "confirmation_required"
@@ -102,8 +99,8 @@ type position struct {
 	Token    string `json:"admission_token"`
 }
 
-// join puts a visitor into the queue. It sends returnURL only so that Usher checks it against the event's return_urls. A wrong setting
-// then shows with the first visitor, and not with the first rush.
+// join puts a visitor into the queue. It sends returnURL only so that Usher checks it. A wrong setting then shows with the first
+// visitor, and not with the first rush.
 func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p position, err error) {
 	body := map[string]any{"holder_id": holder, "visitor_address": from, "return_url": returnURL}
 	err = u.call(ctx, http.MethodPost, u.eventPath()+"/queue", body, &p)
@@ -113,7 +110,6 @@ func (u *usher) join(ctx context.Context, holder string, from netip.Addr, return
 	return p, err
 }
 
-// event has the fields of the room's event that the gate reads.
 type event struct {
 	Status  string    `json:"status"`
 	Offsale time.Time `json:"offsale_at"`
@@ -160,7 +156,6 @@ func (u *usher) leave(ctx context.Context, ticket string) error {
 	return u.call(ctx, http.MethodDelete, "/v1/queue/"+url.PathEscape(ticket), nil, nil)
 }
 
-// admission is what a visitor shows to begin or continue a session.
 type admission struct {
 	Token, Session string
 	Holder         string // "" accepts the token of any holder
@@ -207,13 +202,12 @@ func (u *usher) call(ctx context.Context, method, path string, body, result any)
 	return err
 }
 
-// meansOutage reports whether an error of send means that Usher is unavailable.
 func meansOutage(err error) bool {
 	var refused *refusal
 	if errors.As(err, &refused) {
 		return refused.isOutage()
 	}
-	return true // there was no usable response
+	return true
 }
 
 func (u *usher) send(ctx context.Context, method, path string, body, result any) error {
@@ -250,7 +244,6 @@ func (u *usher) send(ctx context.Context, method, path string, body, result any)
 	return json.Unmarshal(received, result)
 }
 
-// logFailure logs the errors that an operator must look into, at most one in each logInterval.
 func (u *usher) logFailure(err error) {
 	code := codeOf(err)
 	keptOut := code == "rate_limited" || code == "network_limit" || code == "room_closed"
