@@ -1,15 +1,18 @@
 // How the pages look in other colours, languages and states, and how soon they are there. The shop runs without a bundler here.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Buyer, buyerToken, CONCERT, DERBY, DESKTOP, freePort, PHONE, startShop } from './support/index.js';
+import { Buyer, buyerToken, CONCERT, DERBY, DESKTOP, freePort, PHONE, startShop, until } from './support/index.js';
 
 // The last test starts it again at the same ports. The system could give away ports of its own choice in between.
 const ports = { port: await freePort(), usherPort: await freePort() };
 let shop = await startShop({ bundled: false, ...ports });
 after(() => shop.stop());
 
+/** Returns a computed style. A render can replace the element after the locator has found it, and a detached element has none. */
+const styleOf = (locator, property) => until(`the ${property} of ${locator}`, () => locator.evaluate((element, name) => getComputedStyle(element)[name], property));
+
 /** Returns how bright an element's text is, from 0 to 255. */
-const brightness = (locator) => locator.evaluate((element) => Number(/\d+/.exec(getComputedStyle(element).color)[0]));
+const brightness = async (locator) => Number(/\d+/.exec(await styleOf(locator, 'color'))[0]);
 
 async function pick(buyer, menu, choice) {
   await buyer.use(buyer.page.locator('summary', { hasText: menu }));
@@ -37,7 +40,7 @@ test('right-to-left, by the shop’s switch', async (t) => {
   await leila.choose('west-1-4-3');
   for (const text of [page.locator('usher-checkout h2'), page.locator('[data-key=list]'), page.locator('footer').last()]) {
     assert.match(await text.innerText(), /\p{Script=Arabic}/u);
-    assert.equal(await text.evaluate((element) => getComputedStyle(element).direction), 'rtl');
+    assert.equal(await styleOf(text, 'direction'), 'rtl');
   }
   await leila.inspect('right-to-left');
   await leila.press('hold');
