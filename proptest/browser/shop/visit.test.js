@@ -153,7 +153,9 @@ class Night {
     const { admission_token } = await usher.queue(this.others.ticket);
     await theatre.sell(event, 'others', SEATS.filter((seat) => !(seat in this.tickets)), { headers: { 'Admission-Token': admission_token } });
     await theatre.open(bob, 'bob', event);
-    await bob.sees(bob.page.getByRole('heading', { name: 'Sold out' }));
+    // The queue has the same heading until the waiting list takes its place.
+    await bob.sees(bob.page.locator('usher-checkout').getByRole('heading', { name: 'Sold out' }));
+    await bob.page.locator('usher-queue').waitFor({ state: 'hidden' });
     await this.inspect(bob, '13-sold-out');
     const join = async () => {
       await bob.reveal('wait-join');
