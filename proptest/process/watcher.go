@@ -83,7 +83,7 @@ type liveDelta struct {
 	Seats    [][2]int // pairs of a seat's index and its new status
 }
 
-// Apply returns an error for a refusal, a gap, or a version that goes back within its epoch.
+// Apply returns an error for a refusal, a gap, or a version that decreases within its epoch.
 func (m *LiveMap) Apply(frame []byte) error {
 	var f liveFrame
 	if err := json.Unmarshal(frame, &f); err != nil {

@@ -26,7 +26,7 @@ import (
 )
 
 // A package is stored in the settings of each night, and those do not fit into one command. So all nights are checked first, and
-// then written one by one. A night never goes back to an older revision, which makes concurrent changes converge. A package
+// then written one by one. A night never returns to an older revision, which makes concurrent changes converge. A package
 // without events stands for its deletion.
 
 func (m *Manager) PutPackage(ctx context.Context, season *catalog.Season, name string, spec eventspec.Package) (err error) {

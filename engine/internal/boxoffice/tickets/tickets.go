@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// ErrInvalid means that a text is no ticket, or that this cluster did not issue it.
+// ErrInvalid means that a text is not a ticket, or that this cluster did not issue it.
 var ErrInvalid = errors.New("usher: this ticket was not issued by this server")
 
 // ErrLost means that a ticket is genuine, but from after the backup that was restored.

@@ -50,7 +50,7 @@ func (c *fastClock) Run(rate float64) {
 	c.rate = max(rate, 1)
 }
 
-// AdvanceTo takes a monotonic time, and never goes back.
+// AdvanceTo sets the clock to a monotonic time, unless it is already later.
 func (c *fastClock) AdvanceTo(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
