@@ -132,6 +132,7 @@ func TestNoMajorityInACluster(t *testing.T) {
 		if s := n.Group(1).Status(); s.Problem == "" {
 			t.Errorf("%s: status %+v", n.ID(), s)
 		}
+		wantIs(t, "CheckDisputed", inspect.CheckDisputed(n.cfg.Dir), outcome.ErrDiverged)
 	}
 	r := request(holdOf(ev, 1))
 	if err := leader.node.Propose(t.Context(), 1, r); outcome.Of(err) != outcome.NotApplied || !errors.Is(err, outcome.ErrHalted) {

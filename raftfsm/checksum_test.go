@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -164,12 +165,7 @@ func TestFollowerDiverged(t *testing.T) {
 	c.do(1, holdOf(ev, 2)) // the other two nodes go on
 	c.close(i)
 	cfg := c.cfgs[i]
-	if n, err := OpenNode(withListener(t, cfg)); !errors.Is(err, outcome.ErrDiverged) {
-		t.Errorf("the folder opens: %v", err)
-		if n != nil {
-			_ = n.Close()
-		}
-	}
+	wantNoStart(t, cfg, "remove the node")
 	lock, err := disk.LockDir(cfg.Dir) // the failed OpenNode has released the lock
 	if err != nil {
 		t.Fatal(err)
@@ -197,8 +193,8 @@ func TestLeaderDiverged(t *testing.T) {
 	c.sameEverywhere(1)
 }
 
-// TestNoMajority: if no majority agrees, all replicas stop, but no folder is marked: an operator has to decide
-// which one is right.
+// TestNoMajority: if no majority agrees, all replicas stop and stay stopped. An operator can still check each
+// folder, and recover from any of them.
 func TestNoMajority(t *testing.T) {
 	t.Parallel()
 	c, ev := comparedByHand(t)
@@ -210,13 +206,35 @@ func TestNoMajority(t *testing.T) {
 		}
 	}
 	must(leader.compare(t.Context()))(t)
-	for _, n := range c.nodes {
+	for i, n := range c.nodes {
 		ended(t, n) // with a fixed list of nodes the node stops; in a cluster only the group would
-		if _, err := os.Stat(filepath.Join(n.cfg.Dir, inspect.QuarantineFile)); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("%s is marked: %v", n.ID(), err)
-		}
 		if err := n.Group(1).View(func(*shard.State) {}); !errors.Is(err, outcome.ErrDiverged) {
 			t.Errorf("%s: %v", n.ID(), err)
 		}
+		c.close(i)
+		wantNoStart(t, c.cfgs[i], "usher cluster recover")
+	}
+
+	dir := c.cfgs[0].Dir
+	if rep := must(inspect.Folders(t.Context(), dir))(t); len(rep.Problems) > 0 {
+		t.Errorf("the folder counts as wrong: %v", rep.Problems)
+	}
+	recovered := newFolder(t, "")
+	if rep := must(recovered.Recover(t.Context(), dir))(t); rep.Groups[1].Held != 1 {
+		t.Errorf("recovered %+v", rep.Groups[1])
+	}
+	n := must(OpenNode(Config{Dir: recovered.Dir, NodeID: recovered.NodeID, Groups: 1, Voters: []string{recovered.NodeID}}))(t)
+	noError(t, n.Close())
+}
+
+// wantNoStart expects a stopped node's folder to be refused as diverged, with the given advice.
+func wantNoStart(t *testing.T, cfg Config, advice string) {
+	t.Helper()
+	n, err := OpenNode(withListener(t, cfg))
+	if err == nil {
+		noError(t, n.Close())
+		t.Errorf("%s starts again", cfg.NodeID)
+	} else if !errors.Is(err, outcome.ErrDiverged) || !strings.Contains(err.Error(), advice) {
+		t.Errorf("%s: %v", cfg.NodeID, err)
 	}
 }

@@ -84,22 +84,23 @@ func (g *Group) halt(err error) bool {
 	return true
 }
 
-// quarantine follows halt. If a majority has another digest, it bars the data directory from further starts and stops the node.
-// Without a majority, only a node with a fixed list of voters stops.
+// quarantine follows halt. It bars the data directory from further starts, and stops the node. Without a majority for another
+// digest, only a node with a fixed list of voters stops: that of a cluster goes on with its other groups.
 func (g *Group) quarantine(index uint64, own machine.Digest, majority *machine.Digest) error {
-	haltErr := g.fsm.HaltedErr()
-	if majority == nil {
-		if g.node.cfg.Cluster == nil {
-			g.fail(haltErr)
-		}
-		return nil
-	}
-	err := inspect.Quarantine{
-		NodeID: g.node.cfg.NodeID, Group: g.no, Index: index, Digest: own, Majority: *majority, Time: g.node.cfg.Clock.Wall().UTC(),
-	}.Write(g.node.cfg.Dir)
+	err := g.markDiverged(index, own, majority)
 	if err != nil {
 		err = fmt.Errorf("group %d: could not quarantine the data directory: %w", g.no, err)
 	}
-	g.fail(errors.Join(haltErr, err))
+	if majority != nil || g.node.cfg.Cluster == nil {
+		g.fail(errors.Join(g.fsm.HaltedErr(), err))
+	}
 	return err
+}
+
+func (g *Group) markDiverged(index uint64, own machine.Digest, majority *machine.Digest) error {
+	cfg := &g.node.cfg
+	if majority == nil {
+		return inspect.MarkDisputed(cfg.Dir)
+	}
+	return inspect.Quarantine{NodeID: cfg.NodeID, Group: g.no, Index: index, Digest: own, Majority: *majority, Time: cfg.Clock.Wall().UTC()}.Write(cfg.Dir)
 }

@@ -160,6 +160,9 @@ func (n *Node) prepare() (err error) {
 	if err := inspect.CheckQuarantine(n.cfg.Dir); err != nil {
 		return err
 	}
+	if err := inspect.CheckDisputed(n.cfg.Dir); err != nil {
+		return err
+	}
 	return inspect.CheckFinished(n.cfg.Dir)
 }
 
