@@ -2,8 +2,8 @@
 // faults on request.
 //
 // As at Stripe, a repeated idempotency key gets the same response, errors included, and a key with other parameters is refused.
-// Unlike Stripe, a Server handles one request at a time, so a key is never in use (request a Busy fault for that), and it forgets
-// keys only in ForgetKeys.
+// A Server also refuses a key with another API version. Unlike Stripe, it handles one request at a time, so a key is never in use
+// (request a Busy fault for that), and it forgets keys only in ForgetKeys.
 //
 // Payment methods:
 //

@@ -41,6 +41,9 @@ func (s *Server) nextID(prefix string) string {
 
 // execute runs under s.mu.
 func (s *Server) execute(c Call, r *http.Request) response {
+	if e := checkVersion(r); e != nil {
+		return failed(http.StatusBadRequest, *e)
+	}
 	switch c.Op {
 	case Create:
 		return s.create(r.PostForm)

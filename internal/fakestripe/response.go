@@ -58,8 +58,10 @@ func (a response) write(w http.ResponseWriter, replayed bool) {
 	_, _ = w.Write(a.body)
 }
 
+// requestOf returns what a retry must not change. Stripe does not document whether that includes the API version, so Usher must
+// not rely on either.
 func requestOf(r *http.Request) string {
-	return r.Method + " " + r.URL.Path + "?" + r.Form.Encode()
+	return versionOf(r) + " " + r.Method + " " + r.URL.Path + "?" + r.Form.Encode()
 }
 
 func (s *Server) storeResponse(key string, r *http.Request, a response) {

@@ -82,6 +82,34 @@ func TestKeysAnswerTheSameAgain(t *testing.T) {
 	}
 }
 
+func TestAPIVersions(t *testing.T) {
+	const clover, endive = "2026-02-25.clover", "2026-12-16.endive"
+	s := fakestripe.New(fakestripe.Config{})
+	defer s.Close()
+	for _, c := range []struct {
+		version, key, extra string
+		want                string // in the response
+	}{
+		{clover, "a", "&payment_method_types[0]=card", `"object":"payment_intent"`},
+		{endive, "b", "&payment_method_types[0]=card", "payment_method_types_no_longer_supported"},
+		{clover, "c", "&allowed_payment_method_types[0]=card", "parameter_unknown"},
+		{endive, "d", "&allowed_payment_method_types[0]=card", `"object":"payment_intent"`},
+		{clover, "e", "", `"object":"payment_intent"`},
+		{endive, "e", "", "idempotency_error"},
+	} {
+		r := httptest.NewRequest(http.MethodPost, "/v1/payment_intents", strings.NewReader(create("hold_1")+c.extra))
+		r.Header = http.Header{
+			"Authorization": {"Bearer sk_test_1"}, "Content-Type": {"application/x-www-form-urlencoded"},
+			"Idempotency-Key": {c.key}, "Stripe-Version": {c.version},
+		}
+		w := httptest.NewRecorder()
+		s.ServeHTTP(w, r)
+		if !strings.Contains(w.Body.String(), c.want) {
+			t.Errorf("%+v: %s", c, w.Body)
+		}
+	}
+}
+
 func TestUnknownRequests(t *testing.T) {
 	s := fakestripe.New(fakestripe.Config{})
 	defer s.Close()

@@ -85,7 +85,7 @@ func (s *Server) event(kind string, pi *intent, object map[string]any) {
 	e := Event{ID: s.nextID("evt"), Type: kind, Charge: pi.metadata["usher_charge"], Intent: pi.id}
 	now := time.Now().Unix()
 	event := encode(map[string]any{
-		"id": e.ID, "object": "event", "type": kind, "api_version": stripego.APIVersion, "created": now,
+		"id": e.ID, "object": "event", "type": kind, "api_version": accountVersion, "created": now,
 		"livemode": false, "data": map[string]any{"object": object},
 	})
 	s.events = append(s.events, storedEvent{e, now, event})
