@@ -50,7 +50,7 @@ func (pi *intent) inDispute() bool {
 	if pi.dispute == nil {
 		return false
 	}
-	return pi.dispute.status == "needs_response" || pi.dispute.status == "under_review"
+	return slices.Contains([]string{"needs_response", "under_review", "appeal_needs_response", "appeal_under_review"}, pi.dispute.status)
 }
 
 func (pi *intent) refusesAsDisputed(amount int64) bool {

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	stripego "github.com/stripe/stripe-go/v84"
+	stripego "github.com/stripe/stripe-go/v87"
 )
 
 type Webhook struct {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	earlier "github.com/stripe/stripe-mock-before-endive/embedded"
 	"github.com/stripe/stripe-mock/embedded"
 	"github.com/stripe/stripe-mock/server"
 	"github.com/stripe/stripe-mock/spec"
@@ -24,30 +25,31 @@ import (
 // and its own refusals.
 type mock struct {
 	url    string
-	stub   *server.StubServer
+	latest *server.StubServer
+	before *server.StubServer // for API versions before endive
 	mu     sync.Mutex
 	asked  []string // "POST /v1/payment_intents/{id}/confirm"
 	failed []string // requests with another answer than 200
 	spoil  string   // this request gets a stored failure
 }
 
-// loadSpec takes seconds, so it runs once.
-var loadSpec = sync.OnceValues(func() (*spec.Spec, error) { return server.LoadSpec(embedded.OpenAPISpec, "") })
+// API versions begin with their dates, so they compare as strings.
+const (
+	clover = "2026-02-25.clover"
+	endive = "2026-09-30.endive" // the first without the parameter payment_method_types
+)
+
+// Loading a description takes seconds, so it runs once.
+var (
+	latestSpec  = sync.OnceValues(func() (*spec.Spec, error) { return server.LoadSpec(embedded.OpenAPISpec, "") })
+	earlierSpec = sync.OnceValues(func() (*spec.Spec, error) { return server.LoadSpec(earlier.OpenAPISpec, "") })
+)
 
 func newMock(t *testing.T, status string) *mock {
 	t.Helper()
-	description, err := loadSpec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	fixtures, err := server.LoadFixtures(examples(t, status), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := &mock{}
-	m.stub, err = server.NewStubServer(fixtures, description, false, false)
-	if err != nil {
-		t.Fatal(err)
+	m := &mock{
+		latest: newStub(t, latestSpec, examples(t, embedded.OpenAPIFixtures, status)),
+		before: newStub(t, earlierSpec, examples(t, earlier.OpenAPIFixtures, status)),
 	}
 	s := httptest.NewServer(m)
 	t.Cleanup(s.Close)
@@ -55,11 +57,28 @@ func newMock(t *testing.T, status string) *mock {
 	return m
 }
 
+func newStub(t *testing.T, loadSpec func() (*spec.Spec, error), examples []byte) *server.StubServer {
+	t.Helper()
+	description, err := loadSpec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	fixtures, err := server.LoadFixtures(examples, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stub, err := server.NewStubServer(fixtures, description, false, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stub
+}
+
 // examples returns stripe-mock's own example data, with another status for the intent.
-func examples(t *testing.T, status string) []byte {
+func examples(t *testing.T, fixtures []byte, status string) []byte {
 	t.Helper()
 	var all map[string]any
-	if err := json.Unmarshal(embedded.OpenAPIFixtures, &all); err != nil {
+	if err := json.Unmarshal(fixtures, &all); err != nil {
 		t.Fatal(err)
 	}
 	intent := all["resources"].(map[string]any)["payment_intent"].(map[string]any)
@@ -87,8 +106,12 @@ func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, `{"error":{"type":"api_error","message":"kept"}}`)
 		return
 	}
+	stub := m.latest
+	if version := r.Header.Get("Stripe-Version"); version != "" && version < endive {
+		stub = m.before
+	}
 	answer := httptest.NewRecorder()
-	m.stub.HandleRequest(answer, r)
+	stub.HandleRequest(answer, r)
 	if answer.Code != http.StatusOK {
 		m.mu.Lock()
 		m.failed = append(m.failed, name+": "+answer.Body.String())
@@ -242,21 +265,40 @@ func TestTheMockLooksAtRequests(t *testing.T) {
 		{"amount": {"1"}, "currency": {"usd"}, "capture_method": {"later"}},
 		{"amount": {"1"}, "currency": {"usd"}, "no_such_thing": {"1"}},
 	} {
-		r, err := http.NewRequestWithContext(t.Context(), "POST", m.url+"/v1/payment_intents", strings.NewReader(form.Encode()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-		r.Header.Set("Authorization", "Bearer sk_test_123")
-		resp, err := http.DefaultClient.Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := resp.Body.Close(); err != nil {
-			t.Fatal(err)
-		}
-		if resp.StatusCode == http.StatusOK {
-			t.Errorf("%v was taken", form)
+		for _, version := range []string{clover, endive} {
+			if m.accepts(t, version, form) {
+				t.Errorf("%s: %v was taken", version, form)
+			}
 		}
 	}
+}
+
+func TestTheMockKnowsVersions(t *testing.T) {
+	m := newMock(t, "succeeded")
+	form := url.Values{"amount": {"1"}, "currency": {"usd"}, "payment_method_types[0]": {"card"}}
+	for version, want := range map[string]bool{clover: true, endive: false} {
+		if got := m.accepts(t, version, form); got != want {
+			t.Errorf("%s: accepted is %v", version, got)
+		}
+	}
+}
+
+// accepts reports whether the mock creates an intent from form.
+func (m *mock) accepts(t *testing.T, version string, form url.Values) bool {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), "POST", m.url+"/v1/payment_intents", strings.NewReader(form.Encode()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	r.Header.Set("Authorization", "Bearer sk_test_123")
+	r.Header.Set("Stripe-Version", version)
+	resp, err := http.DefaultClient.Do(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := resp.Body.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return resp.StatusCode == http.StatusOK
 }

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"slices"
 
-	stripego "github.com/stripe/stripe-go/v84"
-	"github.com/stripe/stripe-go/v84/form"
+	stripego "github.com/stripe/stripe-go/v87"
+	"github.com/stripe/stripe-go/v87/form"
 )
 
 // api uses stripe-go's Backend directly. It avoids stripego.Client, which refers to every service of Stripe: in a program that

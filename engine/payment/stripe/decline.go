@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	stripego "github.com/stripe/stripe-go/v84"
+	stripego "github.com/stripe/stripe-go/v87"
 
 	"github.com/usherhq/usher/engine/payment"
 )

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	stripego "github.com/stripe/stripe-go/v84"
+	stripego "github.com/stripe/stripe-go/v87"
 
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -53,7 +53,8 @@ func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []paymen
 // disputeStatus returns "" for a dispute that has moved no money: an inquiry, or one that was prevented without a payment.
 func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	switch d.Status {
-	case stripego.DisputeStatusNeedsResponse, stripego.DisputeStatusUnderReview:
+	case stripego.DisputeStatusNeedsResponse, stripego.DisputeStatusUnderReview,
+		stripego.DisputeStatusAppealNeedsResponse, stripego.DisputeStatusAppealUnderReview:
 		return payment.DisputeOpen
 	case stripego.DisputeStatusWon:
 		return payment.DisputeWon

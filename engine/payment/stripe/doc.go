@@ -20,6 +20,11 @@
 // Once Stripe may have forgotten the key, Lookup and Void first search for the intent by its metadata, with
 // GET /v1/payment_intents/search.
 //
+// The node that retries a request may run an older or a newer release than the node that sent it, and Stripe refuses a known key
+// with other parameters. The requests above that have a key therefore keep their parameters and their API version, keyedVersion,
+// when stripe-go is upgraded. All other requests use stripe-go's version, and provider webhooks may have any. A change to a request
+// with a key takes two releases: the first must be able to retry the new form before the second sends it.
+//
 // Every intent is created for a card. If the buyer has chosen another method, the confirmation changes the intent's type and capture
 // method. Both values come from the buyer's options, which are stored in the log. They never depend on Config.Methods, which may differ
 // between nodes. So a retry from another node sends the same parameters, as Stripe requires for the same key.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	stripego "github.com/stripe/stripe-go/v84"
+	stripego "github.com/stripe/stripe-go/v87"
 
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -46,7 +46,17 @@ func nthKey(key string, n int) string {
 	return fmt.Sprintf("%s~%d", key, n)
 }
 
-func params(key string) stripego.Params { return stripego.Params{IdempotencyKey: &key} }
+// keyedVersion is the API version of the requests that are retried under an idempotency key. It does not follow stripe-go: see the
+// package comment.
+const keyedVersion = "2026-02-25.clover"
+
+func params(key string) stripego.Params {
+	return stripego.Params{IdempotencyKey: &key, Headers: http.Header{"Stripe-Version": {keyedVersion}}}
+}
+
+// methodType is the parameter of keyedVersion that limits an intent to one payment method. stripe-go has no field for it, since
+// later versions refuse it.
+const methodType = "payment_method_types[0]"
 
 // withCharge suffices if the intent cannot have refunds.
 var (
@@ -62,14 +72,15 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 	}
 	hold, _, _ := strings.Cut(key, ".") // a charge's key is the hold's id, with ".1", ".2" … for later attempts
 	pi, err := withFreshKeys(key, func(attemptKey string) (*stripego.PaymentIntent, error) {
-		return p.api().intent(ctx, http.MethodPost, "/v1/payment_intents", &stripego.PaymentIntentCreateParams{
-			Params:             params(attemptKey),
-			Amount:             &amount,
-			Currency:           stripego.String(strings.ToLower(m.Currency)),
-			CaptureMethod:      stripego.String(string(stripego.PaymentIntentCaptureMethodManual)),
-			PaymentMethodTypes: []*string{stripego.String(card)},
-			Metadata:           map[string]string{metaCharge: key, metaHold: hold},
-		})
+		c := &stripego.PaymentIntentCreateParams{
+			Params:        params(attemptKey),
+			Amount:        &amount,
+			Currency:      stripego.String(strings.ToLower(m.Currency)),
+			CaptureMethod: stripego.String(string(stripego.PaymentIntentCaptureMethodManual)),
+			Metadata:      map[string]string{metaCharge: key, metaHold: hold},
+		}
+		c.AddExtra(methodType, card)
+		return p.api().intent(ctx, http.MethodPost, "/v1/payment_intents", c)
 	})
 	if err != nil {
 		return nil, asError("create", err)
@@ -88,7 +99,7 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 			c.PaymentMethod = &o.paymentMethod
 		}
 		if o.redirect != "" { // every intent is created for a card
-			c.PaymentMethodTypes = []*string{&o.redirect}
+			c.AddExtra(methodType, o.redirect)
 			c.CaptureMethod = stripego.String(redirectMethods[o.redirect].capture)
 		}
 		if o.returnURL != "" {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	stripego "github.com/stripe/stripe-go/v84"
+	stripego "github.com/stripe/stripe-go/v87"
 
 	"github.com/usherhq/usher/engine/payment"
 )

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	stripego "github.com/stripe/stripe-go/v84"
+	stripego "github.com/stripe/stripe-go/v87"
 
 	"github.com/usherhq/usher/engine/payment"
 )
