@@ -66,7 +66,7 @@ export interface Pages<T> extends Load<Page<T>> {
 export function usePages<T>(load: (after: string | undefined, signal: AbortSignal) => Promise<Page<T>>, inputs: unknown[]): Pages<T> {
   const list = useLoad((signal) => load(undefined, signal), inputs);
   const [failure, setFailure] = useState<{ of: Page<T>; error: unknown }>();
-  const extending = useRef<Page<T>>();
+  const extending = useRef<Page<T>>(undefined);
   const shown = useRef(list.value);
   shown.current = list.value;
 

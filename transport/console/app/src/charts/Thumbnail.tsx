@@ -6,7 +6,7 @@ import { thumbnailOf, type Subject } from './thumbnails';
 import './charts.css';
 
 /** Reports whether an element is on the screen, or about to be. */
-export function useInSight(element: RefObject<Element>): boolean {
+export function useInSight(element: RefObject<Element | null>): boolean {
   const [inSight, setInSight] = useState(false);
   useEffect(() => {
     const observer = new IntersectionObserver((changes) => setInSight(changes.at(-1)!.isIntersecting), { rootMargin: '150px' });

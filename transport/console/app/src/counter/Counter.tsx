@@ -1,6 +1,6 @@
 // An event's Counter tab, where staff sell tickets in three steps: Choose, Pay and Sold. A tender is cash or card.
 import { CalendarClock } from 'lucide-preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
@@ -82,7 +82,7 @@ function PackageDesk({ of, tenders }: { of: Package; tenders: Tender[] }) {
 function Desk({ event, onChange, tenders }: EventTabProps & { event: Product; tenders: Tender[] }) {
   const product = event.package ? `${event.venue_id} ${event.series} ${event.package.name}` : event.event_id;
   const sale = useMemo(() => new Sale(product), [product]);
-  useEffect(() => () => sale.leave(), [sale]);
+  useLayoutEffect(() => () => sale.leave(), [sale]); // useEffect would tell the sale a frame late
   const resumed = useLoad(() => sale.resume().then(() => undefined), [product]);
   const house = useHouse(event, () => onChange());
   const chart = useChart(event);

@@ -1,5 +1,5 @@
 import { CircleCheck, CircleX, LogOut, TriangleAlert, Undo2, WifiOff } from 'lucide-preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { t } from '../text/t';
 import { Button, useId } from '../ui';
 import type { Verdict } from './model';
@@ -32,7 +32,8 @@ export function Result({ verdict, kit, onUndo, onClose }: Props) {
     element.showModal();
     return () => element.close();
   }, []);
-  useEffect(() => {
+  // A layout effect ends with its component. The timer of useEffect would outlive it by a frame, and could close the next result.
+  useLayoutEffect(() => {
     const timer = signal === 'go' && !held ? setTimeout(onClose, SHOWN) : undefined;
     return () => clearTimeout(timer);
   }, [signal, held, onClose]);

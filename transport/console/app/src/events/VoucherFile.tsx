@@ -40,7 +40,7 @@ export function usePreview(event_id: string, chosen: Chosen | undefined) {
       throw error;
     }
   }, [count.n]);
-  const last = useRef<Preview>();
+  const last = useRef<Preview>(undefined);
   return { ...load, shown: (last.current = load.value ?? last.current), ready: Boolean(load.value && !load.value.questions) };
 }
 

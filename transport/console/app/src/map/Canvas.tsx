@@ -1,6 +1,6 @@
 import { Maximize, Minus, Plus } from 'lucide-preact';
-import type { ComponentChildren } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState, type MutableRef } from 'preact/hooks';
+import type { ComponentChildren, RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Target } from '../../../../web/static/map/steering.js';
 import { t } from '../text/t';
 import { Button, SelectField, useId } from '../ui';
@@ -27,7 +27,7 @@ interface Props {
   onArea?(area: number): void;
   /** Called for a click while seats are too small to hit, with the nearest seat. Unless it returns true, the map zooms in. */
   onAfar?(seat: number): boolean;
-  rendererRef?: MutableRef<Renderer | undefined>;
+  rendererRef?: RefObject<Renderer | undefined>;
   /** Laid over the map. */
   children?: ComponentChildren;
 }

@@ -1,11 +1,12 @@
-import { useEffect, useRef, useState, type MutableRef } from 'preact/hooks';
+import type { RefObject } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Point, Renderer } from './renderer';
 
 /** A pointer that moves less than this has clicked, CSS pixels. It is also the least distance between an outline's points. */
 const STEP = 5;
 
 interface Props {
-  rendererRef: MutableRef<Renderer | undefined>;
+  rendererRef: RefObject<Renderer | undefined>;
   /** Whether every drag draws an outline. Otherwise only one with Shift or Alt does. */
   always: boolean;
   /** Gets the seats inside the outline. With Alt they are to be removed. */

@@ -33,7 +33,7 @@ export function LiveMap({ event, onChange }: EventTabProps) {
 
 function Manager({ event, house, blocks }: { event: Api['Event']; house: House; blocks: LiveHouse['blocks'] }) {
   const { chart } = house;
-  const map = useRef<Renderer>();
+  const map = useRef<Renderer>(undefined);
   const side = useRef<HTMLDivElement>(null);
   const [tool, setTool] = useState<Tool>('seat');
   const [heat, setHeat] = useState(false);

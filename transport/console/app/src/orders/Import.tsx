@@ -47,7 +47,7 @@ function FileImport({ file, event }: { file: File; event: Api['Event'] | undefin
   const query = queryOf(answers, event);
   const load = useLoad(async (signal) => previewFile(await bytes, charset, query, signal), [charset, query]);
   // The last preview stays while the next one loads, so that the fields keep the focus.
-  const last = useRef<Preview>();
+  const last = useRef<Preview>(undefined);
   const preview = (last.current = load.value ?? last.current);
   const failure = Boolean(load.error) && !load.loading && <Problem error={load.error} onRetry={load.reload} />;
   if (!preview) return failure || <Loading />;

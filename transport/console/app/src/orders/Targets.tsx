@@ -22,7 +22,7 @@ interface Props {
 /** A map, and beside it each ticket with its new place and type. Places are clicked or typed. */
 export function Targets({ order, to: { event, chart }, value, onChange, children }: Props) {
   const areas = useId();
-  const row = useRef<number>();
+  const row = useRef<number>(undefined);
   const places = value.map(({ text }) => readPlace(chart.chart, text));
   const selected = places.flatMap((place) => place.seat_id ?? []);
   // A move can override a type's dates, or swap a sold-out type between tickets. An exchange is a new sale, which cannot.

@@ -30,7 +30,7 @@ export function Sales<B extends By>({ subject, keys, fetchReport, fetchFile }: P
   const [by, setBy] = useChoice('by', keys);
   const load = useLoad((signal) => fetchReport(by, signal), [subject, by], { every: REFRESH });
   // The totals do not depend on the key, so they stay while other rows are loaded.
-  const last = useRef<{ of: string; report?: Api['Report'] }>();
+  const last = useRef<{ of: string; report?: Api['Report'] }>(undefined);
   if (load.value || last.current?.of !== JSON.stringify(subject)) last.current = { of: JSON.stringify(subject), report: load.value };
   const { report } = last.current;
   const currencies = report ? inEachCurrency(report).map(({ total }) => total.paid.currency) : [];

@@ -33,7 +33,7 @@ interface Props {
 /** Plots series over time as lines, or one series over names as bars. */
 export function Plot({ label, x, series, format = formatNumber, formatAxis = format, height = 180, timeZone, dense, adapt }: Props) {
   const host = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot>(undefined);
   const names = typeof x[0] === 'string' ? (x as string[]) : undefined;
   const data = [names ? names.map((_, i) => i) : x, ...series.map((one) => one.values)] as uPlot.AlignedData;
   const latest = useRef({ data, series, names, format, formatAxis });

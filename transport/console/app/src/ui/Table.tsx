@@ -36,7 +36,7 @@ export function Table<T>({ label, columns, rows, rowKey, empty, onEnd }: Props<T
   if (rows.length === 0 && empty) return <>{empty}</>;
 
   const classOf = (column: Column<T>) => [column.end && 'end', column.minor && 'minor'].filter(Boolean).join(' ') || undefined;
-  const gap = (height: number) => height > 0 && <tr aria-hidden class="gap"><td style={{ height }} /></tr>;
+  const gap = (height: number) => height > 0 && <tr aria-hidden class="gap"><td style={{ height: `${height}px` }} /></tr>;
   const hasTotal = columns.some((column) => column.total !== undefined);
   return (
     <div ref={scroller} class="table" tabIndex={0} role="group" aria-label={label}>

@@ -22,8 +22,8 @@ interface Controlled<T> extends Labelled {
   onChange: (value: T) => void;
 }
 
-type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, 'required' | 'disabled' | 'readOnly' | 'placeholder' | 'autoFocus' | 'autocomplete' | 'maxLength' | 'min' | 'max' | 'step' | 'list' | 'inputMode' | 'onKeyDown'> & {
-  inputRef?: RefObject<HTMLInputElement>;
+type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, 'required' | 'disabled' | 'readOnly' | 'placeholder' | 'autoFocus' | 'autocomplete' | 'maxLength' | 'min' | 'max' | 'step' | 'inputMode' | 'onKeyDown'> & {
+  inputRef?: RefObject<HTMLInputElement | null>;
 };
 
 interface ControlProps {
@@ -51,6 +51,8 @@ type TextType = 'text' | 'email' | 'url' | 'password' | 'search' | 'date' | 'tim
 
 interface TextProps extends Controlled<string>, InputProps {
   type?: TextType;
+  /** The id of a `<datalist>` with suggestions. */
+  list?: string;
   /** Makes it a text area. */
   rows?: number;
   format?: Format;
@@ -59,7 +61,7 @@ interface TextProps extends Controlled<string>, InputProps {
 }
 
 /** A text that does not have its `format`, or is too long, keeps the form from being sent. */
-export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, format, maxBytes, inputRef, ...input }: TextProps) {
+export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', list, rows, format, maxBytes, inputRef, ...input }: TextProps) {
   const { required, disabled, readOnly, placeholder, maxLength, autoFocus } = input;
   const [unsaved, change] = useEdited(value, onChange, type !== 'search' && type !== 'password');
   const ownRef = useRef<HTMLInputElement>(null);
@@ -72,7 +74,7 @@ export function TextField({ label, hideLabel, name, hint, value, onChange, type 
     <Field {...{ label, hideLabel, name, unsaved }} hint={unfit ? <span class="field-problem" role="alert">{unfit}</span> : hint}>
       {(control) => rows
         ? <textarea ref={area} {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => change(e.currentTarget.value)} />
-        : <input autocomplete="off" {...control} {...input} ref={ref} type={type as 'text'} value={value} onInput={(e) => change(e.currentTarget.value)} />}
+        : <input autocomplete="off" {...control} {...input} ref={ref} type={type as 'text'} list={list} value={value} onInput={(e) => change(e.currentTarget.value)} />}
     </Field>
   );
 }

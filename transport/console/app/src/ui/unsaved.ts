@@ -19,7 +19,7 @@ class Edits {
   /** Something is unsaved that no field on the screen shows. */
   besides = false;
 
-  constructor(readonly root?: RefObject<Element>) {}
+  constructor(readonly root?: RefObject<Element | null>) {}
 
   get unsaved(): boolean {
     return this.besides || [...this.entries].some(differs);
@@ -42,7 +42,7 @@ const all = new Set<Edits>();
 export const EditsContext = createContext<Edits | null>(null);
 
 /** Guards a part of the screen while `unsaved` is true, or a field below its `EditsContext` is. Within a dialog, it needs a `root`. */
-export function useEdits(unsaved = false, root?: RefObject<Element>): Edits {
+export function useEdits(unsaved = false, root?: RefObject<Element | null>): Edits {
   const [edits] = useState(() => new Edits(root));
   edits.besides = unsaved;
   useLayoutEffect(() => {

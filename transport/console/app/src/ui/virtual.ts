@@ -9,7 +9,7 @@ const SHORT = 60;
 const ROW_HEIGHT = 42;
 
 /** Returns which rows of a scrolling table to render, and the pixels that those above and below them take. */
-export function useVisibleRows(scroller: RefObject<HTMLElement>, count: number, rowHeight = ROW_HEIGHT) {
+export function useVisibleRows(scroller: RefObject<HTMLElement | null>, count: number, rowHeight = ROW_HEIGHT) {
   const [, rerender] = useReducer<number, void>((n) => n + 1, 0);
   const options = {
     count,

@@ -33,7 +33,7 @@ export function VenueForm({ venue, onSaved }: { venue: Profile; onSaved: (venueI
   const [value, setValue] = useState(venue);
   const [logo, setLogo] = useState<LogoChange>();
   /** A retry must not create a second venue. */
-  const chosen = useRef<{ typed: string; id: string }>();
+  const chosen = useRef<{ typed: string; id: string }>(undefined);
   const isNew = !venue.venue_id;
   useEdits(logo === null && Boolean(venue.logo_sha256));
   const field = (name: keyof Profile) => ({ name, value: value[name] ?? '', onChange: (text: string) => setValue({ ...value, [name]: text }) });

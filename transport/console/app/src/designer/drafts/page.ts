@@ -3,7 +3,7 @@ import { useLayoutEffect } from 'preact/hooks';
 import type { OpenChart } from './open';
 
 /** Tells an open chart what happens to the page: drags in the designer's element, and a person who leaves or comes back. */
-export function usePage(chart: OpenChart, root: RefObject<HTMLElement>): void {
+export function usePage(chart: OpenChart, root: RefObject<HTMLElement | null>): void {
   useLayoutEffect(() => {
     const { saver } = chart;
     const stop = new AbortController();

@@ -88,7 +88,7 @@ export function Tree({ lines, active, selection, onActivate, onToggle, onChoose,
       onKeyDown={onKeyDown}
       onFocus={({ currentTarget }) => currentTarget.matches(':focus-visible') && scrollTo(active)}
     >
-      <div role="presentation" style={{ height: lines.length * height }}>
+      <div role="presentation" style={{ height: `${lines.length * height}px` }}>
         {rendered.map((i) => {
           const { node, level, position, siblings, open } = lines[i];
           const [Icon, share] = [ICONS[node.kind], shareOf(node, selection)];
@@ -104,7 +104,7 @@ export function Tree({ lines, active, selection, onActivate, onToggle, onChoose,
               aria-selected={share === 'all'}
               data-share={share}
               data-active={i === active}
-              style={{ top: i * height, height, paddingInlineStart: (level - 1) * 14 }}
+              style={{ top: `${i * height}px`, height: `${height}px`, paddingInlineStart: `${(level - 1) * 14}px` }}
               onClick={(event) => onChoose(i, choosing(event))}
               onDblClick={() => open !== undefined && onToggle(i)}
             >

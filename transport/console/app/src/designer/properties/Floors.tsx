@@ -18,7 +18,7 @@ export function Floors() {
   const list = useRef<HTMLOListElement>(null);
   // List items are keyed by index, because a name changes while it is typed. So when a floor is moved or added, the focus must be
   // moved to its item after the next render.
-  const focusNext = useRef<{ index: number; control: string }>();
+  const focusNext = useRef<{ index: number; control: string }>(undefined);
   useLayoutEffect(() => {
     const wanted = focusNext.current;
     const control = wanted && list.current?.children[wanted.index]?.querySelector<HTMLElement>(wanted.control);

@@ -35,7 +35,7 @@ export function PreviewDialog({ design, onClose }: { design: Design; onClose: ()
   return (
     <Dialog title={t('Preview as a buyer')} onClose={onClose}>
       <div ref={room} class="preview-room">
-        <div class="preview-phone" style={{ ...PHONE, scale: String(scale) }}>
+        <div class="preview-phone" style={{ width: `${PHONE.width}px`, height: `${PHONE.height}px`, scale: String(scale) }}>
           <div ref={screen} class="preview-map" />
           <div class="preview-basket" role="log" aria-label={t('Chosen seats')} tabIndex={0}>
             {chosen.length === 0 && <p class="muted">{t('Tap a seat to see what buyers read. An event adds its prices.')}</p>}

@@ -13,7 +13,7 @@ import './toolbar.css';
 const GROUPS: ToolName[] = ['block', 'area', 'rectangle', 'tracing'];
 
 /** Reports whether workspace.css stacks the parts of the designer. On other sites that depends on the element's width, not the window's. */
-function useNarrow(bar: RefObject<HTMLElement>): boolean {
+function useNarrow(bar: RefObject<HTMLElement | null>): boolean {
   const [narrow, setNarrow] = useState(false);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(([{ contentRect }]) => setNarrow(contentRect.width > contentRect.height));
