@@ -79,6 +79,26 @@ test('one box finds orders, in an event and over all events', async (t) => {
   await clerk.sees(`Order ${ada.code}`);
 });
 
+test('a long list renders only the orders in sight, and leaves room for the others', async (t) => {
+  const { server, event_id } = await start(t);
+  const seats = [...'ABCDEFGH'].flatMap((row) => Array.from({ length: 12 }, (_, i) => `${row}-${i + 1}`));
+  const oldest = await sell(server, { event_id, seat_ids: [seats[0]] });
+  await Promise.all(seats.slice(1).map((seat) => sell(server, { event_id, holder_id: seat, seat_ids: [seat] })));
+  const clerk = await Person.arrive(t, server, { role: 'box-office', venues: ['playhouse'] });
+  await clerk.open('/orders');
+  const list = clerk.page.locator('.table');
+  await until('the oldest order', async () => {
+    await list.evaluate((element) => element.scrollTo(0, element.scrollHeight));
+    return list.getByText(oldest.code).isVisible();
+  });
+  await clerk.inspect('orders-list-long');
+
+  const rows = list.locator('tbody tr:not(.gap)');
+  const { height } = await rows.first().boundingBox();
+  assert.ok(await rows.count() < seats.length / 2);
+  assert.ok(await list.evaluate((element) => element.scrollHeight) > 0.6 * seats.length * height); // the height of a row is estimated until it is rendered
+});
+
 test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', async (t) => {
   const { server, event_id, read } = await start(t);
   const sold = await sell(server, { event_id, seat_ids: ['F-1', 'F-2'], areas: [{ area_id: 'pit', quantity: 1 }] }, { ...CASH, buyer_name: 'Ada', names: { 'F-1': MARKUP } });
