@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/proptest/internal/mutation"
@@ -56,36 +57,55 @@ func (s suite) mutantsFile() string {
 	return filepath.Join("proptest", s.dir, "testdata", file)
 }
 
-type runner struct {
-	suite
-	bin      string                       // the tests, with all mutants that can be switched
-	ownBuild map[string]map[string][]byte // the changed files of each other mutant
-	passed   map[int]bool                 // the batches that have passed without a mutant, by their first seed
+// sources holds mutated files by their paths.
+type sources struct {
+	switched map[string][]byte            // with all mutants that can be switched
+	ownBuild map[string]map[string][]byte // with each other mutant, by its name
 }
 
-func newRunner(s suite, dir string, mutants []mutation.Mutant) (*runner, error) {
-	r := &runner{s, filepath.Join(dir, s.name), map[string]map[string][]byte{}, map[int]bool{}}
-	module, err := mutation.Open(".")
-	if err != nil {
-		return nil, err
-	}
+func mutate(module *mutation.Module, mutants []mutation.Mutant) (s sources, err error) {
+	s.ownBuild = map[string]map[string][]byte{}
 	var switched []mutation.Mutant
 	for _, m := range mutants {
 		if _, err := module.ApplySwitched(m); !errors.Is(err, mutation.ErrNotSwitchable) {
 			switched = append(switched, m)
 			continue
 		}
-		changed, err := module.Apply(m)
+		s.ownBuild[m.Name], err = module.Apply(m)
 		if err != nil {
-			return nil, err
+			return s, err
 		}
-		r.ownBuild[m.Name] = changed
 	}
-	changed, err := module.ApplySwitched(switched...)
-	if err != nil {
-		return nil, err
+	s.switched, err = module.ApplySwitched(switched...)
+	return s, err
+}
+
+type runner struct {
+	suite
+	sources
+	bin    string       // the tests, with all mutants that can be switched
+	passed map[int]bool // the batches that have passed without a mutant, by their first seed
+}
+
+// killOwn tries to kill those of the mutants that belong to the suite, and prints each result. It builds its tests in dir.
+func (s suite) killOwn(sources sources, dir string, mutants []mutation.Mutant) (killed int, err error) {
+	own := slices.DeleteFunc(slices.Clone(mutants), func(m mutation.Mutant) bool { return !strings.HasPrefix(m.Name, s.name+"/") })
+	if len(own) == 0 {
+		return 0, nil
 	}
-	return r, s.build(r.bin, changed)
+	r := &runner{s, sources, filepath.Join(dir, s.name), map[int]bool{}}
+	if err := s.build(r.bin, sources.switched); err != nil {
+		return 0, fmt.Errorf("%s: %w", s.name, err)
+	}
+	for _, m := range own {
+		if how, err := r.kill(m); err != nil {
+			fmt.Printf("FAILED %s: %v\n", m.Name, err)
+		} else {
+			killed++
+			fmt.Printf("killed %s: %.140s\n", m.Name, how)
+		}
+	}
+	return killed, nil
 }
 
 // build compiles the suite's tests into bin. changed maps files to their mutated contents.

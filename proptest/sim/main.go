@@ -79,6 +79,8 @@ var (
 	variants = flag.Int("variants", 1, "run each script with so many consecutive seeds")
 	reduce   = flag.Int("reduce", 1, "reduce the faults of so many failures")
 	mutants  = flag.String("mutants", "", "check that each mutant whose name matches this regular expression fails one of the runs")
+
+	onlyChanged = flag.Bool("changed", false, "with -mutants: only the mutants of functions that have changed since the latest release")
 )
 
 type job struct {
@@ -121,6 +123,9 @@ func simulate(args []string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	w, err := buildWorld(ctx, *mutants)
+	if errors.Is(err, errNoChangedMutant) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}

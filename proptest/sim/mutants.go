@@ -54,7 +54,7 @@ func trialsOf(m mutation.Mutant, jobs []job) map[string][]job {
 	return trials
 }
 
-// addMutants compiles in all mutants, each behind a switch, and selects those that match the pattern.
+// addMutants compiles in all mutants, each behind a switch, and selects those that match the pattern and the flag -changed.
 func (w *world) addMutants(root, pattern string, files map[string][]byte) error {
 	names, err := regexp.Compile(pattern)
 	if err != nil {
@@ -68,14 +68,31 @@ func (w *world) addMutants(root, pattern string, files map[string][]byte) error 
 	if err != nil {
 		return err
 	}
-	changed, err := module.ApplySwitched(all...)
-	maps.Copy(files, changed)
-	w.mutants = slices.DeleteFunc(all, func(m mutation.Mutant) bool { return !names.MatchString(m.Name) })
+	mutated, err := module.ApplySwitched(all...)
+	if err != nil {
+		return err
+	}
+	maps.Copy(files, mutated)
+
+	w.mutants = slices.DeleteFunc(slices.Clone(all), func(m mutation.Mutant) bool { return !names.MatchString(m.Name) })
 	if len(w.mutants) == 0 {
 		return fmt.Errorf("no mutant's name matches %q", pattern)
 	}
-	return err
+	if *onlyChanged {
+		w.mutants, err = module.ChangedSinceRelease(w.mutants)
+		if err != nil {
+			return err
+		}
+	}
+	fmt.Printf("running %d of %d mutants\n", len(w.mutants), len(all))
+	if len(w.mutants) == 0 {
+		return errNoChangedMutant
+	}
+	return nil
 }
+
+// errNoChangedMutant saves the build. It is no failure.
+var errNoChangedMutant = errors.New("no function with a mutant has changed")
 
 func killedBy(script string) (names []string) {
 	for line := range strings.Lines(script) {
