@@ -27,7 +27,7 @@ func (c *checker) checkBundles() error {
 	if keyed != len(s.bundles.keys) {
 		return fmt.Errorf("bundles: %d have an idempotency key, %d are indexed", keyed, len(s.bundles.keys))
 	}
-	if err := table.Check(&s.bundles.bundleTable); err != nil {
+	if err := table.Check(&s.bundles.Untyped); err != nil {
 		return fmt.Errorf("bundles: %w", err)
 	}
 	return nil

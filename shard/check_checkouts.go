@@ -48,7 +48,7 @@ func (c *checker) checkCheckouts() error {
 		}
 	}
 
-	if err := table.Check(&stored.checkoutTable); err != nil {
+	if err := table.Check(&stored.Untyped); err != nil {
 		return fmt.Errorf("checkouts: %w", err)
 	}
 	if busy != stored.busy || keyed != len(stored.keys) || len(newest) != len(stored.index) {

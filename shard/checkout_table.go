@@ -179,7 +179,7 @@ func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 				index |= table.RecordsInPage - 1
 				continue
 			}
-			r := &page.Recs[index%table.RecordsInPage]
+			r := stored.Get(index + 1)
 			if r.state.busy() && !yield(s.describe(index+1, r)) {
 				return
 			}

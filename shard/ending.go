@@ -187,7 +187,7 @@ func (c *checker) checkEndings() error {
 	if next <= s.endings.Last {
 		return fmt.Errorf("ending %d is missing", next)
 	}
-	if err := table.Check(&s.endings); err != nil {
+	if err := table.Check(&s.endings.Untyped); err != nil {
 		return fmt.Errorf("endings: %w", err)
 	}
 	return nil

@@ -94,15 +94,15 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		f.Begin(frameBundles)
 		f.U32(z.bundles.Last) // written first, because the newest pages may have been dropped
 		f.End()
-		table.Write(&z.bundles, f, frameBundles)
+		table.Write(&z.bundles.Untyped, f, frameBundles)
 	}
 	if z.feed.begun {
 		z.feed.write(f, z.checkouts.Last)
-		table.Write(&z.checkouts, f, frameCheckouts)
+		table.Write(&z.checkouts.Untyped, f, frameCheckouts)
 		f.Begin(frameEndings)
 		f.U32(z.endings.Last)
 		f.End()
-		table.Write(&z.endings, f, frameEndings)
+		table.Write(&z.endings.Untyped, f, frameEndings)
 		z.feed.notifications.write(f)
 	}
 	z.feed.writeKey(f)

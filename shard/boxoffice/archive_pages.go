@@ -68,7 +68,8 @@ func (o *Office) withEvictedPages(event uint32) *inventory.Event {
 
 func (l *pagedLedger[R, P]) oldPages(e *inventory.Event) iter.Seq[frame.PageEviction] {
 	return func(yield func(frame.PageEviction) bool) {
-		for pageNo, cells := range table.Evictable(&l.table) {
+		for pageNo := range table.Evictable(&l.table.Untyped) {
+			cells := table.EvictableAt(&l.table, pageNo)
 			if l.isOld(e, pageNo, cells) && !yield(l.eviction(pageNo, cells)) {
 				return
 			}
@@ -97,7 +98,7 @@ func (l *pagedLedger[R, P]) isOld(e *inventory.Event, pageNo uint32, cells []cel
 
 func (l *pagedLedger[R, P]) eviction(pageNo uint32, cells []cell[R, P]) frame.PageEviction {
 	l.table.Decode = decodeCell[R, P]
-	eviction := table.Eviction(&l.table, pageNo, l.kind)
+	eviction := table.Eviction(&l.table.Untyped, pageNo, l.kind)
 	replace := eviction.Replace
 	eviction.Replace = func(stored frame.Stored) bool {
 		done := replace(stored)
@@ -110,7 +111,8 @@ func (l *pagedLedger[R, P]) eviction(pageNo uint32, cells []cell[R, P]) frame.Pa
 }
 
 // decodeCell reads a record of an evicted page. This process has encoded it, so its bytes can be hashed as they are.
-func decodeCell[R any, P record[R]](f *frame.Reader, n uint32, c *cell[R, P]) {
+func decodeCell[R any, P record[R]](f *frame.Reader, n uint32, r table.Record) {
+	c := r.(*cell[R, P])
 	data := f.Str(maxRecord)
 	c.sum = recordSum(n, data)
 	if err := fields.Read(data, P(&c.r)); err != nil {
@@ -121,5 +123,5 @@ func decodeCell[R any, P record[R]](f *frame.Reader, n uint32, c *cell[R, P]) {
 func (l *pagedLedger[R, P]) watchEvictions(evicted func(*R)) { l.evicted = evicted }
 
 func (l *pagedLedger[R, P]) appendStored(list []frame.Stored) []frame.Stored {
-	return table.AppendStored(&l.table, list)
+	return table.AppendStored(&l.table.Untyped, list)
 }

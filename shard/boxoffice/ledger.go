@@ -169,7 +169,7 @@ func (l *pagedLedger[R, P]) write(f *frame.Writer) {
 	f.Begin(l.kind)
 	f.U32(l.table.Last) // written first, because the newest pages may have been dropped
 	f.End()
-	table.Write(&l.table, f, l.kind)
+	table.Write(&l.table.Untyped, f, l.kind)
 }
 
 func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64, e *inventory.Event) frame.Kind {
@@ -203,7 +203,7 @@ func (l *pagedLedger[R, P]) verify() error {
 			return fmt.Errorf("record %d of kind %d has changed since it was stored", n, l.kind)
 		}
 	}
-	if err := table.Check(&l.table); err != nil {
+	if err := table.Check(&l.table.Untyped); err != nil {
 		return fmt.Errorf("records of kind %d: %w", l.kind, err)
 	}
 	return nil

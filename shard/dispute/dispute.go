@@ -241,7 +241,7 @@ func (t *Table) Write(f *frame.Writer, kind frame.Kind) {
 		f.Begin(kind)
 		f.U32(t.records.Last)
 		f.End()
-		table.Write(&t.records, f, kind)
+		table.Write(&t.records.Untyped, f, kind)
 	}
 }
 
@@ -274,5 +274,5 @@ func (t *Table) Check(exists func(Payment) bool) error {
 	if count != t.records.Last {
 		return errors.New("a dispute is missing")
 	}
-	return table.Check(&t.records)
+	return table.Check(&t.records.Untyped)
 }

@@ -34,7 +34,7 @@ func TestFrozenTableStaysAsItWas(t *testing.T) {
 	if *frozen.Get(3) != 3 || frozen.Get(table.Last) != nil || *table.Get(3) != 99 {
 		t.Errorf("record 3 is %d, and %d in the frozen table", *table.Get(3), *frozen.Get(3))
 	}
-	if err := errors.Join(Check(table), Check(&frozen)); err != nil {
+	if err := errors.Join(Check(&table.Untyped), Check(&frozen.Untyped)); err != nil {
 		t.Error(err)
 	}
 }
@@ -52,13 +52,13 @@ func TestOnlyFullPagesAreForgotten(t *testing.T) {
 
 	var b bytes.Buffer
 	w := frame.NewWriter(&b)
-	Write(table, w, 1)
+	Write(&table.Untyped, w, 1)
 	w.Begin(2)
 	w.End()
 	r := frame.NewReader(&b, 1<<20, errors.New("corrupt"))
 	again := &Table[note, *note]{Last: table.Last, Due: forever}
 	next := Read(again, r, 1, 1, func(_ uint32, n *note) { *n = note(r.I64()) })
-	if err := errors.Join(r.Err, Check(again)); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
+	if err := errors.Join(r.Err, Check(&again.Untyped)); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
 		t.Errorf("read again: %v, with the sum %d of %d", err, again.Sum, table.Sum)
 	}
 }
@@ -77,7 +77,7 @@ func TestDueFollowsEveryPut(t *testing.T) {
 			n = Add(table, 1)
 		}
 		Put(table, n, until, 1)
-		if err := Check(table); err != nil {
+		if err := Check(&table.Untyped); err != nil {
 			t.Fatalf("put %d: %v", i, err)
 		}
 	}
