@@ -101,7 +101,7 @@ func (a *Admin) Status() []GroupStatus {
 		return nil
 	}
 	var out []GroupStatus
-	for i, n := range e.replicas.Nodes() {
+	for i, n := range e.nodes() {
 		for no := range n.Groups() {
 			out = append(out, GroupStatus{replicaStatus(n.Group(no).Status()), i})
 		}
@@ -117,7 +117,7 @@ func (a *Admin) Warnings() []string {
 		return nil
 	}
 	var all []string
-	for _, n := range e.replicas.Nodes() {
+	for _, n := range e.nodes() {
 		all = append(all, n.Warnings()...)
 	}
 	return all
@@ -170,7 +170,7 @@ func (a *Admin) Seen() []SeenNode {
 	if !e.isOpen() || len(e.replicas.Nodes()) == 0 {
 		return nil
 	}
-	return convert(e.replicas.Node().ClusterHealth(), func(n raftfsm.NodeHealth) SeenNode {
+	return convert(e.node().ClusterHealth(), func(n raftfsm.NodeHealth) SeenNode {
 		return SeenNode{n.NodeID, n.Answers, n.Since, n.Problem, certificate(n.Certificate)}
 	})
 }
@@ -182,7 +182,7 @@ func (a *Admin) Voting() error {
 	if err := a.eng.Ready(); err != nil {
 		return err
 	}
-	for _, n := range instanceOf(a.eng).replicas.Nodes() {
+	for _, n := range instanceOf(a.eng).nodes() {
 		if err := n.CheckVotes(); err != nil {
 			return ownError(err)
 		}

@@ -19,7 +19,7 @@ func (a *Admin) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
-	v, err := e.replicas.Node().ClusterStatus(ctx)
+	v, err := e.node().ClusterStatus(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -162,7 +162,7 @@ func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.Member
 	if err := cmp.Or(e.check(ctx), input.Required("node_id", c.NodeID != "")); err != nil {
 		return err
 	}
-	return e.replicas.Node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
+	return e.node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
 }
 
 // TransferLead gives the leadership of a group to the node named by to, or to any up-to-date voter if to is empty. With group −1,
@@ -173,7 +173,7 @@ func (a *Admin) TransferLead(ctx context.Context, group int, from, to string) (m
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
-	n := e.replicas.Node()
+	n := e.node()
 	if group >= 0 {
 		if err := n.Transfer(ctx, group, to); err != nil {
 			return nil, err
@@ -233,7 +233,7 @@ func (a *Admin) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
-	s, err := e.replicas.Node().SpreadLeads(ctx)
+	s, err := e.node().SpreadLeads(ctx)
 	if s == nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 	// A restore names the cluster that it replaces by this ID. The backup is made even without one.
 	idCtx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	_, _ = e.replicas.Node().BackupID(idCtx)
+	_, _ = e.node().BackupID(idCtx)
 
 	cut, err := backup.Take(ctx, e.cutGroups)
 	if err != nil {
@@ -129,11 +129,11 @@ func (e *instance) cutGroups() ([]backup.Group, error) {
 	}
 	var all []backup.Group
 	for group := range e.replicas.Groups() {
-		if g := e.replicas.Leader(group); g != nil {
+		if g := e.leader(group); g != nil {
 			all = append(all, g.ForBackup())
 			continue
 		}
-		g, err := e.replicas.Node().GroupForBackup(group)
+		g, err := e.node().GroupForBackup(group)
 		if err != nil {
 			return nil, err
 		}

@@ -92,7 +92,7 @@ func (e *instance) openShipper() error {
 		Store: b.Store, Encrypt: b.Encrypt, Retention: b.Retention, SnapshotEvery: b.SnapshotEvery, Interval: b.Interval,
 		PlaintextIfPresent: e.plaintextUndecided,
 
-		Node: e.replicas.Node(), Alone: e.replicas.Alone(), Wall: e.cfg.Clock.Wall, Logger: e.cfg.Logger, Records: e.erasures.Records,
+		Node: e.node(), Alone: e.replicas.Alone(), Wall: e.cfg.Clock.Wall, Logger: e.cfg.Logger, Records: e.erasures.Records,
 		Guard: func(method string, call func() error) error { return e.guard.Run("Config.Backup", method, call) },
 	})
 	if err := e.registered.Add(e.shipper.Collectors()...); err != nil {

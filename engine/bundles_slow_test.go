@@ -110,7 +110,7 @@ func TestACutThroughMomentsIsNoticed(t *testing.T) {
 		var states []io.WriterTo
 		last := e.Parts().Replicas.Groups() - 1
 		for group := range last + 1 {
-			p, err := e.Parts().Replicas.Leader(group).Pause(t.Context(), time.Minute)
+			p, err := e.Leader(group).Pause(t.Context(), time.Minute)
 			if err != nil {
 				return err
 			}

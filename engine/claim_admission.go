@@ -82,7 +82,7 @@ func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *Hold
 	}
 
 	switch {
-	case c.isBatched() && ref.Room.Load() == nil:
+	case c.isBatched() && ref.KnownRoom() == nil:
 		return claimAdmission{}, errMustWait // Loading the room may block.
 	case ref.Settings.WaitingRoom == nil:
 		return c.readAtAddedRoom(ctx, ref, r)
@@ -170,7 +170,7 @@ func (c *claim) checkOneRoom() error {
 		ref := c.parts[i].ref
 		var foreign bool
 		if ref.Group == room.Group {
-			eventRoom := ref.Room.Load()
+			eventRoom := ref.KnownRoom()
 			foreign = eventRoom == nil || eventRoom.No != room.General
 		} else {
 			foreign = room.Channel != "" // The admission from a channel's line is valid only in its own group.

@@ -21,6 +21,6 @@ func TestBlockedCloseHandsOverLeadership(t *testing.T) {
 	nodes[at].StartJob(func() { <-release })
 	go func() { closed <- nodes[at].Close() }()
 	defer func() { close(release); noError(t, <-closed) }()
-	eventually(t, "the node stops", func() bool { return nodes[at].Parts().Replicas.Node().Err() != nil })
+	eventually(t, "the node stops", func() bool { return nodes[at].Node().Err() != nil })
 	eventually(t, "another leader", func() bool { return leads(nodes[(at+1)%3]) || leads(nodes[(at+2)%3]) })
 }

@@ -25,7 +25,7 @@ func TestClosedEngineLetsItsStateGo(t *testing.T) {
 		ref := refOf(t, e, id)
 		must(e.Hold(t.Context(), engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada", IdempotencyKey: "1"}))(t)
 		for _, n := range e.Parts().Replicas.Nodes() {
-			noError(t, n.Group(1).View(func(s *shard.State) {
+			noError(t, n.Replica(1).View(func(s *shard.State) {
 				kept.Add(1)
 				runtime.AddCleanup(s, let, "seats")
 			}))

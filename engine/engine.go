@@ -201,7 +201,7 @@ func (e *instance) caughtUp() error {
 	if err := e.Err(); err != nil {
 		return err
 	}
-	for _, n := range e.replicas.Nodes() {
+	for _, n := range e.nodes() {
 		if err := n.Ready(); err != nil {
 			return ownError(err)
 		}
@@ -221,7 +221,7 @@ func (eng *Engine) WaitReady(ctx context.Context) error {
 		if err == nil || !errors.Is(err, ErrStarting) {
 			return err
 		}
-		if err := e.replicas.Node().Replaced(); err != nil {
+		if err := e.node().Replaced(); err != nil {
 			return ownError(err)
 		}
 		select {

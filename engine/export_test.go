@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
@@ -59,10 +60,10 @@ func (eng *Engine) AwaitReplicas(ctx context.Context) error {
 	e := instanceOf(eng)
 	for group := range e.replicas.Groups() {
 		var newest uint64
-		for _, n := range e.replicas.Nodes() {
+		for _, n := range e.nodes() {
 			newest = max(newest, n.Group(group).Applied())
 		}
-		for _, n := range e.replicas.Nodes() {
+		for _, n := range e.nodes() {
 			if err := n.Group(group).WaitApplied(ctx, newest); err != nil {
 				return err
 			}
@@ -90,8 +91,12 @@ func (eng *Engine) Resting(group int) int { return instanceOf(eng).payments.Rest
 
 // Snapshot makes the leader's replica of a group write its state to disk.
 func (eng *Engine) Snapshot(group int) error {
-	return instanceOf(eng).replicas.Leader(group).Snapshot()
+	return eng.Leader(group).Snapshot()
 }
+
+func (eng *Engine) Leader(group int) *raftfsm.Group { return instanceOf(eng).leader(group) }
+
+func (eng *Engine) Node() *raftfsm.Node { return instanceOf(eng).node() }
 
 // Waited returns how many of a group's checkouts have a caller waiting on this node.
 func (eng *Engine) Waited(group int) int { return instanceOf(eng).payments.Waited(group) }

@@ -24,6 +24,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/internal/guard"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -32,9 +33,9 @@ import (
 // instance holds the state of an Engine, and has its unexported methods.
 //
 // The two are separate for build times. Go recompiles the methods of a generic type in every package that can reach it through
-// fields, signatures or inlined bodies, even unexported ones. The state reaches about 900 such methods, a second for each
-// importer. So exported types keep their state behind an interface, helpers that take internal types are not their methods, and
-// their short methods are go:noinline. TestImportersCompileNoInternals checks this.
+// fields, signatures or inlined bodies, even unexported ones. The state reaches hundreds of such methods, and has
+// dozens of importers. So exported types keep their state behind an interface, helpers that take internal types are not their methods, and
+// their short methods are go:noinline. TestGenericsAreCompiledOnce checks this.
 type instance struct {
 	Engine          // its impl points back to this instance
 	cfg      Config // with its defaults filled in
@@ -89,6 +90,24 @@ func instanceOf(eng *Engine) *instance {
 		return &unopened
 	}
 	return eng.impl.(*instance)
+}
+
+// node returns the node that talks to other processes, with the methods that only this package uses.
+func (e *instance) node() *raftfsm.Node { return e.replicas.Node().(*raftfsm.Node) }
+
+func (e *instance) nodes() []*raftfsm.Node {
+	return convert(e.replicas.Nodes(), func(n replicas.Node) *raftfsm.Node { return n.(*raftfsm.Node) })
+}
+
+// leader is replicas.Set.Leader with all of the group's methods.
+func (e *instance) leader(group int) *raftfsm.Group {
+	leading := e.replicas.Leader(group)
+	for _, n := range e.nodes() {
+		if n.Replica(group) == leading {
+			return n.Group(group)
+		}
+	}
+	return nil
 }
 
 // end closes Done and sets the result of Err. Only the first call has an effect.

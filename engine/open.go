@@ -217,7 +217,7 @@ func (e *instance) settingsChanged(group int, events []uint32) {
 func (e *instance) startJobs() {
 	// This work runs on every node.
 	e.warmer.Start()
-	for _, n := range e.replicas.Nodes() {
+	for _, n := range e.nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
@@ -244,7 +244,7 @@ func (e *instance) startJobs() {
 	}
 
 	// These jobs run for each group while this node leads it.
-	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
+	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Replica) {
 		e.replicas.KeepUpgraded(term, g)
 		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
 		e.bundles.Start(term, g)
@@ -290,7 +290,7 @@ const (
 
 // leaveCluster stops this node, if there are other processes to take over its groups.
 func (e *instance) leaveCluster() {
-	if nodes := e.replicas.Nodes(); !e.replicas.Alone() && len(nodes) > 0 {
+	if nodes := e.nodes(); !e.replicas.Alone() && len(nodes) > 0 {
 		nodes[0].Stop()
 	}
 }
@@ -316,7 +316,7 @@ func (e *instance) close() error {
 	// Close all nodes at once, and unlock the data directory.
 	errs := make([]error, len(e.replicas.Nodes()))
 	var wg sync.WaitGroup
-	for i, n := range e.replicas.Nodes() {
+	for i, n := range e.nodes() {
 		wg.Go(func() { errs[i] = n.Close() })
 	}
 	wg.Wait()
@@ -347,7 +347,7 @@ func init() {
 	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
 	testhook.Jobs = func(engine any) *jobs.Scheduler { return instanceOf(engine.(*Engine)).jobs.Scheduler }
 	testhook.Groups = func(engine any) (all []testhook.Group) {
-		for _, n := range instanceOf(engine.(*Engine)).replicas.Nodes() {
+		for _, n := range instanceOf(engine.(*Engine)).nodes() {
 			for no := range n.Groups() {
 				all = append(all, n.Group(no))
 			}

@@ -88,7 +88,7 @@ func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.R
 	if e.confirmedAddress(caller, ref, r.HolderID) != "" {
 		return nil
 	}
-	return ref.Room.Load()
+	return ref.KnownRoom()
 }
 
 // byRoom groups a call's items by waiting room, of which a call has few.

@@ -283,7 +283,7 @@ func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Even
 
 // confirmedRoom catches up before it reports that an event has no waiting room, since one may just have been added.
 func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*catalog.Event, *catalog.Room, error) {
-	room := ref.Room.Load()
+	room := ref.KnownRoom()
 	if room != nil {
 		return ref, room, nil
 	}

@@ -112,13 +112,13 @@ func (s servingNode) SandboxIsLocal() bool { return s.e.cfg.LocalSandbox }
 
 func (s servingNode) SetWarning(about, text string) {
 	if s.e.isOpen() {
-		s.e.replicas.Node().SetWarning(about, text)
+		s.e.node().SetWarning(about, text)
 	}
 }
 
 func (s servingNode) SetGateways(gateways []serving.Gateway) {
 	if s.e.isOpen() {
-		s.e.replicas.Node().SetGateways(gateways)
+		s.e.node().SetGateways(gateways)
 	}
 }
 
@@ -126,12 +126,12 @@ func (s servingNode) Meet(others ...serving.Lineage) serving.Lineage {
 	if !s.e.isOpen() {
 		return serving.Lineage{}
 	}
-	for _, n := range s.e.replicas.Nodes() {
+	for _, n := range s.e.nodes() {
 		for _, other := range others {
 			n.YieldTo(other)
 		}
 	}
-	return s.e.replicas.Node().Lineage()
+	return s.e.node().Lineage()
 }
 
 func (s servingNode) HoldEvent(ctx context.Context, holdID string) (string, error) {

@@ -87,7 +87,7 @@ func (l servingLine) Inspect(fn func(serving.LineDetails)) error {
 func (l servingLine) Replicas() int { return len(l.e.replicas.Nodes()) }
 
 func (l servingLine) InspectReplica(i int, fn func(serving.LineDetails)) error {
-	g := l.e.replicas.Nodes()[i].Group(l.room.Group)
+	g := l.e.replicas.Nodes()[i].Replica(l.room.Group)
 	return l.room.ViewIn(g, func(room *waitroom.Room, now int64) { fn(lineDetails{lineView{room}, now}) })
 }
 

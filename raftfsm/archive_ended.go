@@ -54,14 +54,6 @@ func (g *Group) archiveEnded() time.Duration {
 	return jobs.Never
 }
 
-// Pin loads an evicted event without holding the group's lock, and keeps the event in memory until release is called. Call it
-// before a View that reads more of the event than its head: the View would otherwise parse the event, and stop the group's sales
-// meanwhile. For an event in memory, Pin costs a few nanoseconds.
-func (g *Group) Pin(event uint32) (release func()) { return g.fsm.Pin(event) }
-
-// PinRoom is Pin for a waiting room.
-func (g *Group) PinRoom(room uint32) (release func()) { return g.fsm.PinRoom(room) }
-
 // Preload loads an evicted event for reads that follow at once. The event stays in memory until a few other events have been
 // loaded.
 func (g *Group) Preload(event uint32) {

@@ -28,9 +28,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/audit"
-	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/waitroom"
 )
 
 const (
@@ -58,7 +55,8 @@ type Group struct {
 	opened  time.Time
 	metrics *groupMetrics
 
-	fsm      *machine.FSM
+	groupState
+	replica  Replica
 	clock    *clock.Logical
 	keeper   *clock.Keeper // nil with Config.InMemory
 	recovery *recovery     // nil for the directory
@@ -105,6 +103,7 @@ func openGroup(n *Node, no int) (*Group, error) {
 		g.closeStores()
 		return nil, fmt.Errorf("group %d: %w", no, err)
 	}
+	g.replica = Replica{g.groupState, g}
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
 		// A sole voter need not wait for the timeout. It must stand before anything is proposed: if the timeout has already
 		// elected it, the new term would interrupt the commands in flight.
@@ -465,50 +464,8 @@ func (g *Group) FailHolds(b *propose.Batch, err error) {
 // EarlyCheck returns the check for claims that have already lost. If it returns false, the caller must propose all claims.
 func (g *Group) EarlyCheck() (propose.EarlyCheck, bool) { return g.proposer.EarlyCheck() }
 
-// View calls f with the state of a shard group, for reading. f must not keep the state and must not block: no
-// entry is applied meanwhile.
-func (g *Group) View(f func(*shard.State)) error {
-	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Seats).State) })
-}
-
-// ViewRooms is like View, for a shard group's waiting rooms.
-func (g *Group) ViewRooms(f func(*waitroom.Rooms)) error {
-	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Seats).Rooms) })
-}
-
-// ViewOffice is like View, for a shard group's box office, which also has the seats.
-func (g *Group) ViewOffice(f func(*boxoffice.Office)) error {
-	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Seats).Office) })
-}
-
-// LookUp is like ViewOffice, but f may also call the look-ups of the seats and the box office. Only one such call runs at a time.
-func (g *Group) LookUp(f func(*boxoffice.Office)) error {
-	return g.fsm.LookUp(func(m machine.Machine) { f(m.(*machine.Seats).Office) })
-}
-
-// ViewDirectory is like View, for the directory in group 0.
-func (g *Group) ViewDirectory(f func(*directory.Directory)) error {
-	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Directory).Dir) })
-}
-
-// AuditOutbox returns a copy of the outbox of a shard group.
-func (g *Group) AuditOutbox() (outbox audit.Outbox, err error) {
-	err = g.fsm.View(func(m machine.Machine) { outbox = m.(*machine.Seats).AuditOutbox() })
-	return outbox, err
-}
-
-// HasRevocation reports whether this replica of a shard group has applied the revocation c. It returns false if the replica has halted.
-func (g *Group) HasRevocation(c command.Command) (has bool) {
-	_ = g.fsm.View(func(m machine.Machine) { has = m.(*machine.Seats).HasRevocation(c) })
-	return has
-}
-
 // Now returns the group's time in unix milliseconds, as this replica knows it.
 func (g *Group) Now() int64 { return g.clock.Now() }
-
-// Applied returns the index of the last command in the state that View shows. It never decreases. Of several replicas,
-// the one with the highest index has every write that any of them has acknowledged.
-func (g *Group) Applied() uint64 { return g.fsm.Applied() }
 
 // Term returns the group's term, as this replica knows it.
 func (g *Group) Term() uint64 { return g.raft.CurrentTerm() }

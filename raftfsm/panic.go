@@ -67,9 +67,6 @@ func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Reco
 // Panic returns why this replica has halted if its state machine has panicked, and otherwise nil. The replica may resume.
 func (g *Group) Panic() *machine.Panic { return g.fsm.Panic() }
 
-// Halted reports whether this replica has halted, for any reason, and cannot be read.
-func (g *Group) Halted() bool { return g.fsm.HaltedErr() != nil }
-
 // hasStarted reports whether the replica has replayed its log, or as much of it as a panic allows.
 func (g *Group) hasStarted() bool {
 	if g.ready.Load() {

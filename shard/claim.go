@@ -299,7 +299,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		bundleNo = table.Add(&s.bundles.bundleTable, s.gen) // stored once it has its parts
 	}
 
-	out.Granted = s.grants.take(len(s.picks))
+	out.Granted = cut(&s.grants, len(s.picks))
 	for i := range s.picks {
 		picked := &s.picks[i]
 		e := s.own(c.Items[picked.item].Event)
@@ -308,7 +308,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		terms.Channel = e.ChannelOfPlaces(&c.Items[picked.item])
 		terms.Night = c.nightFlag(picked.item)
 		e.Grant(now, picked.seats, &terms, bundleNo, &hold)
-		seats := s.grantedSeats.take(len(picked.seats))
+		seats := cut(&s.grantedSeats, len(picked.seats))
 		copy(seats, picked.seats)
 		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: hold.Number, Token: hold.Token, Version: hold.Version, Seats: seats}
 		if i == 0 {
@@ -369,7 +369,7 @@ func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(
 // may keep its result.
 type slab[T any] []T
 
-func (s *slab[T]) take(n int) []T {
+func cut[T any](s *slab[T], n int) []T {
 	if len(*s) < n {
 		*s = make([]T, max(n, 128))
 	}

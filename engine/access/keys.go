@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -45,7 +46,7 @@ type service struct {
 	audience  string                                     // the required aud claim; "" accepts any
 
 	ring    atomic.Pointer[ring] // the latest copy of the keys
-	used    sync.Map             // of *atomic.Int64, by key id: the last use on this node, in unix seconds
+	used    syncmap.Map          // of *atomic.Int64, by key id: the last use on this node, in unix seconds
 	tokens  tokens
 	signers signers
 
@@ -68,7 +69,7 @@ func serviceOf(acc *Access) (s *service) {
 type cluster interface {
 	Alone() bool
 	Groups() int
-	Reader(group int) *raftfsm.Group
+	Reader(group int) *raftfsm.Replica
 	AwaitFreshness(ctx context.Context, group int) error
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
 	Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error)

@@ -65,7 +65,7 @@ func (*Error) Unwrap() error { return ErrExceeded }
 const directoryGroup = 0
 
 type cluster interface {
-	Reader(group int) *raftfsm.Group
+	Reader(group int) *raftfsm.Replica
 	AwaitFreshness(ctx context.Context, group int) error
 	AwaitWrites(ctx context.Context, group int) error
 	Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error)

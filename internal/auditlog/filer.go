@@ -27,7 +27,7 @@ const directoryGroup = 0
 
 type Cluster interface {
 	Groups() int
-	Reader(group int) *raftfsm.Group
+	Reader(group int) *raftfsm.Replica
 	Supports(version uint32) bool
 	CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error)
 	AwaitWrites(ctx context.Context, group int) error

@@ -122,7 +122,7 @@ func (s *searcher) addSources(group int) error {
 
 // addArchived adds the candidates whose indexes contain the holder, and the whole words of the text. Loading every archived event
 // would take too long.
-func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
+func (s *searcher) addArchived(g *raftfsm.Replica, candidates []*source) error {
 	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text}, s.Scope.Reaches)
 	for len(candidates) > 0 {
 		sieve.Load()

@@ -22,7 +22,7 @@ type PaymentQuery struct {
 // ListOpen returns a page of the checkouts that need another step by their provider, the longest waiting first.
 func (s *Service) ListOpen(ctx context.Context, q PaymentQuery) (found []PaymentEntry[Open], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "open payments",
-		func(g *raftfsm.Group, after shard.Cursor, limit int) ([]Open, error) {
+		func(g *raftfsm.Replica, after shard.Cursor, limit int) ([]Open, error) {
 			return LongestWaiting(g, after, limit, scanAtOnce)
 		},
 		func(c *Open) (uint32, shard.Cursor) { return c.Event, c.Cursor() })
@@ -31,7 +31,7 @@ func (s *Service) ListOpen(ctx context.Context, q PaymentQuery) (found []Payment
 // ListEnded returns a page of the payments that operators have ended, the oldest first.
 func (s *Service) ListEnded(ctx context.Context, q PaymentQuery) (found []PaymentEntry[shard.EndingInfo], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "ended payments",
-		func(g *raftfsm.Group, after shard.Cursor, limit int) (found []shard.EndingInfo, err error) {
+		func(g *raftfsm.Replica, after shard.Cursor, limit int) (found []shard.EndingInfo, err error) {
 			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, limit) })
 			return found, err
 		},
@@ -48,7 +48,7 @@ type Open struct {
 func (c *Open) Cursor() shard.Cursor { return shard.Cursor{At: c.Since, Number: c.Number} }
 
 // LongestWaiting scans all open checkouts of a group, and releases the group's lock after every atOnce of them.
-func LongestWaiting(g *raftfsm.Group, after shard.Cursor, limit, atOnce int) (found []Open, err error) {
+func LongestWaiting(g *raftfsm.Replica, after shard.Cursor, limit, atOnce int) (found []Open, err error) {
 	last := uint32(0)
 	scanned := atOnce
 	for scanned == atOnce && err == nil {
@@ -86,7 +86,7 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 // page merges the lists of all groups by time. read returns one group's entries after a position, and locate returns an entry's
 // event number and position. incomplete means that a halted group was left out.
 func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
-	read func(*raftfsm.Group, shard.Cursor, int) ([]T, error), locate func(*T) (uint32, shard.Cursor),
+	read func(*raftfsm.Replica, shard.Cursor, int) ([]T, error), locate func(*T) (uint32, shard.Cursor),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
 	// Decode the cursor: one byte for the group, eight for the time, and four for the number.
 	var after PaymentEntry[T]

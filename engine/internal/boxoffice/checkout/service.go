@@ -114,7 +114,7 @@ func (s *Service) Open() {
 
 	// A worker outlives a term of leadership, because API calls wait for checkouts on followers too. Calls to providers also
 	// continue, and their responses are forwarded to the next leader.
-	s.Replicas.WhileLeading(s.Jobs, func(term *jobs.Runner, g *raftfsm.Group) {
+	s.Replicas.WhileLeading(s.Jobs, func(term *jobs.Runner, g *raftfsm.Replica) {
 		w := workers[g.No()]
 		w.sleep.Wake()
 		context.AfterFunc(term.Context(), w.sleep.Wake)

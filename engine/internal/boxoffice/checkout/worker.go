@@ -52,7 +52,7 @@ type pollState struct {
 	term    uint64                    // the Raft term in which it last led; 0 if it never has
 	first   bool                      // term is the first in which this process leads
 	since   int64                     // log time when this process began to lead
-	seen    map[*raftfsm.Group]uint64 // by replica: shard.State.ChangeCount at the last poll
+	seen    map[*raftfsm.Replica]uint64 // by replica: shard.State.ChangeCount at the last poll
 	scanned time.Duration             // when the last scan ended, on the clock of Service.Jobs
 	open    []shard.CheckoutInfo      // scan's buffer of busy checkouts
 	found
@@ -71,7 +71,7 @@ func newWorker(s *Service, group int) *worker {
 		s: s, group: group, sleep: s.Jobs.NewWaiter(),
 		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*waiter),
 		waits: make(map[uint32]providerWait), waitCounts: make(map[uint32]pace.Counts),
-		last: pollState{seen: make(map[*raftfsm.Group]uint64)},
+		last: pollState{seen: make(map[*raftfsm.Replica]uint64)},
 	}
 	w.recorder.w = w
 	w.runners.jobs = s.Jobs
@@ -151,7 +151,7 @@ func (w *worker) checkLeadership() (gained bool) {
 	return false
 }
 
-func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
+func (w *worker) read(g *raftfsm.Replica, s *shard.State, toInform []uint32) {
 	state := &w.last
 
 	since, known := state.seen[g]
@@ -190,7 +190,7 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 }
 
 // scan gives a driver to each busy checkout, and updates oldest. The next poll finds whatever changes meanwhile.
-func (w *worker) scan(g *raftfsm.Group) {
+func (w *worker) scan(g *raftfsm.Replica) {
 	state := &w.last
 	atBank := w.atBank()
 	oldest := int64(0)

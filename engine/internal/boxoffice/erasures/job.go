@@ -26,7 +26,7 @@ type job struct {
 // caller was told that the erasure is done, and erase records that the caller creates afterwards.
 func (s *Service) Start(r *jobs.Runner) {
 	for _, n := range s.Replicas.Nodes() {
-		r.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) {
+		r.WhileLeading(n.Replica(directoryGroup).Leadership(), func(term *jobs.Runner) {
 			j := &job{Service: s, failedAt: make(map[[16]byte]time.Time)}
 			term.Poll(pollInterval, func() time.Duration { return j.applyOpen(term.Context()) })
 		})

@@ -27,7 +27,7 @@ func LogInvalidValues(term *jobs.Runner, log *slog.Logger, set *replicas.Set, gr
 	})
 }
 
-func endlessSales(g *raftfsm.Group) (ids []string) {
+func endlessSales(g *raftfsm.Replica) (ids []string) {
 	_ = g.View(func(s *shard.State) {
 		for no := range uint32(s.Events()) {
 			if !s.Archived(no) && s.Event(no).OffsaleAt() > localtime.LastMilli {
@@ -38,7 +38,7 @@ func endlessSales(g *raftfsm.Group) (ids []string) {
 	return ids
 }
 
-func endlessKeys(g *raftfsm.Group) (ids []string) {
+func endlessKeys(g *raftfsm.Replica) (ids []string) {
 	_ = g.ViewDirectory(func(d *directory.Directory) {
 		for _, k := range d.Keys() {
 			if k.Expires > localtime.LastMilli && k.Revoked == 0 {

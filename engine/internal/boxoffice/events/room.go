@@ -21,7 +21,7 @@ var ErrNoWaitingRoom = errors.New("usher: the event has no waiting room")
 
 // Room returns an event's waiting room. It opens the room if a release without waiting rooms created the event.
 func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, error) {
-	if room := ref.Room.Load(); room != nil {
+	if room := ref.KnownRoom(); room != nil {
 		return room, nil
 	}
 	if ref.Settings.WaitingRoom == nil {
@@ -40,7 +40,7 @@ func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, 
 		return nil, err
 	}
 	found := &catalog.Room{Room: room, Night: night}
-	ref.Room.Store(found)
+	ref.RememberRoom(found)
 	return found, nil
 }
 

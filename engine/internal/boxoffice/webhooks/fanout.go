@@ -16,7 +16,7 @@ import (
 type fanout struct {
 	outbox *Outbox
 	term   *jobs.Runner
-	group  *raftfsm.Group
+	group  *raftfsm.Replica
 
 	hooks   *venueHooks
 	running map[*receiver]runningDelivery // for the venues that have events in the group

@@ -21,7 +21,7 @@ const maxLoads = 8
 
 // lockPage calls read under the replica's lock. First it loads the evicted events that the page needs, so that sales do not wait
 // for the disk. read may then call v.after with the same arguments.
-func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
+func (v *view) lockPage(g *raftfsm.Replica, seq uint64, limit int, read func(*shard.State)) error {
 	for loads := 0; ; loads++ {
 		ready := false
 		err := g.View(func(s *shard.State) {
@@ -39,7 +39,7 @@ func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shar
 }
 
 // lockNext is lockPage for v.next.
-func (v *view) lockNext(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
+func (v *view) lockNext(g *raftfsm.Replica, seq uint64, limit int, read func(*shard.State)) error {
 	return v.lockPage(g, max(seq, v.scanned), limit, read)
 }
 

@@ -98,7 +98,7 @@ func (o *Outbox) ReplaceSecrets(id [16]byte, secrets []signed.Secret) (known boo
 }
 
 // Start runs a group's deliveries during one term of leadership.
-func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
+func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Replica) {
 	for _, r := range o.receivers {
 		d := o.newDelivery(r, g.No())
 		term.Go(func() { d.run(term.Context()) })

@@ -12,7 +12,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/access"
@@ -20,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -43,15 +43,15 @@ type Catalog struct {
 	// if they have it.
 	TellGroups func(ctx context.Context, home int, bundle uint32, again ...int)
 
-	events sync.Map // event id → *Event
-	byNo   sync.Map // Key → *Event
+	events syncmap.Map // event id → *Event
+	byNo   syncmap.Map // Key → *Event
 
-	searchLocks sync.Map // series → the lock that serializes searches for a package's best seats
+	searchLocks syncmap.Map // series → the lock that serializes searches for a package's best seats
 
 	listed  atomic.Pointer[index] // nil until the first list
 	indexer indexer
 
-	finishing sync.Map // by event id: a channel that is closed when finishInTurn returns
+	finishing syncmap.Map // by event id: a channel that is closed when finishInTurn returns
 }
 
 type Key struct {

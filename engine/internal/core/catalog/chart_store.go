@@ -15,6 +15,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/engine/quota"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -34,18 +35,18 @@ type ChartSum = [32]byte
 type ChartStore struct {
 	replicas *replicas.Set
 
-	charts   sync.Map // ChartSum → *chart.Index
-	plans    sync.Map // *chart.Index → *shard.Chart: the plan as it is sent
-	scales   sync.Map // *chart.Index → *Scale
-	aisles   sync.Map // *chart.Index → []bool
-	shapes   sync.Map // *chart.Index → *heat.Shape
-	numbered sync.Map // numberedBy → *grown
+	charts   syncmap.Map // ChartSum → *chart.Index
+	plans    syncmap.Map // *chart.Index → *shard.Chart: the plan as it is sent
+	scales   syncmap.Map // *chart.Index → *Scale
+	aisles   syncmap.Map // *chart.Index → []bool
+	shapes   syncmap.Map // *chart.Index → *heat.Shape
+	numbered syncmap.Map // numberedBy → *grown
 
 	wanted atomic.Pointer[[]warmChart] // the charts to keep in memory for coming sales
-	warmed sync.Map                    // the ChartSum of each chart that warm has built
+	warmed syncmap.Map                 // the ChartSum of each chart that warm has built
 
-	names     sync.Map // ChartSum → string
-	summaries sync.Map // ChartSum → ChartSummary
+	names     syncmap.Map // ChartSum → string
+	summaries syncmap.Map // ChartSum → ChartSummary
 
 	building singleflight.Group
 	encoders sync.Pool // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
@@ -54,7 +55,7 @@ type ChartStore struct {
 func NewChartStore(set *replicas.Set) *ChartStore { return &ChartStore{replicas: set} }
 
 func (s *ChartStore) Forget() {
-	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.warmed, &s.names, &s.summaries} {
+	for _, m := range []*syncmap.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.warmed, &s.names, &s.summaries} {
 		m.Clear()
 	}
 }
@@ -71,7 +72,7 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 			s.charts.Delete(sum)
 		}
 	}
-	for _, m := range []*sync.Map{&s.plans, &s.scales, &s.aisles, &s.shapes} {
+	for _, m := range []*syncmap.Map{&s.plans, &s.scales, &s.aisles, &s.shapes} {
 		for x := range m.Range {
 			if !kept[x] && !inUse[x.(*chart.Index)] {
 				m.Delete(x)
@@ -272,7 +273,7 @@ func (s *ChartStore) Index(sum ChartSum) (*chart.Index, error) {
 
 // cached lets concurrent calls share one build, because building a large chart takes hundreds of megabytes. format turns the key
 // into the name of the build, and must differ between caches.
-func cached[K comparable, V any](s *ChartStore, cache *sync.Map, key K, format string, build func() (V, error)) (V, error) {
+func cached[K comparable, V any](s *ChartStore, cache *syncmap.Map, key K, format string, build func() (V, error)) (V, error) {
 	if v, ok := cache.Load(key); ok {
 		return v.(V), nil
 	}

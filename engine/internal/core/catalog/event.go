@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/engine/router"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -56,8 +57,8 @@ type Event struct {
 	// OverridesVouchers means that the event's voucher list has a code that Settings has too. That changes only with Version.
 	OverridesVouchers bool
 	Signals           Signals
-	Room              atomic.Pointer[Room] // nil until events.Manager.Room has found it
-	BuyerSeatsStored  atomic.Bool          // the log is known to have the BuyerSeats that follow from Settings
+	room              atomic.Value // *Room; see KnownRoom
+	BuyerSeatsStored  atomic.Bool  // the log is known to have the BuyerSeats that follow from Settings
 
 	rulesSum       [sha256.Size]byte // see SellsLike; zero outside a series
 	rank           rank
@@ -67,7 +68,7 @@ type Event struct {
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
 	pastCharts []*chart.Index           // by index in past
-	packages   sync.Map                 // name → *Package; a package of several events is cached by its next event
+	packages   syncmap.Map              // name → *Package; a package of several events is cached by its next event
 }
 
 // Signals caches the router's inputs. claims.Router maintains it, under Mu.
@@ -85,6 +86,17 @@ type Room struct {
 	*queue.Room
 	Night int
 }
+
+// KnownRoom returns nil until events.Manager.Room has found the room.
+//
+// The field is no atomic.Pointer: for one to a struct with an embedded field, Go compiles each promoted method in every package that
+// can reach it.
+func (ref *Event) KnownRoom() *Room {
+	room, _ := ref.room.Load().(*Room)
+	return room
+}
+
+func (ref *Event) RememberRoom(room *Room) { ref.room.Store(room) }
 
 // Stale reports whether this replica has other settings of the event, or has deleted it.
 func (ref *Event) Stale() (stale bool) {

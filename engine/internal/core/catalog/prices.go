@@ -105,7 +105,7 @@ func (p *PriceList) ForSpan(t *boxoffice.HoldTerms) *pricing.List {
 	return p.laterNight()
 }
 
-type pastPrices []atomic.Pointer[PriceList]
+type pastPrices []atomic.Value // of *PriceList, for the reason that KnownRoom gives
 
 // PricesAt returns the price list that a hold was made with, which it keeps when the settings change.
 func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
@@ -115,7 +115,7 @@ func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
 	if i == len(ref.past) {
 		return ref.Prices, nil
 	}
-	if p := ref.pastLists[i].Load(); p != nil {
+	if p, ok := ref.pastLists[i].Load().(*PriceList); ok {
 		return p, nil
 	}
 	past, err := settings.Read(ref.ID, ref.past[i].Meta)

@@ -12,7 +12,7 @@ import (
 )
 
 // Start starts the job that finishes the bundles of a group that this process leads, in case their coordinator has crashed or is stuck.
-func (c *Coordinator) Start(term *jobs.Runner, g *raftfsm.Group) {
+func (c *Coordinator) Start(term *jobs.Runner, g *raftfsm.Replica) {
 	var seen map[uint32]bool
 	term.Poll(finishEvery, func() (next time.Duration) {
 		seen, next = c.Finish(term.Context(), g, seen)
@@ -33,7 +33,7 @@ const (
 // Finish takes the next step for each unfinished bundle of a group. The result seen is the next call's argument before. A new
 // bundle is usually skipped once, because its coordinator is probably still at work. next, the time until there is more work, is
 // 0 if one was skipped, and otherwise jobs.Never.
-func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
+func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Replica, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
 	seen = make(map[uint32]bool, len(busy))

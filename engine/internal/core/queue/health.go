@@ -39,7 +39,7 @@ func (q *Queues) ReceiveHealth() {
 			if err := json.Unmarshal(raw, &report); err != nil {
 				return nil, err
 			}
-			return q.health.add(n.Group(group), report), nil
+			return q.health.add(n.Replica(group), report), nil
 		})
 	}
 }
@@ -74,7 +74,7 @@ type healthInbox struct {
 
 // add stores a report unless its API key is revoked. The leader checks the key, as the log does for other writes, because the
 // reporter's node may not know of the revocation yet.
-func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) healthReceipt {
+func (b *healthInbox) add(leader *raftfsm.Replica, r healthReport) healthReceipt {
 	if leader.HasRevocation(&apikey.Revoke{Key: r.Key}) {
 		return healthReceipt{Revoked: true}
 	}

@@ -17,7 +17,7 @@ const paceWait = 2 * time.Second
 type PaymentWaits func(group int) map[uint32]pace.Counts
 
 // StartPacing starts the job that adjusts the automatic paces in a group that this process leads.
-func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments PaymentWaits) {
+func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Replica, payments PaymentWaits) {
 	q.health.take(g.No()) // drops the reports of an earlier term
 	p := &pacer{q: q, g: g, payments: payments, lastRun: g.Now()}
 	term.Every(pace.Interval, func() { p.run(term.Context()) })
@@ -25,7 +25,7 @@ func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments Payme
 
 type pacer struct {
 	q        *Queues
-	g        *raftfsm.Group
+	g        *raftfsm.Replica
 	payments PaymentWaits
 	lines    map[uint32]*pacedLine // by room number
 	lastRun  int64                 // log time, unix ms

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -26,7 +26,7 @@ type Config struct {
 type Queues struct {
 	Config
 	ctx    context.Context
-	rooms  sync.Map // roomKey → *Room
+	rooms  syncmap.Map // roomKey → *Room
 	joins  joinSenders
 	health healthInbox
 }

@@ -70,7 +70,7 @@ func (r *Room) View(fn func(room *waitroom.Room, now int64)) error {
 	return r.ViewIn(r.q.Replicas.Reader(r.Group), fn)
 }
 
-func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64)) error {
+func (r *Room) ViewIn(g *raftfsm.Replica, fn func(room *waitroom.Room, now int64)) error {
 	return viewRoom(g, r.No, func(room *waitroom.Room) {
 		r.keys.follow(room)
 		fn(room, g.Now())
@@ -78,7 +78,7 @@ func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64))
 }
 
 // viewRoom calls fn under the replica's lock. It returns replicas.ErrNotHere if the replica lacks the room.
-func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
+func viewRoom(g *raftfsm.Replica, no uint32, fn func(*waitroom.Room)) error {
 	var room *waitroom.Room
 	defer g.PinRoom(no)()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {

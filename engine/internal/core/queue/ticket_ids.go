@@ -2,11 +2,11 @@ package queue
 
 import (
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -17,7 +17,7 @@ import (
 type ticketKeys struct {
 	eras      []waitroom.Era
 	firstLap  *publicid.Ciphers
-	laterLaps sync.Map // lap → *publicid.Ciphers
+	laterLaps syncmap.Map // lap → *publicid.Ciphers
 
 	numbering atomic.Pointer[waitroom.Numbering] // as of the last view of the room; never nil
 	checkedAt atomic.Pointer[time.Time]          // when ownsTicket last viewed the room

@@ -58,7 +58,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order, q.Scope.Reaches)
 	defer w.sieve.Close()
 	p := page[T]{read: read, room: paging.Room{Limit: q.Limit}, items: []T{}}
-	fillPage := func(g *raftfsm.Group) (more bool, _ error) {
+	fillPage := func(g *raftfsm.Replica) (more bool, _ error) {
 		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
 			return false, err
 		}
@@ -94,7 +94,7 @@ type bookingWalk struct {
 }
 
 // scan sets found to the next bookings of a group, and advances past them.
-func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) error {
+func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Replica, want int) error {
 	w.sieve.Load()
 	w.found = w.found[:0]
 	w.want = want

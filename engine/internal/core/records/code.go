@@ -15,7 +15,7 @@ import (
 
 // scanCode searches the group's next event with the code's tag, since a code does not identify its event. Few events have the
 // tag, so the search loads hardly any evicted event.
-func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
+func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Replica) error {
 	at := w.at
 	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 {
 		at.event += skipped

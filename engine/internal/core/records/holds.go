@@ -38,7 +38,7 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 	}
 
 	p := page[T]{read: read, room: paging.Room{Limit: q.Limit}, items: []T{}}
-	err = w.run(ctx, func(g *raftfsm.Group) (bool, error) {
+	err = w.run(ctx, func(g *raftfsm.Replica) (bool, error) {
 		at := w.at
 		if err := g.LookUp(func(o *boxoffice.Office) { at.event = w.scanHolds(o.Seats(), q.HolderID, g.Now()) }); err != nil {
 			return false, err

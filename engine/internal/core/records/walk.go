@@ -74,7 +74,7 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 
 // run calls step until it returns false or the last group is done. step must advance w.at. A walk over all events leaves out
 // halted groups.
-func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
+func (w *walk) run(ctx context.Context, step func(*raftfsm.Replica) (more bool, err error)) error {
 	set := w.catalog.Replicas
 	for freshGroup := 0; w.at.group <= w.last; {
 		// Use gives other calls their turn.

@@ -55,7 +55,7 @@ func (s *Set) ProposeHolds(ctx context.Context, group int, h *propose.Holds) boo
 // requests has one request for each hold.
 func (s *Set) FailedHolds(group int, requests []*propose.Request, err error) *Many {
 	m := &Many{set: s, group: group, batch: propose.NewBatch(requests)}
-	s.nodes[0].Group(group).FailHolds(m.batch, err)
+	s.nodes[0].Replica(group).FailHolds(m.batch, err)
 	return m
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
@@ -28,6 +29,22 @@ type Owner interface {
 	Err() error // nil while the engine runs
 }
 
+// Node is a [raftfsm.Node] as the engine's features use it. It is an interface for the reason that [raftfsm.Replica] gives.
+type Node interface {
+	Groups() int
+	Floor(group int) uint64
+	Replica(group int) *raftfsm.Replica
+	Propose(ctx context.Context, group int, r *propose.Request) error
+	ProposeMany(ctx context.Context, group int, b *propose.Batch)
+	ReadIndex(ctx context.Context, group int, linearizable bool) (uint64, error)
+	PreloadAtLeader(ctx context.Context, group int, event uint32)
+	AskLeader(ctx context.Context, topic raftfsm.Topic, group int, request, response any) error
+	AnswerAsLeader(topic raftfsm.Topic, h func(ctx context.Context, group int, request []byte) (response any, err error))
+	Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error)
+	Unpurged(d *directory.Directory, e *directory.Erasure) []string
+	SetWarning(about, text string)
+}
+
 // Set holds the replicas of this process. Add all nodes before calling any other method. After that it is safe for concurrent use.
 type Set struct {
 	// Changes can be used before nodes are added.
@@ -37,7 +54,7 @@ type Set struct {
 
 	owner Owner
 	alone bool
-	nodes []*raftfsm.Node // the first one also talks to other processes
+	nodes []Node // the first one also talks to other processes
 
 	// gaveUpAt is, for each group, the index for which a Stale read has waited in vain.
 	gaveUpAt [MaxGroups + 1]atomic.Uint64
@@ -48,11 +65,11 @@ type Set struct {
 // New returns a set without nodes. alone says that all replicas will be in this process, so none can be behind another node.
 func New(owner Owner, alone bool) *Set { return &Set{owner: owner, alone: alone} }
 
-func (s *Set) Add(n *raftfsm.Node) { s.nodes = append(s.nodes, n) }
+func (s *Set) Add(n Node) { s.nodes = append(s.nodes, n) }
 
-func (s *Set) Nodes() []*raftfsm.Node { return s.nodes }
+func (s *Set) Nodes() []Node { return s.nodes }
 
-func (s *Set) Node() *raftfsm.Node { return s.nodes[0] }
+func (s *Set) Node() Node { return s.nodes[0] }
 
 // Groups returns the number of groups, including the directory.
 func (s *Set) Groups() int { return s.nodes[0].Groups() }
@@ -64,10 +81,10 @@ func (s *Set) Alone() bool { return s.alone }
 
 // Reader returns this process's most current replica of a group. Successive calls never see an older state, and see every write
 // that this process has acknowledged. For other nodes' writes, see AwaitFreshness.
-func (s *Set) Reader(group int) *raftfsm.Group {
-	best := s.nodes[0].Group(group)
+func (s *Set) Reader(group int) *raftfsm.Replica {
+	best := s.nodes[0].Replica(group)
 	for _, n := range s.nodes[1:] {
-		if g := n.Group(group); g.Applied() > best.Applied() {
+		if g := n.Replica(group); g.Applied() > best.Applied() {
 			best = g
 		}
 	}
@@ -75,10 +92,10 @@ func (s *Set) Reader(group int) *raftfsm.Group {
 }
 
 // Leader returns this process's replica that leads a group, or nil. A deposed leader may not know it yet, so the highest term decides.
-func (s *Set) Leader(group int) *raftfsm.Group {
-	var best *raftfsm.Group
+func (s *Set) Leader(group int) *raftfsm.Replica {
+	var best *raftfsm.Replica
 	for _, n := range s.nodes {
-		g := n.Group(group)
+		g := n.Replica(group)
 		if !g.IsLeader() {
 			continue
 		}
@@ -89,10 +106,10 @@ func (s *Set) Leader(group int) *raftfsm.Group {
 	return best
 }
 
-func (s *Set) leaderNode(group int) *raftfsm.Node {
+func (s *Set) leaderNode(group int) Node {
 	if g := s.Leader(group); g != nil {
 		for _, n := range s.nodes {
-			if n.Group(group) == g {
+			if n.Replica(group) == g {
 				return n
 			}
 		}
@@ -102,7 +119,7 @@ func (s *Set) leaderNode(group int) *raftfsm.Node {
 
 func (s *Set) Preload(ctx context.Context, group int, event uint32) {
 	for _, n := range s.nodes {
-		n.Group(group).Preload(event)
+		n.Replica(group).Preload(event)
 	}
 	if !s.alone {
 		s.Node().PreloadAtLeader(ctx, group, event)
@@ -114,7 +131,7 @@ func (s *Set) Preload(ctx context.Context, group int, event uint32) {
 func (s *Set) StaleFor(group int) time.Duration {
 	var last time.Time
 	for _, n := range s.nodes {
-		since, stale := n.Group(group).Stale()
+		since, stale := n.Replica(group).Stale()
 		if !stale {
 			return 0
 		}
@@ -126,10 +143,10 @@ func (s *Set) StaleFor(group int) time.Duration {
 }
 
 // WhileLeading calls start whenever a replica of this process begins to lead a group of events.
-func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raftfsm.Group)) {
+func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raftfsm.Replica)) {
 	for _, n := range s.nodes {
 		for group := 1; group < n.Groups(); group++ {
-			g := n.Group(group)
+			g := n.Replica(group)
 			r.WhileLeading(g.Leadership(), func(term *jobs.Runner) { start(term, g) })
 		}
 	}

@@ -89,7 +89,7 @@ func (s *Set) Upgrade(ctx context.Context, group int) error {
 
 const upgradeInterval = time.Second
 
-func (s *Set) KeepUpgraded(term *jobs.Runner, g *raftfsm.Group) {
+func (s *Set) KeepUpgraded(term *jobs.Runner, g *raftfsm.Replica) {
 	upgrade := func() time.Duration {
 		if s.Supports(raftfsm.ClusterVersion) {
 			_ = s.Upgrade(term.Context(), g.No()) // the next poll retries
