@@ -227,9 +227,9 @@ func (c *Config) fillPayments() error {
 	return nil
 }
 
-// guarded wraps the embedder's code, except the Registerer (see metrics.Registry), so that its panics do not end the process. It
-// does not modify the embedder's own maps and structs.
-func (c *Config) guarded(alarm func(), barrier *isolation.Barrier) *guard.Guard {
+// guardConfig wraps the embedder's code in c, except the Registerer (see metrics.Registry), so that its panics do not end the process. It
+// does not modify the embedder's own maps and structs. It is no method, for the reason that instance gives.
+func guardConfig(c *Config, alarm func(), barrier *isolation.Barrier) *guard.Guard {
 	c.Logger = guard.Logger(c.Logger)
 	g := guard.New(c.Logger, alarm)
 

@@ -73,7 +73,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	// A panic in the embedder's code, such as a payment provider, must not end the process.
 	alarms := metrics.NewAlarms()
 	barrier := new(isolation.Barrier)
-	panicGuard := cfg.guarded(alarms.Inc, barrier)
+	panicGuard := guardConfig(&cfg, alarms.Inc, barrier)
 	plaintextUndecided, err := cfg.Backup.checkPlaintext(ctx, panicGuard)
 	if err != nil {
 		return nil, err

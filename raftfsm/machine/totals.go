@@ -33,7 +33,7 @@ func TotalsOf(m Machine) Totals {
 		return Totals{Charts: m.Dir.Charts(), Events: m.Dir.Len()}
 	case *Seats:
 		t := shardTotals(m.State)
-		t.addRooms(m)
+		addRooms(&t, m)
 		return t
 	}
 	return Totals{}
@@ -64,7 +64,7 @@ func shardTotals(state *shard.State) Totals {
 	return totals
 }
 
-func (t *Totals) addRooms(m *Seats) {
+func addRooms(t *Totals, m *Seats) {
 	r := TotalsOfRooms(m.Rooms, m.Now())
 	t.Rooms = r.Rooms
 	t.Tickets = r.Joined

@@ -6,13 +6,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"strings"
-	"sync"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -236,7 +236,7 @@ func (m *Manager) LockItems(ctx context.Context, stock *catalog.Event) (done fun
 	return awaitTurn(ctx, &m.addingItems, stock.Settings.VenueID)
 }
 
-func awaitTurn(ctx context.Context, locks *sync.Map, name string) (done func(), err error) {
+func awaitTurn(ctx context.Context, locks *syncmap.Map, name string) (done func(), err error) {
 	v, _ := locks.LoadOrStore(name, make(chan struct{}, 1))
 	turn := v.(chan struct{})
 	if err := replicas.Acquire(ctx, turn); err != nil {

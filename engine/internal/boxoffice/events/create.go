@@ -13,7 +13,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -25,6 +24,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/syncmap"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
@@ -47,8 +47,8 @@ type Manager struct {
 	Venues    func(context.Context) []string // returns the venues of a request's caller; empty for a caller with all venues
 	Providers map[string]payment.Provider    // by method: at least one must accept each price of an event
 
-	planning    sync.Map // a lock for each list of venues, so that an organizer plans one chart change at a time
-	addingItems sync.Map // a lock for each venue: see LockItems
+	planning    syncmap.Map // a lock for each list of venues, so that an organizer plans one chart change at a time
+	addingItems syncmap.Map // a lock for each venue: see LockItems
 }
 
 // Create checks an event's settings and commits its "placement", the directory's record that reserves the id and assigns a group.
