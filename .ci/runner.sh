@@ -1,7 +1,8 @@
-# Chooses the steps, runs them, and keeps their results. .ci/run reads this file, and .ci/testreport tests it.
+# Chooses the steps, runs them, and keeps their results. .ci/run reads this file. .ci/testreport decides which results still hold,
+# and tests this file.
 
-RAN=$WORK/ran     # a line for each test that has run: "package test", or the path of a JavaScript file
-NOTES=$WORK/notes # what the summary says about failed tests
+RAN=$WORK/ran          # a line for each test that has run: "package test", or the path of a JavaScript file
+NOTES=$WORK/step/notes # what the summary says about failed tests
 
 usage() {
 	local tier
@@ -11,9 +12,9 @@ usage() {
 
 reject() { echo "$1" && usage && exit 2; }
 
-# parse_arguments sets STEPS, RESUME and MINUTES.
+# parse_arguments sets STEPS, RESUME, MINUTES and WITH_TOUCHED.
 parse_arguments() {
-	STEPS=() RESUME=false MINUTES=10
+	STEPS=() RESUME=false MINUTES=10 WITH_TOUCHED=false
 	while [ "$#" -gt 0 ]; do
 		case $1 in
 		--help) usage && exit ;;
@@ -26,75 +27,77 @@ parse_arguments() {
 		*)
 			[[ " ${!TIERS[*]} ${TIERS[*]} $OTHER_STEPS " = *" $1 "* ]] || reject "unknown tier or step: $1"
 			STEPS+=(${TIERS[$1]:-$1})
+			[ "$1" != all ] || WITH_TOUCHED=true
 			;;
 		esac
 		shift
 	done
-	STEPS=($(printf '%s\n' ${STEPS[*]:-${TIERS[change]}} | awk '!seen[$0]++'))
+	STEPS=($(unique ${STEPS[*]:-${TIERS[change]}}))
 }
 
-# tree_hash covers the names, modes and contents of all files that git does not ignore, committed or not. It writes nothing to the
-# repository.
-tree_hash() (
-	export GIT_INDEX_FILE=$WORK/index
-	(unset GIT_INDEX_FILE && git ls-files -z -co --exclude-standard) >"$WORK/files"
-	rm -f "$GIT_INDEX_FILE"
-	git update-index -z --add --remove --info-only --stdin <"$WORK/files"
-	git ls-files --stage | sha256sum
-)
+unique() { printf '%s\n' "$@" | awk '!seen[$0]++'; }
 
-# run_step runs a step, and writes its result, its output and the tests that it ran into the directory $WORK/step.
+# add_touched_steps adds the steps of packaging whose subjects have changed since the release.
+add_touched_steps() {
+	local touched
+	touched=$("$WORK/testreport" touched)
+	[ -n "$touched" ] || echo 'no subject of a step of packaging has changed since the release'
+	STEPS=($(unique "${STEPS[@]}" $touched))
+}
+
+# run_step runs a step, and writes its result, its output, its inputs and the tests that it ran into the directory $WORK/step.
 run_step() {
-	local name=$1 start=$SECONDS result=passed
+	local name=$1 start=$SECONDS result=passed TIMEFORMAT='%U %S'
 	rm -rf "$WORK/step"
 	mkdir "$WORK/step"
 	cp "$RAN" "$WORK/ran-before"
-	: >"$NOTES"
+	touch "$NOTES" "$WORK/step/times"
 	# Not in a condition: there, set -e would be off inside the step.
 	set +e
-	(set -e; "$name") 2>&1 | tee "$WORK/step/log"
+	{ time { (set -e; "$name") 2>&1 | tee "$WORK/step/log"; }; } 2>"$WORK/cpu"
 	[ "$?" = 0 ] || result=FAILED
 	set -e
-	echo "$result $((SECONDS - start))" >"$WORK/step/result"
+	echo "$result $((SECONDS - start)) $(awk 'END { printf "%.0f", $1 + $2 }' "$WORK/cpu")" >"$WORK/step/result"
 	comm -13 <(sort "$WORK/ran-before") <(sort "$RAN") >"$WORK/step/ran"
-	cp "$NOTES" "$WORK/step/notes"
+	"$WORK/testreport" end "$WORK"
 }
 
-# main continues after a failed step, and ends with the time of each step and the result.
+# main continues after a failed step, and ends with the slowest tests, the times of each step and the result.
 main() {
-	local tree results name from result seconds failed=0 total=0
+	local results name from earlier result seconds cpu failed=0 total=0
 	parse_arguments "$@"
 	trap 'exit 130' INT # go test handles this signal and fails, but an interrupted step has no result
-	tree=$(tree_hash)
 	# Each command has results of its own, so that a step that passes alone does not replace its failure in a tier.
-	results=$CACHE/results/$(echo "$ROOT $tree ${STEPS[*]} $MINUTES" | sha256sum | cut -c-16)
+	results=$CACHE/results/$(echo "$ROOT ${STEPS[*]} $MINUTES" | sha256sum | cut -c-16)
 	"$RESUME" || rm -rf "$results"
 	mkdir -p "$results"
-	touch "$results" "$RAN"
+	touch "$results" "$RAN" "$WORK/times"
 	find "$CACHE/results" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
+	need_testreport
+	! "$WITH_TOUCHED" || add_touched_steps
 
 	for name in "${STEPS[@]}"; do
 		printf '\n== %s\n' "$name"
 		from=$results/$name
-		if [ -d "$from" ]; then
+		earlier=$("$WORK/testreport" begin "$WORK" "$results" "$name" "$(toolchain)")
+		if [ -n "$earlier" ]; then
 			echo "  an earlier run has this result; its output is in $from/log"
 			cat "$from/ran" >>"$RAN"
 		else
+			rm -rf "$from" "$from.partial"
 			run_step "$name"
-			if [ -n "$tree" ] && [ "$(tree_hash)" = "$tree" ]; then
-				cp -rT "$WORK/step" "$from.partial" && mv "$from.partial" "$from"
-			else
-				tree= from=$WORK/step # permanently: later steps may use what was built from the changed files
-				echo '  files have changed during this run, so --resume cannot use this result'
-			fi
+			cp -rT "$WORK/step" "$from.partial"
+			mv "$from.partial" "$from"
 		fi
-		read -r result seconds <"$from/result"
+		read -r result seconds cpu <"$from/result"
 		[ "$result" = passed ] || failed=$((failed + 1))
-		total=$((total + seconds))
-		printf '== %s: %s in %d s\n' "$name" "$result" "$seconds"
-		printf '%-20s %5d s  %s\n' "$name" "$seconds" "$result" | cat - "$from/notes" >>"$WORK/summary"
+		[ -n "$earlier" ] || total=$((total + seconds))
+		cat "$from/times" >>"$WORK/times"
+		printf '== %s: %s in %d s, with %d s of CPU\n' "$name" "$result" "$seconds" "$cpu"
+		printf '%-20s %5d s %5d s CPU  %s\n' "$name" "$seconds" "$cpu" "$result${earlier:+ earlier}" | cat - "$from/notes" >>"$WORK/summary"
 	done
 
+	[ ! -s "$WORK/times" ] || printf '\nThe slowest tests:\n%s\n' "$(sort -rn "$WORK/times" | sed -n 1,20p)"
 	echo
 	cat "$WORK/summary"
 	echo "$((${#STEPS[@]} - failed)) passed, $failed failed ($total s)"

@@ -4,7 +4,8 @@
 CONSOLE_APP=transport/console/app
 BROWSER_SMOKE=("$CONSOLE_APP/test/guide.test.js" proptest/browser/page/purchase.test.js)
 
-# javascript type-checks and lints all JavaScript, and runs the unit tests of the web page, its client and the console.
+# javascript type-checks and lints all JavaScript, also the manual's TypeScript, and runs the unit tests of the web page, its
+# client and the console.
 javascript() {
 	local rc=0 tools=.ci/weblint/node_modules project lint
 	need_weblint
@@ -17,6 +18,7 @@ javascript() {
 	for project in $CONSOLE_APP $CONSOLE_APP/test .ci/weblint .ci/weblint/client.json proptest/browser; do
 		$tools/typescript7/bin/tsc -p "$project" || rc=1
 	done
+	node .ci/weblint/manual.mjs docs/reference/components.md transport/web/types/usher.d.ts || rc=1
 	need_shop_project && "$WORK/shop/node_modules/.bin/tsc" -p "$WORK/shop" || rc=1
 	wait "$lint" || rc=1
 	node_tests 3 transport/web/test/*.test.mjs $CONSOLE_APP/test/unit/*.test.js || rc=1
@@ -75,22 +77,26 @@ browser_suite() {
 	node_tests 3 $(printf '%s\n' "$1"/*.test.js | grep -vxF "${BROWSER_SMOKE[@]/#/-e}")
 }
 
-# node_tests runs files of node:test, some at a time. The largest begin, so that no long one is left to run alone.
+# node_tests runs files of node:test, some at a time, unless they have a result for their inputs. The largest begin, so that no long
+# one is left to run alone.
 #
 #   node_tests AT_A_TIME FILE…
 node_tests() (
-	local files
+	local files stale rc=0
 	files=$(ls -S "${@:2}") || return
+	stale=$("$WORK/testreport" stale "$WORK" $files) || rc=1
+	echo "$files" >>"$RAN"
 	export -f node_test
-	export ROOT RAN NOTES CONSOLE_APP
-	xargs -P "$1" -n 1 bash -c 'node_test "$0"' <<<"$files"
+	export ROOT WORK NOTES CONSOLE_APP
+	xargs -r -P "$1" -n 1 bash -c 'node_test "$0"' <<<"$stale" || rc=1
+	return "$rc"
 )
 
 # node_test runs one file, and fails unless it has tests and all of them passed. A skipped test has not. The time limit only
 # ends a file that hangs.
 node_test() {
 	local flags=() log count
-	echo "$1" >>"$RAN"
+	trap 'exit 130' INT # node may handle this signal and fail, but an interrupted file has no result
 	if grep -q "from '[./]*/src/" "$1"; then # it imports the console's TypeScript
 		cd "$CONSOLE_APP" && flags=(--import tsx)
 	fi
@@ -98,9 +104,11 @@ node_test() {
 		count=$(grep -oP '^# tests \K[1-9]\d*$' <<<"$log") && grep -qx "# pass $count" <<<"$log"; then
 		printf 'ok  %3d tests %4d s  %s\n' "$count" "$SECONDS" "$1"
 		sed -n '/^1\.\./q; /^# Subtest/d; s/^# /      /p' <<<"$log" # what the tests have measured
+		"$WORK/testreport" record "$WORK" "$1" "$SECONDS" </dev/null
 	else
 		printf '%s\nFAILED, skipped or without tests: %s\n' "$log" "$1"
 		echo "$1 failed" >>"$NOTES"
+		"$WORK/testreport" record "$WORK" "$1" "$SECONDS" <<<"$log"
 		return 1
 	fi
 }

@@ -14,16 +14,11 @@ SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|internal/jsonread|transport/(c
 
 export RAPID_SEED=1 # only the tier search tries other seeds
 
-# go_test runs go test, and appends the tests that have run to a file. It fails if a test is skipped, or a package runs none.
+# go_test runs go test, and appends the tests that have run to a file. It fails if a test is skipped, or a package runs none. In a
+# step that .ci/inputs calls divided, it runs only the tests that have no result for their inputs.
 #
 #   go_test FILE PACKAGE… [FLAG…]
-go_test() {
-	local record=$1
-	shift
-	need_testreport
-	go test -json -vet=off -count=1 -timeout 15m "$@" |
-		"$WORK/testreport" -ran "$record" -rounds "${ROUNDS:-}" -notes "$NOTES"
-}
+go_test() { "$WORK/testreport" test "$WORK" "$1" "${ROUNDS:-}" "${@:2}"; }
 
 # go_test_slow runs tests with the tag slow, which gives the models their full rounds. Its arguments are packages, then flags.
 go_test_slow() {
@@ -32,10 +27,7 @@ go_test_slow() {
 }
 
 # pending prints "package test" for each test of the main module that has these build tags and is not in the file.
-pending() {
-	need_testreport
-	"$WORK/testreport" -pending -ran "$1" -tags "$2"
-}
+pending() { "$WORK/testreport" pending -ran "$1" -tags "$2"; }
 
 # run_listed runs the tests that it reads as "package test". Its arguments are the command, to which it adds packages and -run.
 run_listed() {
@@ -50,10 +42,8 @@ tests() {
 	local rc=0 tool
 	mkdir -p "$WORK/forbidden"
 	for tool in go npm npx node chromium{,-headless-shell}; do ln -sf "$ROOT/.ci/forbidden" "$WORK/forbidden/$tool"; done
-	export FORBIDDEN_CALLS=$WORK/forbidden.log
 	# With -exec, since go test puts its own directory first in the PATH of tests.
 	go_test "$WORK/fast" ./... ./.ci/testreport ./.ci/effects -exec "env 'PATH=$WORK/forbidden:$PATH'" || rc=1
-	[ ! -s "$FORBIDDEN_CALLS" ] || { sort -u "$FORBIDDEN_CALLS"; rc=1; }
 	# The models run again, with their full rounds.
 	awk -v module="$MODULE" '/^[^#]/ { print module "/" $1 " " }' .ci/rounds | grep -vFf - "$WORK/fast" >>"$RAN"
 	return "$rc"
@@ -64,12 +54,17 @@ tests() {
 docs() {
 	pending "$RAN" slow | grep -E "^$MODULE/proptest(/product/(docs|guides))? | TestManual" | grep -Ev ' Test\w*Guides?$' |
 		run_listed go_test_slow
-	need_weblint
-	node .ci/weblint/manual.mjs docs/reference/components.md transport/web/types/usher.d.ts
 }
 
 # permissions makes every call of the API as every kind of caller, and measures what it costs.
 permissions() { go_test_slow ./transport -run '^(TestWhoMayCall|TestEveryCallPaysForItsCost)$'; }
+
+# runner checks that --resume repeats what an edit can affect, in small projects and in this one. The last test runs apart, because
+# it reads every file, and so is repeated after any edit.
+runner() {
+	go_test "$RAN" ./.ci/testreport -tags slow -run '^Test(Resume|AllRunsTouchedSteps)'
+	go_test "$RAN" ./.ci/testreport -tags slow -run '^TestInputsOfRealPackages$'
+}
 
 # sim runs the simulator's scripts and a fixed set of seeds. Some run twice, which shows that a seed still replays.
 sim() {
@@ -103,8 +98,7 @@ real_time() {
 # require_all_ran fails if a test in any module or language has not run in an earlier step. Its arguments choose the tests, as
 # those of grep -E.
 require_all_ran() {
-	need_testreport
-	"$WORK/testreport" -pending -everywhere -ran "$RAN" -rounds .ci/rounds >"$WORK/missing"
+	"$WORK/testreport" pending -everywhere -ran "$RAN" -rounds .ci/rounds >"$WORK/missing"
 	git ls-files -co --exclude-standard '*.test.'{js,mjs,ts} | sort | comm -23 - <(sort "$RAN") >>"$WORK/missing"
 	! grep -E "$@" "$WORK/missing" || { echo "these tests ran in no step"; return 1; }
 	echo "  all $(sort -u "$RAN" | wc -l) tests have run"

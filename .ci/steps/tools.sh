@@ -51,7 +51,6 @@ conda_install() {
 # tools installs the system packages of the default steps, and downloads the Go modules.
 tools() {
 	local missing=()
-	have git || missing+=(git)
 	have curl || missing+=(curl ca-certificates)
 	have gcc || missing+=(gcc libc6-dev) # for the race detector
 	have chromium || missing+=(chromium) # for diagrams
@@ -69,11 +68,18 @@ tools() {
 	go mod download -modfile "$WORK/download.mod"
 }
 
+# toolchain prints the inputs of every result that are not files.
+toolchain() {
+	go env GOVERSION GOOS GOARCH GOFLAGS GOEXPERIMENT
+	node --version 2>/dev/null || true
+	env | grep -E '^(USHER_|RAPID_|GODEBUG=|GOMAXPROCS=)' | sort || true
+}
+
 # need_usher builds $WORK/usher, once for all steps. Without its commit, the binary would hash itself at each start.
 need_usher() { [ -x "$WORK/usher" ] || go build -buildvcs=true -o "$WORK/usher" ./cmd/usher; }
 
-# need_testreport builds $WORK/testreport. It never has the race detector.
-need_testreport() { [ -x "$WORK/testreport" ] || CGO_ENABLED=0 go -C "$ROOT" build -o "$WORK/testreport" ./.ci/testreport; }
+# need_testreport builds $WORK/testreport, before the first step.
+need_testreport() { go build -buildvcs=false -o "$WORK/testreport" ./.ci/testreport; }
 
 # need_postgres installs PostgreSQL, which has too many libraries to be unpacked. Debian keeps its programs out of the PATH.
 need_postgres() {

@@ -1,62 +1,74 @@
-// Testreport shortens the output of `go test -json` to one line for each package, and the output of failed tests. It fails if a
-// test failed or was skipped, or if a package with test files ran no test, because a suite that runs nothing must not pass.
+// Testreport is the part of .ci/run that knows tests and their inputs. It runs go test and shortens its output, and it decides
+// which results of an earlier run still hold. .ci/inputs explains the rules; start reading at run.go.
 //
-// With -pending it reads no input, and prints the tests in the source that have not run yet.
+//	testreport pending [FLAG…]                 prints the tests in the source that have not run yet
+//	testreport subjects                        reads a release as tar, and prints the checksums that touched needs
+//	testreport touched                         prints the steps whose subjects have changed since the release
+//
+// The other commands belong to a run of .ci/run, whose temporary directory is WORK:
+//
+//	testreport begin WORK RESULTS STEP TOOLS   starts a step, and prints "reusable" if its earlier result holds
+//	testreport end WORK                        adds the step's inputs to its result
+//	testreport test WORK RAN ROUNDS ARG…       runs go test with the arguments, without the tests whose results hold
+//	testreport stale WORK FILE…                prints the JavaScript test files that have to run, and reports the others
+//	testreport record WORK FILE SECONDS        keeps the result of such a file; the input is its output if it failed
+//	testreport exec DIR PROGRAM ARG…           starts a test binary for go test
 package main
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"os"
-	"strings"
-)
-
-var (
-	ranFile    = flag.String("ran", "", `file with a line "package test" for each test that has run; new ones are appended`)
-	roundsFile = flag.String("rounds", "", "file with the minimum number of rounds of property tests")
-	notesFile  = flag.String("notes", "", "file to which a summary of each failure is appended")
-	pending    = flag.Bool("pending", false, "print the tests of the current module that are not in the file -ran")
-	tags       = flag.String("tags", "", "with -pending: the build tags, separated by commas")
-	everywhere = flag.Bool("everywhere", false, "with -pending: include all modules, and files with any build tags")
+	"runtime/debug"
 )
 
 func main() {
-	flag.Parse()
-	if err := run(); err != nil {
+	debug.SetGCPercent(400) // a command allocates much, and ends soon
+	if len(os.Args) < 2 {
+		fmt.Fprintln(os.Stderr, "usage: see go doc ./.ci/testreport")
+		os.Exit(2)
+	}
+	if err := dispatch(os.Args[1], os.Args[2:]); err != nil {
 		fmt.Fprintln(os.Stderr, "  testreport:", err)
 		os.Exit(1)
 	}
 }
 
-func run() error {
-	minimums, err := readRounds(*roundsFile)
+func dispatch(command string, args []string) error {
+	switch {
+	case command == "pending":
+		return listPending(args)
+	case command == "subjects":
+		return writeSubjects(os.Stdout, ".", os.Stdin)
+	case command == "touched":
+		return printTouched(os.Stdout, os.Stderr, ".")
+	case command == "exec" && len(args) >= 2:
+		return execTest(args[0], args[1:])
+	case command == "begin" && len(args) == 4:
+		return beginStep(args[0], args[1], args[2], args[3])
+	case len(args) == 0:
+		return fmt.Errorf("%s: unknown command, or too few arguments", command)
+	}
+
+	r, err := openRun(args[0])
 	if err != nil {
 		return err
 	}
-
-	if *pending {
-		ran, err := os.ReadFile(*ranFile)
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return err
-		}
-		tests, err := declaredTests(".", strings.Split(*tags, ","), *everywhere)
-		if err != nil {
-			return err
-		}
-		return printPending(os.Stdout, tests, string(ran), minimums)
+	args = args[1:]
+	switch {
+	case command == "end":
+		return r.endStep()
+	case command == "test" && len(args) >= 2:
+		return r.goTest(args[0], args[1], args[2:])
+	case command == "stale":
+		return r.printStaleScripts(args)
+	case command == "record" && len(args) == 2:
+		return r.recordScript(args[0], args[1], os.Stdin)
 	}
-
-	// Record the tests that ran and the notes even if the run failed.
-	r := newReport(os.Stdout, minimums)
-	err = r.read(os.Stdin)
-	return errors.Join(err, appendTo(*ranFile, r.ran.String()), appendTo(*notesFile, r.notes.String()))
+	return fmt.Errorf("%s: unknown command, or wrong arguments", command)
 }
 
 func appendTo(file, text string) error {
-	if file == "" {
-		return nil
-	}
 	f, err := os.OpenFile(file, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err

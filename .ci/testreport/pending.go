@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"flag"
 	"fmt"
 	"go/ast"
 	"go/build"
@@ -16,6 +18,31 @@ import (
 	"slices"
 	"strings"
 )
+
+func listPending(args []string) error {
+	flags := flag.NewFlagSet("pending", flag.ExitOnError)
+	ranFile := flags.String("ran", "", `file with a line "package test" for each test that has run`)
+	roundsFile := flags.String("rounds", "", "file with the minimum number of rounds of property tests")
+	tags := flags.String("tags", "", "the build tags, separated by commas")
+	everywhere := flags.Bool("everywhere", false, "include all modules, and files with any build tags")
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+
+	minimums, err := readRounds(*roundsFile)
+	if err != nil {
+		return err
+	}
+	ran, err := os.ReadFile(*ranFile)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	tests, err := declaredTests(".", strings.Split(*tags, ","), *everywhere)
+	if err != nil {
+		return err
+	}
+	return printPending(os.Stdout, tests, string(ran), minimums)
+}
 
 // printPending prints each test that is not a line of ran. It fails if a minimum names a test that does not exist.
 func printPending(out io.Writer, tests []string, ran string, minimums []minimum) error {
@@ -93,11 +120,14 @@ func (f *testFinder) addFile(file string) error {
 	if !built && !f.everywhere {
 		return nil
 	}
-	names, err := testsOf(file)
-	for _, test := range names {
+	source, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments|parser.SkipObjectResolution)
+	if err != nil {
+		return err
+	}
+	for _, test := range testsIn(source) {
 		f.tests = append(f.tests, f.importPaths[dir]+" "+test)
 	}
-	return err
+	return nil
 }
 
 // testName matches the names that go test accepts: Test or Fuzz, not followed by a lower-case letter.
@@ -107,11 +137,7 @@ func isTest(fn *ast.FuncDecl) bool {
 	return fn.Recv == nil && testName.MatchString(fn.Name.Name) && fn.Name.Name != "TestMain"
 }
 
-func testsOf(file string) (names []string, err error) {
-	f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
-	if err != nil {
-		return nil, err
-	}
+func testsIn(f *ast.File) (names []string) {
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && isTest(fn) {
 			names = append(names, fn.Name.Name)
@@ -122,5 +148,5 @@ func testsOf(file string) (names []string, err error) {
 			names = append(names, "Example"+example.Name)
 		}
 	}
-	return names, nil
+	return names
 }

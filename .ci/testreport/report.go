@@ -25,6 +25,11 @@ type pkg struct {
 	passed, subtests int // counts of passed top-level tests and subtests
 	failed, skipped  []string
 	running          map[string]bool
+	seconds          map[string]float64 // of each top-level test that has ended
+	subtestSeconds   map[string]float64 // the sum for the subtests of each test
+	tooShort         []string           // the tests that passed with too few rounds
+	forbidden        string             // the programs that it has started but must not, from .ci/forbidden
+	panicked         bool
 	ended            string // "pass", "fail", or "skip" if the package has no test files; "" while it runs
 
 	// output is keyed by test. The key "" holds the lines that belong to no test.
@@ -38,21 +43,25 @@ type pkg struct {
 	timeout   strings.Builder // the panic of go test's timeout, with the goroutine dump
 }
 
+// report shortens the output of `go test -json` to one line for each package, and the output of failed tests. A run fails if a test
+// failed or was skipped, or if a package with test files ran no test, because a suite that runs nothing must not pass.
 type report struct {
 	out      io.Writer
 	minimums []minimum
 	packages map[string]*pkg
 	problems int
+	reused   int                       // the number of results from earlier runs
+	onEnd    func(name string, p *pkg) // called when a package has ended
 
-	ran   strings.Builder // a line "package test" for each test that has ended, so that no step retries a failed one
+	times map[string]float64 // in seconds, by "package test"
+	ran   strings.Builder    // a line "package test" for each test that has ended, so that no step retries a failed one
 	notes strings.Builder
 }
 
 func newReport(out io.Writer, minimums []minimum) *report {
-	return &report{out: out, minimums: minimums, packages: map[string]*pkg{}}
+	return &report{out: out, minimums: minimums, packages: map[string]*pkg{}, onEnd: func(string, *pkg) {}, times: map[string]float64{}}
 }
 
-// read returns an error unless the run was a complete success.
 func (r *report) read(events io.Reader) error {
 	in := bufio.NewScanner(events)
 	in.Buffer(nil, 64<<20)
@@ -66,7 +75,24 @@ func (r *report) read(events io.Reader) error {
 			r.take(e)
 		}
 	}
+	return in.Err()
+}
 
+// replay reports the result of a test from an earlier run.
+func (r *report) replay(name, test string, o outcome) {
+	if o.Ended {
+		r.reused++
+		r.times[name+" "+test] = o.Seconds
+		fmt.Fprintln(&r.ran, name, test)
+	}
+	if o.Failure != "" {
+		r.complain("%s.%s failed in an earlier run:\n%s", name, test, o.Failure)
+		fmt.Fprintf(&r.notes, "%s.%s failed in an earlier run\n", name, test)
+	}
+}
+
+// conclude returns an error unless the run was a complete success.
+func (r *report) conclude() error {
 	tests := 0
 	subtests := 0
 	for _, name := range slices.Sorted(maps.Keys(r.packages)) {
@@ -76,19 +102,25 @@ func (r *report) read(events io.Reader) error {
 		r.judge(name, p)
 	}
 	fmt.Fprintf(r.out, "  %d tests and %d subtests passed\n", tests, subtests)
+	if r.reused > 0 {
+		fmt.Fprintf(r.out, "  %d tests have the results of an earlier run\n", r.reused)
+	}
 	switch {
 	case r.problems > 0:
 		return fmt.Errorf("%d problems", r.problems)
-	case tests == 0:
+	case tests+r.reused == 0:
 		return errors.New("no test ran")
 	}
-	return in.Err()
+	return nil
 }
 
 func (r *report) take(e event) {
 	p := r.packages[e.Package]
 	if p == nil {
-		p = &pkg{running: map[string]bool{}, output: map[string][]string{}, rounds: map[string]int{}}
+		p = &pkg{
+			running: map[string]bool{}, output: map[string][]string{}, rounds: map[string]int{},
+			seconds: map[string]float64{}, subtestSeconds: map[string]float64{},
+		}
 		r.packages[e.Package] = p
 	}
 	switch e.Action {
@@ -100,9 +132,11 @@ func (r *report) take(e event) {
 		p.noteRounds(e)
 		p.noteRace(e.Output)
 		p.noteTimeout(e.Output)
+		p.panicked = p.panicked || strings.HasPrefix(e.Output, "panic: ")
 	case "pass", "fail", "skip":
 		if e.Test == "" {
 			r.endPackage(p, e)
+			r.onEnd(e.Package, p)
 		} else {
 			r.endTest(p, e)
 		}
@@ -132,8 +166,13 @@ func (r *report) endTest(p *pkg, e event) {
 	delete(p.running, e.Test)
 	test := e.Package + " " + e.Test
 	isSubtest := strings.Contains(e.Test, "/")
-	if !isSubtest {
+	seconds := max(e.Elapsed, p.subtestSeconds[e.Test]) // Elapsed lacks parallel subtests
+	if isSubtest {
+		p.subtestSeconds[e.Test[:strings.LastIndex(e.Test, "/")]] += seconds
+	} else {
 		fmt.Fprintln(&r.ran, test)
+		p.seconds[e.Test] = seconds
+		r.times[test] = seconds
 	}
 	switch {
 	case e.Action == "fail":
@@ -157,6 +196,7 @@ func (r *report) endTest(p *pkg, e event) {
 	for _, m := range r.minimums {
 		if n := p.rounds[m.test+" "+m.measure]; m.covers(test) && n < m.rounds {
 			r.complain("%s: %s was %d, but must be at least %d", test, m.measure, n, m.rounds)
+			p.tooShort = append(p.tooShort, e.Test)
 		}
 	}
 }
@@ -189,6 +229,10 @@ func (r *report) judge(name string, p *pkg) {
 		r.complain("%s has a data race:\n%s", name, p.race)
 		fmt.Fprintf(&r.notes, "%s has a data race\n%.1500s\n", name, p.race)
 	}
+	if p.forbidden != "" {
+		r.complain("%s", p.forbidden)
+		r.notes.WriteString(p.forbidden)
+	}
 	if p.timeout.Len() > 0 {
 		r.complain("%s timed out:\n%s", name, &p.timeout)
 	}
@@ -201,6 +245,35 @@ func (r *report) judge(name string, p *pkg) {
 			fmt.Fprintf(&r.notes, "%s failed or never ended\n", name)
 		}
 	}
+}
+
+// hasCrashed reports whether the package failed in a way that no test's failure explains, or did not compile.
+func (p *pkg) hasCrashed() bool {
+	return p.ended == "fail" && (len(p.failed) == 0 || len(p.running) > 0 || p.panicked)
+}
+
+// outcomeOf returns the result of a top-level test in a package that has ended. It fails for each reason for which judge does.
+func (p *pkg) outcomeOf(test string) (o outcome) {
+	o.Seconds, o.Ended = p.seconds[test]
+	for _, name := range slices.Concat(p.failed, p.skipped) {
+		if name == test || strings.HasPrefix(name, test+"/") {
+			o.Failure += name + " failed or was skipped\n" + p.outputOf(name)
+		}
+	}
+	switch {
+	case o.Failure != "":
+	case slices.Contains(p.tooShort, test):
+		o.Failure = "it ran too few rounds"
+	case p.forbidden != "":
+		o.Failure = p.forbidden
+	case p.race != "":
+		o.Failure = "its package has a data race"
+	case p.hasCrashed() || len(p.running) > 0:
+		o.Failure = "its package failed or never ended"
+	case p.ended == "pass" && len(p.seconds) == 0:
+		o.Failure = "its package has test files, but ran no test"
+	}
+	return o
 }
 
 // testLine matches a line that a test itself logged. Output of processes in the log is indented more.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -37,8 +38,11 @@ func TestOnlyACompleteRunPasses(t *testing.T) {
 			}
 		}
 		r := newReport(io.Discard, []minimum{{"model", "TestA", "rapid", 600}})
-		if err := r.read(strings.NewReader(in.String())); (err == nil) != tc.ok {
+		if err := errors.Join(r.read(strings.NewReader(in.String())), r.conclude()); (err == nil) != tc.ok {
 			t.Errorf("%s: got %v", name, err)
+		}
+		if p := r.packages["example.com/model"]; p != nil && p.ended != "" && (p.outcomeOf("TestA").Failure == "") != tc.ok {
+			t.Errorf("%s: the outcome to keep is %+v", name, p.outcomeOf("TestA"))
 		}
 		if got := r.ran.String(); len(tc.events) > 1 && got != "example.com/model TestA\n" {
 			t.Errorf("%s: recorded %q", name, got)
@@ -59,7 +63,8 @@ func TestTimeoutShowsGoroutines(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := newReport(&out, nil).read(strings.NewReader(in.String())); err == nil || !strings.Contains(out.String(), "goroutine 7") {
+	r := newReport(&out, nil)
+	if err := errors.Join(r.read(strings.NewReader(in.String())), r.conclude()); err == nil || !strings.Contains(out.String(), "goroutine 7") {
 		t.Errorf("got %v, and the report:\n%s", err, &out)
 	}
 }
