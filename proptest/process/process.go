@@ -111,7 +111,7 @@ func TooOld(t testing.TB) string {
 	buildingTooOld.Lock()
 	defer buildingTooOld.Unlock()
 	const version = "var ClusterVersion = opcode.Newest"
-	return buildPatched(t, filepath.Dir(Released(t)), "raftfsm/membership.go", version, version+" - 1", "-buildvcs=false", "-trimpath")
+	return buildPatched(t, filepath.Dir(Released(t)), "raftfsm/version.go", version, version+" - 1", "-buildvcs=false", "-trimpath")
 }
 
 func Repository(t testing.TB) string {

@@ -72,8 +72,8 @@ func TestEmbeddedNodeKeepsItsRoom(t *testing.T) {
 	bob.comesBack(back, "/buy")
 }
 
-// The latest release allows the accidents.
-func TestRoomThatTheReleaseHasBrokenServesAgain(t *testing.T) {
+// Releases before cluster version 19 allowed the accidents, as a plain node on the same directory does.
+func TestBrokenRoomServesAgain(t *testing.T) {
 	for name, call := range accidents {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -81,15 +81,19 @@ func TestRoomThatTheReleaseHasBrokenServesAgain(t *testing.T) {
 			address := process.FreeAddress(t)
 			node := process.FreeAddress(t)
 			flags := []string{"protect", "--listen", address, "--site", StartSite(t), "--data", dir, "--node-listen", node}
-			old := Start(t, address, exec.Command(process.Released(t), append(flags, "--max-active", "1", "--per-minute", "900", "--session", "20m")...))
-			newBrowser(t, old.URL).get("/.usher/queue/") // it responds once the room is made
+			first := Start(t, address, exec.Command(process.Binary(t), append(flags, "--max-active", "1", "--per-minute", "900", "--session", "20m")...))
+			newBrowser(t, first.URL).get("/.usher/queue/") // it responds once the room is made
+			first.Kill()
+
+			plain := Start(t, node, exec.Command(process.Binary(t), "serve", "--data", filepath.Join(dir, "node"), "--listen", node, "--admin-listen", "off"))
 			key, err := os.ReadFile(filepath.Join(dir, "admin.key"))
 			check(t, err)
 			operator := process.API{Base: "http://" + node, Secret: strings.TrimSpace(string(key))}
+			check(t, process.Poll(func() error { return operator.Read(embeddedEvent, new(struct{})) }))
 			response, err := operator.Do(call)
 			check(t, err)
-			equal(t, "the release allows it", response.Status < 300, true)
-			old.Kill()
+			equal(t, "a plain node allows it", response.Status < 300, true)
+			plain.Kill()
 
 			command := exec.Command(process.Binary(t), flags...)
 			g := Start(t, address, command)

@@ -60,6 +60,11 @@ const inSeason = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-06-01"
 const withPresale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-08-01","onsale_at":"2099-01-01T10:00:00Z",
 "waiting_room":{"max_active":10,"new_per_minute":600},"channels":{"fans":{"key":"fans-only","presale":{"from":"2020-01-01T00:00:00Z","all_seats":true}}}}`
 
+// roomTypes is a chart whose area has named units.
+const roomTypes = `{"categories":[{"name":"double"}],"areas":[{"area_id":"double","name":"Double","category":"double","capacity":2,"units":["101","102"]}]}`
+
+func keyed(key string) map[string]string { return map[string]string{"Idempotency-Key": key} }
+
 func logo() string {
 	var file strings.Builder
 	_ = png.Encode(&file, image.NewGray(image.Rect(0, 0, 64, 64))) // a Builder does not fail
@@ -254,6 +259,29 @@ var script = []call{
 	{method: "POST", path: "/v1/events/{presale}/queue", body: `{"holder_id":"ola","channel_key":"fans-only","request":{"quantity":2}}`, until: `"hold_id"`, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "POST", path: "/v1/reservations/{hold_id}/accept", body: `{"holder_id":"ola"}`},
 
+	{method: "POST", path: "/v1/stocks/{stock_id}/adjustments", body: `{"counts":{"air.42":30,"socks":5},"reason":"delivery"}`, header: keyed("delivery-1")},
+	{method: "POST", path: "/v1/reservations", body: `{"stock_id":"{stock_id}","counts":{"socks":6},"holder_id":"pia"}`}, // out of stock
+	{method: "POST", path: "/v1/reservations", body: `{"stock_id":"{stock_id}","counts":{"air.42":1,"socks":2},"holder_id":"pia"}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/reservations/{hold_id}/confirm", body: `{"reference":"order-7"}`, keep: map[string]string{"booking_id": "booking_id"}},
+	{method: "POST", path: "/v1/bookings/{booking_id}/cancel", body: `{"counts":{"socks":1},"restock":false}`, header: keyed("return-1")},
+	{method: "GET", path: "/v1/stocks/{stock_id}"},
+	{method: "GET", path: "/v1/stocks/{stock_id}/adjustments"},
+	{method: "GET", path: "/v1/stocks"},
+
+	{method: "PUT", path: "/v1/charts/{inn}", body: roomTypes},
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"{inn}","chart_id":"{inn}","event_date":"2099-09-01","series":"inn"}`, keep: map[string]string{"event_id": "tonight"}},
+	{method: "POST", path: "/v1/events/{tonight}/copy", body: `{"event_date":"2099-09-02"}`, keep: map[string]string{"event_id": "tomorrow"}},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{tonight}","through":"{tomorrow}","counts":{"double":1},"holder_id":"quy"}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/reservations/{hold_id}/confirm", body: `{"reference":"order-8"}`, keep: map[string]string{"booking_id": "booking_id"}},
+	{method: "POST", path: "/v1/bookings/{booking_id}/assign", body: `{"units":["102"]}`, until: `"102"`},
+	{method: "GET", path: "/v1/events/{tonight}/units"},
+	{method: "POST", path: "/v1/events/{tomorrow}/adjustments", body: `{"counts":{"double":-1},"reason":"repair"}`, header: keyed("repair-1"), until: `"on_hand"`},
+
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-09-03","guest_checkout":true,"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":60}}`, keep: map[string]string{"event_id": "lobby"}},
+	{method: "POST", path: "/v1/guests", body: `{"event_id":"{lobby}"}`, keep: map[string]string{"token": "guest", "refresh_token": "refresh"}},
+	{method: "POST", path: "/v1/events/{lobby}/queue", body: `{}`, header: map[string]string{"Authorization": "Bearer {guest}"}},
+	{method: "POST", path: "/v1/events/{lobby}/queue/takeover", body: `{"holder_id":"ray","refresh_token":"{refresh}"}`, until: `"lobby"`},
+
 	{method: "PUT", path: "/v1/venues/{venue_id}", body: `{"name":"The Hall","contact_email":"office@hall.example"}`},
 	{method: "PUT", path: "/v1/venues/{venue_id}/logo", body: logo(), mediaType: "image/png"},
 	{method: "GET", path: "/v1/venues/{venue_id}"},
@@ -363,6 +391,8 @@ func (p *pair) calls() error {
 		s.kept["code"] = "SEASON-2"
 		s.kept["venue_id"] = "hall"
 		s.kept["other"] = "club" // other is a venue and its chart
+		s.kept["stock_id"] = "shop"
+		s.kept["inn"] = "inn"
 		s.kept["package"] = "season"
 		s.kept["deadline"] = time.Now().AddDate(0, 0, 14).Format(time.DateOnly)
 		s.kept["draw_id"] = strings.Repeat("0", 32)
@@ -530,6 +560,9 @@ func route(path string) string { return placeholder.ReplaceAllString(path, "{}")
 func (p *pair) allRoutes(source string) error {
 	routes := map[string]bool{}
 	err := filepath.WalkDir(filepath.Join(source, "transport"), func(file string, _ fs.DirEntry, err error) error {
+		if file == filepath.Join(source, "transport", "examples") {
+			return filepath.SkipDir // their routes are not Usher's
+		}
 		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 			return err
 		}
