@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard/seating"
 )
 
 // ChartInfo describes a stored chart.
@@ -56,11 +55,6 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	// A web page may store only a chart that the caller's venues own. The log rejects the id of another venue's chart.
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
-	}
-	if c.HasUnits() {
-		if err := e.replicas.AwaitVersion(ctx, seating.UnitsClusterVersion); err != nil {
-			return info, false, err
-		}
 	}
 	cmd.Sum = sum
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)

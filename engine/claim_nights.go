@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/shard"
 )
 
 // A claim for a package or a span (claim.pkg) has one part for each night, and all nights are in one group. Each part's terms name the
@@ -168,7 +167,7 @@ func (c *claim) repeatNight(i int) {
 
 // isPlainSpan reports whether the claim's command can do without terms: see shard.Claim.Settings.
 func (c *claim) isPlainSpan() bool {
-	if c.pkg == nil || !c.e.replicas.Supports(shard.PlainSpanVersion) {
+	if c.pkg == nil {
 		return false
 	}
 	for i := range c.parts {

@@ -27,14 +27,13 @@ const (
 // booked, or released if a reservation has failed.
 func (m *importer) run(ctx context.Context, orders []importOrder) error {
 	var several []*importing
-	canReserve := m.e.replicas.Supports(boxoffice.ImportedStaysVersion) // during an upgrade, the prediction must do
 	if slices.ContainsFunc(orders, func(o importOrder) bool { return len(o) > 1 }) {
 		// An order that is bound to fail reserves nothing, since it would keep seats from the others.
 		for _, order := range orders {
 			if err := m.predict(ctx, order); err != nil {
 				return err
 			}
-			if undecided := order.undecided(); len(undecided) > 1 && canReserve {
+			if undecided := order.undecided(); len(undecided) > 1 {
 				several = append(several, undecided...)
 			}
 		}
@@ -79,19 +78,15 @@ type importBatch struct {
 }
 
 func (m *importer) commit(ctx context.Context, items []*importing) error {
-	mixesEvents := m.e.replicas.Supports(boxoffice.ImportedStaysVersion)
 	var batches []*importBatch
-	open := make(map[[2]int]*importBatch) // by group and, unless a command can mix them, by event
+	open := make(map[int]*importBatch) // by group
 	for _, item := range items {
-		key := [2]int{item.nights[0].Group}
-		if !mixesEvents {
-			key[1] = int(item.nights[0].No)
-		}
+		group := item.nights[0].Group
 		size := len(fields.Append(nil, &boxoffice.ImportBookings{Items: []boxoffice.ImportedBooking{item.booking}}))
-		batch := open[key]
+		batch := open[group]
 		if batch == nil || !batch.hasRoomFor(size, len(item.nights)) {
 			batch = new(importBatch)
-			open[key] = batch
+			open[group] = batch
 			batches = append(batches, batch)
 		}
 		batch.items = append(batch.items, item)

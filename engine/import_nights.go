@@ -95,9 +95,6 @@ func (m *importer) spanNights(ctx context.Context, item *importing, listed []Imp
 func (m *importer) orderSeen(ctx context.Context, series catalog.Series) (*boxoffice.OrderSeen, error) {
 	const directoryGroup = 0
 	if m.series[series] == nil {
-		if err := m.e.replicas.AwaitVersion(ctx, boxoffice.ImportedStaysVersion); err != nil {
-			return nil, err
-		}
 		seen, err := m.e.catalog.BeforeOrder(series)
 		if err = cmp.Or(err, m.e.replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable)); err != nil {
 			return nil, err

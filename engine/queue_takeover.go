@@ -24,7 +24,7 @@ type TakeoverRequest struct {
 
 // TakeOver gives a holder the positions, admissions and invitations that an anonymous guest has in an event's waiting room, and returns
 // the holder's places in all its lines. They have new queue tickets, and the guest's tickets end. A holder who has a place in the same
-// line keeps the better one. It is safe to retry. Until all nodes have cluster version 19, nothing is taken over.
+// line keeps the better one. It is safe to retry.
 //
 // Errors: ErrAdmissionInUse if the guest has got seats with the turn or the invitation, or has begun a turn in a standalone room;
 // ErrOverloaded during the draw; *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom, ErrRoomFull, guest.ErrCheckoutOff, consensus errors.
@@ -46,13 +46,6 @@ func (rooms *Rooms) TakeOver(ctx context.Context, r TakeoverRequest) ([]Place, e
 }
 
 func (e *instance) commitTakeover(ctx context.Context, groupNo int, cmd *group.TakeOver) error {
-	err := e.replicas.Require(ctx, groupNo, waitroom.TakeoverVersion)
-	if errors.Is(err, replicas.ErrOldNodes) {
-		return nil // an upgrade can take days, and a page that retried would show nothing meanwhile
-	}
-	if err != nil {
-		return err
-	}
 	result, err := e.replicas.Commit(ctx, groupNo, cmd)
 	switch {
 	case errors.Is(err, ErrAdmissionInUse):

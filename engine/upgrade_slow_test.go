@@ -6,23 +6,26 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A node of version 18 could not undo the scans for an event's former date.
-func TestPostponementAfterAScanWaitsForNewNodes(t *testing.T) {
+// A node of the latest release would halt at such a command. Sales do not wait.
+func TestCommandOfTheNewestVersionWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	e, event := open(t, m.old(boxoffice.UndoScansVersion-1))
-	ticket := book(t, e, hold(t, e, event, "A-1")).Tickets[0].TicketID
-	must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket, EventID: event}))(t)
-	postpone := func(s *engine.EventSpec) { s.EventDate = "2099-12-01" }
-	err := changeSpec(t, e, event, postpone)
+	e, event := open(t, m.old(opcode.Oldest))
+	book(t, e, hold(t, e, event, "A-1"))
+	commitNewest := func() error {
+		_, err := e.Parts().Replicas.Commit(t.Context(), 1, &shard.Upgrade{Version: opcode.Newest})
+		return err
+	}
+	err := commitNewest()
 	wantRefusal(t, "beside old nodes", err, engine.ErrStarting)
 	wantIs(t, "the cause", err, engine.ErrOldNodes)
 
 	e = reopen(t, e, m.old(0))
-	wantIs(t, "once all nodes are new", changeSpec(t, e, event, postpone), nil)
+	wantIs(t, "once all nodes are new", commitNewest(), nil)
 }
 
 // old returns the configuration of a cluster of one node, which supports cluster versions up to version, like an older

@@ -13,7 +13,7 @@ import (
 var (
 	versionConstant = regexp.MustCompile(`(?m)^(?:const |\t)(\w+) += (\d+)\b`)
 	// gate matches the code that asks whether all nodes support a version.
-	gate        = regexp.MustCompile(`(?s)\.Supports\(.*?\)|\) MinVersion\(\) [^\n]*\{(?:[^\n]*\}|\n.*?\n\})`)
+	gate        = regexp.MustCompile(`(?s)\.(?:Supports|AwaitVersion)\(.*?\)|\) MinVersion\(\) [^\n]*\{(?:[^\n]*\}|\n.*?\n\})`)
 	versionName = regexp.MustCompile(`\b(?:\w+Version|Since)\b`)
 )
 

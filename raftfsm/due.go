@@ -23,8 +23,8 @@ const (
 )
 
 type dueTimer struct {
-	at   func(shard.DueTimes) int64           // when the next work is due, in unix ms
-	step func(*machine.Seats) command.Command // builds a command that does a limited amount of the due work
+	at   func(shard.DueTimes) int64 // when the next work is due, in unix ms
+	step func() command.Command     // builds a command that does a limited amount of the due work
 }
 
 // timers lists the work that the leader proposes when it is due, because state machines have no clock: holds expire, waiting
@@ -32,7 +32,7 @@ type dueTimer struct {
 var timers = []dueTimer{
 	{
 		at: func(t shard.DueTimes) int64 { return t.Seats },
-		step: func(*machine.Seats) command.Command {
+		step: func() command.Command {
 			return &shard.Expire{Limit: shard.ExpireLimit}
 		},
 	},
@@ -42,18 +42,16 @@ var timers = []dueTimer{
 	},
 	{
 		at: func(t shard.DueTimes) int64 { return t.Office },
-		step: func(*machine.Seats) command.Command {
+		step: func() command.Command {
 			return &boxoffice.Step{Limit: stepLimit}
 		},
 	},
 }
 
 // roomsStep puts entropy in every step, because a lobby may close between the proposal and its application.
-func roomsStep(m *machine.Seats) command.Command {
+func roomsStep() command.Command {
 	step := &waitroom.Admit{Limit: stepLimit, Shared: true}
-	if m.State.Version() >= waitroom.EntropyVersion {
-		_, _ = rand.Read(step.Entropy[:]) // it never fails
-	}
+	_, _ = rand.Read(step.Entropy[:]) // it never fails
 	return step
 }
 
@@ -91,12 +89,9 @@ func (g *Group) dueStep(cache *shard.DueCache, timer dueTimer) (step command.Com
 	now := g.clock.Now()
 	_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
 		dueAt = timer.at(m.(*machine.Seats).NextDue(cache, now))
-		if dueAt <= now {
-			step = timer.step(m.(*machine.Seats))
-		}
 	})
-	if step != nil {
-		return step, 0
+	if dueAt <= now {
+		return timer.step(), 0
 	}
 
 	waitMs := dueAt - now

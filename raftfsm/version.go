@@ -117,9 +117,9 @@ func (n *Node) recordBarrier() {
 	}
 }
 
-// passBarrier upgrades a group that has caught up, if it is older than opcode.Oldest. Every replica does so, because a leader of the
-// previous release leaves an empty group as it is. The directory of a cluster does not wait here, since its members can only register
-// once it is ready.
+// passBarrier upgrades a group that has caught up, if it is older than opcode.Oldest. Every replica does so, because the
+// leader's jobs run only behind the barrier. The directory of a cluster does not wait here, since its members can only register once it
+// is ready.
 func (g *Group) passBarrier() error {
 	n := g.node
 	select {

@@ -51,14 +51,6 @@ func (c *CreateEvent) Fields(f *fields.Fields) {
 	}
 }
 
-// MinVersion implements [opcode.Versioned].
-func (c *CreateEvent) MinVersion() uint32 {
-	if c.Limits.Products != nil {
-		return ProductsVersion
-	}
-	return 0
-}
-
 // HasRules reports whether the event has a plan or rules.
 func (c *CreateEvent) HasRules() bool { return c.Plan != [32]byte{} || c.Rules != inventory.Rules{} }
 

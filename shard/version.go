@@ -127,9 +127,6 @@ const SpansVersion = 18
 // its own listing, and new tickets can take the indexes of ended ones.
 const GuardedChangesVersion = 19
 
-// ProductsVersion adds limits per holder for single products.
-const ProductsVersion = 19
-
 // PlainSpanVersion adds Claim.Settings.
 const PlainSpanVersion = 19
 

@@ -28,7 +28,7 @@ const directoryGroup = 0
 type Cluster interface {
 	Groups() int
 	Reader(group int) *raftfsm.Replica
-	Supports(version uint32) bool
+	PassedBarrier() bool
 	CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error)
 	AwaitWrites(ctx context.Context, group int) error
 }
@@ -55,10 +55,10 @@ func NewFiler(life context.Context, cluster Cluster) *Filer {
 }
 
 // Begin returns the entry of a request, and writes nothing. It returns nil if the entry must be written to the directory before
-// the request runs: some nodes are not upgraded, the action is long, or filing has fallen behind.
+// the request runs: the action is long, filing has fallen behind, or the cluster waits at the barrier, which filing would bypass.
 func (f *Filer) Begin(share uint64, routine bool, action string) *Entry {
 	isBehind := f.backlog.Load() >= maxBacklog || f.outboxFull.Load()
-	if isBehind || len(action) > audit.MaxAction || !f.cluster.Supports(audit.CarriedVersion) {
+	if isBehind || len(action) > audit.MaxAction || !f.cluster.PassedBarrier() {
 		return nil
 	}
 	id := audit.ID{Origin: f.origin, Sequence: f.begun.Add(1)}

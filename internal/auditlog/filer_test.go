@@ -19,7 +19,7 @@ import (
 // fakeCluster counts what is filed.
 type fakeCluster struct {
 	Cluster
-	version uint32
+	atBarrier bool
 
 	mu                sync.Mutex
 	down              bool
@@ -27,7 +27,7 @@ type fakeCluster struct {
 	actions           []string
 }
 
-func (c *fakeCluster) Supports(version uint32) bool { return c.version >= version }
+func (c *fakeCluster) PassedBarrier() bool { return !c.atBarrier }
 
 func (c *fakeCluster) CommitMany(_ context.Context, _ int, commands []command.Command) (int, error) {
 	c.mu.Lock()
@@ -51,8 +51,8 @@ func endEntry(f *Filer) {
 	e.Reject(http.StatusConflict) // only the first result counts
 }
 
-func TestNothingIsCarriedDuringAnUpgrade(t *testing.T) {
-	if e := NewFiler(t.Context(), &fakeCluster{version: audit.CarriedVersion - 1}).Begin(1, true, "{}"); e != nil {
+func TestNothingIsCarriedAtTheBarrier(t *testing.T) {
+	if e := NewFiler(t.Context(), &fakeCluster{atBarrier: true}).Begin(1, true, "{}"); e != nil {
 		t.Errorf("began %+v", e)
 	}
 }
@@ -74,7 +74,7 @@ func TestEntriesShareACommand(t *testing.T) {
 
 func TestBacklogIsBoundedAndFiledAfterAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &fakeCluster{version: audit.CarriedVersion, down: true}
+		c := &fakeCluster{down: true}
 		f := NewFiler(t.Context(), c)
 		ended := 0
 		for ; f.backlog.Load() < maxBacklog; ended++ {
@@ -98,7 +98,7 @@ func TestBacklogIsBoundedAndFiledAfterAnOutage(t *testing.T) {
 // An erasure may finish while a node is cut off. It finds the entries in outboxes, but not those that only this node has.
 func TestEntryThatNoLogHasLosesPersonalDataWhenLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &fakeCluster{version: audit.CarriedVersion, down: true}
+		c := &fakeCluster{down: true}
 		f := NewFiler(t.Context(), c)
 		personal := directory.AuditRecord{Name: "shop", Action: "DELETE /v1/bookings/ann%40x.org?holder_id=ann", Holder: "ann", Reason: "ann is ill"}.Text()
 		end := func(stored bool) {

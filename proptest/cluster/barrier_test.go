@@ -88,7 +88,7 @@ func TestNodeAmongOlderOnesExits(t *testing.T) {
 	before := fileSums(n.Dir)
 	logged := n.LogSize()
 	c.startWith(process.Binary(t), n)
-	wantText(t, "the node", n.AwaitRefusal(t, logged), "has cluster version 17", "stop all nodes")
+	wantText(t, "the node", n.AwaitRefusal(t, logged), "has cluster version 18", "stop all nodes")
 	if after := fileSums(n.Dir); len(before) == 0 || !maps.Equal(before, after) {
 		t.Errorf("the data directory has changed from %x to %x", before, after)
 	}
@@ -112,7 +112,7 @@ func TestNodeBeforeOlderOnesExits(t *testing.T) {
 	c.startWith(process.Binary(t), n)
 	c.awaitNotReady(n, "has no leader yet")
 	c.startWith(c.Binary, c.Nodes[1:]...)
-	wantText(t, "the node", n.AwaitRefusal(t, logged), "has cluster version 17", "stop all nodes", "only if this release has not yet run on a majority")
+	wantText(t, "the node", n.AwaitRefusal(t, logged), "has cluster version 18", "stop all nodes", "only if this release has not yet run on a majority")
 	c.sellsAt(c.Nodes[1])
 	c.startWith(c.Binary, n)
 	c.sellsAt(n)
@@ -132,7 +132,7 @@ func (c *olderCluster) awaitNotReady(n *process.Node, text string) {
 // an operator looks, and sell once it is removed.
 func TestLostMemberIsNamedAndRemoved(t *testing.T) {
 	c := newOlderCluster(t)
-	const missing = "node n3 (cluster version 17)"
+	const missing = "node n3 (cluster version 18)"
 	left := c.Nodes[:2]
 	c.Nodes[2].Kill(t)
 	c.stop(left...)
@@ -190,7 +190,7 @@ func TestNodeExitsFromAnUnfinishedUpgrade(t *testing.T) {
 	c.stop(n)
 	logged := n.LogSize()
 	c.startWith(process.Binary(t), n)
-	wantText(t, "the node", n.AwaitRefusal(t, logged), "never reached node n3 (cluster version 17)")
+	wantText(t, "the node", n.AwaitRefusal(t, logged), "never reached node n3 (cluster version 18)")
 	c.startWith(process.Released(t), n)
 	c.sellsAt(n)
 

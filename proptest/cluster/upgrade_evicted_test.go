@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // skipDays stops all nodes, and starts them again some days later by the time of their groups.
@@ -103,10 +104,7 @@ func TestRollingUpgradeWithEvictedEvents(t *testing.T) {
 		}
 	}
 
-	c.Eventually(func() error {
-		v, err := c.Status(c.Nodes[0])
-		return process.Unless(err == nil && v.Version >= 18, "cluster version %d: %v", v.Version, err)
-	})
+	c.awaitVersion(opcode.Newest)
 	c.purge("buyer-1-0@example.org")
 	c.Binary = process.Binary(t)
 	joined := c.Grow("n4")

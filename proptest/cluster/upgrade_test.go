@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // TestClusterRollingUpgrade bootstraps a cluster and its gateways with the released binary, and replaces that by this source's, one
 // process after the other, during a real on-sale. Clients notice nothing, and everything that was sold stays sold. Both binaries must
 // get the same digests from each node's log.
 //
-// The load leaves a group without events, which the release has never upgraded.
+// The cluster version rises only after the last node. The load leaves a group without events.
 func TestClusterRollingUpgrade(t *testing.T) {
 	released := process.Released(t)
 	c := newFronted(t, process.Config{Binary: released, Shards: 4, Flags: []string{"--payments", "sandbox"}})
@@ -26,12 +27,14 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	l.hotGroup(c.cluster)
 	for _, n := range c.Nodes {
 		c.sellAt(l, everywhere)
+		c.awaitVersion(opcode.Oldest)
 		n.Stop(t)
 		n.Binary = process.Binary(t)
 		c.compareDigests(released, n) // now, since the released binary cannot read what follows the last node's upgrade
 		l.bringBack(c.cluster, n)
 	}
 	l.checkAllAnswered() // not later, since both tries of a call can meet the outage of the inner gateway
+	c.awaitVersion(opcode.Newest)
 
 	for _, g := range c.Gateways {
 		c.sellAt(l, everywhere)
@@ -44,6 +47,14 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	c.spread()
 	l.stop()
 	c.verify(l)
+}
+
+// awaitVersion waits until the cluster has exactly this version.
+func (c *cluster) awaitVersion(want uint32) {
+	c.Eventually(func() error {
+		v, err := c.Status(c.Nodes[0])
+		return process.Unless(err == nil && v.Version == want, "cluster version %d, want %d: %v", v.Version, want, err)
+	})
 }
 
 // sellAt waits until each node or gateway has sold with its current binary.

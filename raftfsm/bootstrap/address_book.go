@@ -93,7 +93,7 @@ func answerAt(answers []Answer, addr string) *Answer {
 
 func (k knownNode) updated(a *Answer) knownNode {
 	next := knownNode{addr: a.Addr, advertised: a.Self.Addr, committed: k.committed}
-	if a.Progress == nil || len(a.Progress.Committed) == 0 {
+	if len(a.Progress.Committed) == 0 {
 		return next
 	}
 	next.committed = slices.Clone(a.Progress.Committed)
@@ -105,7 +105,7 @@ func (k knownNode) updated(a *Answer) knownNode {
 
 // isAheadOf reports whether h comes from another address, and does not show all entries that the node has had.
 func (k knownNode) isAheadOf(h *Hello) bool {
-	if h.Progress == nil || h.Self.Addr == k.advertised {
+	if h.Self.Addr == k.advertised {
 		return false
 	}
 	for group, index := range k.committed {
@@ -119,7 +119,7 @@ func (k knownNode) isAheadOf(h *Hello) bool {
 func (b *AddressBook) isOldCopy(h *Hello) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	logsAreOpen := h.Progress != nil && len(h.Progress.Stored) > 0
+	logsAreOpen := len(h.Progress.Stored) > 0
 	return logsAreOpen && b.nodes[h.Self.NodeID].isAheadOf(h)
 }
 

@@ -10,7 +10,7 @@ import (
 
 // answerOfB is a response of node b, whose one log ends at stored.
 func answerOfB(addr string, stored, committed uint64) Answer {
-	progress := &Progress{Stored: []uint64{stored}, Committed: []uint64{committed}}
+	progress := Progress{Stored: []uint64{stored}, Committed: []uint64{committed}}
 	return Answer{addr, Hello{Self: directory.Member{NodeID: "b", Addr: addr}, Progress: progress}}
 }
 
@@ -18,15 +18,12 @@ func TestWhichAddressIsBelieved(t *testing.T) {
 	t.Parallel()
 	live := answerOfB("old:1", 10, 10)
 	opening := answerOfB("new:1", 0, 0)
-	opening.Progress = new(Progress)
-	earlierRelease := answerOfB("new:1", 0, 0)
-	earlierRelease.Progress = nil
+	opening.Progress = Progress{}
 	for name, c := range map[string]struct {
 		rounds           [][]Answer
 		registered, want string
 	}{
 		"a node has moved":                {rounds: [][]Answer{{live}, {}, {answerOfB("new:1", 10, 0)}}, registered: "old:1", want: "new:1"},
-		"a node of an earlier release":    {rounds: [][]Answer{{live}, {earlierRelease}}, want: "new:1"},
 		"a node is silent":                {rounds: [][]Answer{{live}, {}}, registered: "new:1", want: "old:1"},
 		"a node still opens its logs":     {rounds: [][]Answer{{live}, {opening}}, want: "old:1"},
 		"an equal copy beside the node":   {rounds: [][]Answer{{live}, {answerOfB("new:1", 10, 0), live}}, want: "old:1"},

@@ -82,8 +82,8 @@ type Hello struct {
 
 	// Peers lists addresses of other nodes, as hints: see AddressBook.
 	Peers []string `json:",omitempty"`
-	// Progress is nil from a node with a cluster version below 19.
-	Progress *Progress `json:",omitempty"`
+	// Progress tells a node that has moved from an old copy of it.
+	Progress Progress
 	// CallerIsOldCopy is set in the response to a member at a new address that lacks entries which it has had.
 	CallerIsOldCopy bool `json:",omitempty"`
 }
@@ -186,13 +186,12 @@ func (p *Port) SetCluster(j Joined) {
 func (p *Port) currentHello() *Hello {
 	h := p.Hello()
 	h.Peers = p.toShare()
-	h.Progress = new(Progress)
 	node := p.node.Load()
 	if node.Standing != nil {
 		h.Standing = node.Standing()
 	}
 	if node.Progress != nil {
-		*h.Progress = node.Progress()
+		h.Progress = node.Progress()
 	}
 	return &h
 }

@@ -68,7 +68,6 @@ func TestSinceFollowsFields(t *testing.T) {
 		{Envelope{Cmd: &shard.Hold{}}, 1},
 		{Envelope{Cmd: &shard.Upgrade{Version: opcode.Newest}}, opcode.Newest},
 		{Envelope{Cmd: &boxoffice.ChangeEvent{}}, 8},
-		{Envelope{Cmd: &boxoffice.ChangeEvent{UndoScansBefore: 1}}, boxoffice.UndoScansVersion},
 	} {
 		if got := c.Since(); got != c.since {
 			t.Errorf("case %d, a %T, needs version %d, want %d", i, c.Cmd, got, c.since)

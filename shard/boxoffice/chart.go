@@ -120,14 +120,6 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	fields.Optional(f, &c.Products, (*inventory.ProductLimits).Fields)
 }
 
-// MinVersion implements [opcode.Versioned].
-func (c *ChangeChart) MinVersion() uint32 {
-	if c.Products != nil {
-		return shard.ProductsVersion
-	}
-	return 0
-}
-
 // apply sets out.Count to the new version of the settings. The error is inventory.ErrSeatsUnavailable, with the conflicts, if a
 // seat cannot be taken out.
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {

@@ -358,9 +358,6 @@ func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// UndoScansVersion is the cluster version with ChangeEvent.UndoScansBefore.
-const UndoScansVersion = 19
-
 func (o *Office) undoScansBefore(now int64, event uint32, before int64) {
 	if before == 0 {
 		return

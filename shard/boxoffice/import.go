@@ -14,9 +14,6 @@ import (
 // MaxImport is how many bookings a command may import. Each takes about as long as a claim of the same seats.
 const MaxImport = shard.MaxItems
 
-// ImportedStaysVersion is the cluster version in which an import can have several events, and can reserve seats.
-const ImportedStaysVersion = 19
-
 // reservedFor is how many milliseconds an ImportReserve holds its seats.
 const reservedFor = 60_000
 
@@ -71,17 +68,6 @@ var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since
 
 func (*ImportBookings) Op() *opcode.Op { return opImportBookings }
 
-// MinVersion implements opcode.Versioned.
-func (c *ImportBookings) MinVersion() uint32 {
-	isNewer := func(b ImportedBooking) bool {
-		return len(b.Later) > 0 || b.Span || b.Seen != nil || b.Step != ImportBook || b.Reserved != 0
-	}
-	if len(c.Firsts) > 0 || slices.ContainsFunc(c.Items, isNewer) {
-		return ImportedStaysVersion
-	}
-	return 0
-}
-
 // Fields implements [fields.Value].
 func (c *ImportBookings) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
@@ -112,7 +98,7 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	}
 }
 
-// listStay encodes or decodes the fields that need ImportedStaysVersion.
+// listStay encodes or decodes the fields of an import that has several events, or reserves seats.
 func (b *ImportedBooking) listStay(f *fields.Fields) {
 	fields.Enum(f, &b.Step, ImportRelease)
 	f.U32(&b.Reserved)

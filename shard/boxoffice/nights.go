@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
-	"github.com/usherhq/usher/shard/seating"
 )
 
 // ChangeNights changes the tickets of some nights of a booking, all or none. The first change splits the booking, which gives
@@ -48,20 +47,6 @@ func (*ChangeNights) Op() *opcode.Op { return opChangeNights }
 
 // RequestKey implements [shard.Keyed].
 func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
-
-// MinVersion implements [opcode.Versioned].
-func (c *ChangeNights) MinVersion() uint32 {
-	if c.Stay.hasEdits() {
-		return NightEditVersion
-	}
-	if c.Order != nil {
-		return SeriesOrderVersion
-	}
-	if len(c.Span) > 0 {
-		return seating.UnitsClusterVersion
-	}
-	return 0
-}
 
 // Work implements [opcode.Costly].
 func (c *ChangeNights) Work() int { return 8 * (1 + len(c.all())) }

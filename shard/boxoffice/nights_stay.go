@@ -30,7 +30,7 @@ type Stay struct {
 // AddedNight is a night that a stay gains or, with Edit, a night that stays with other tickets.
 type AddedNight struct {
 	Arrival
-	Edit   *NightEdit // needs NightEditVersion. The arrival then need not have new tickets
+	Edit   *NightEdit // if set, the arrival need not have new tickets
 	Model  uint8      // the index of the booking's night whose tickets the new tickets are modelled on
 	Copies []Model    // one for each new ticket
 }

@@ -1,16 +1,11 @@
 package boxoffice
 
 import (
-	"slices"
-
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
-
-// NightEditVersion is the cluster version with AddedNight.Edit.
-const NightEditVersion = 19
 
 // NightEdit says what becomes of the tickets that a stay already has on a night. As for a dropped night, the old tickets pay into
 // the pool, and the arrival pays for the exchanged tickets along with its new ones.
@@ -39,10 +34,6 @@ func (s *Stay) listEdits(f *fields.Fields) {
 	for i := range s.Added {
 		fields.Optional(f, &s.Added[i].Edit, (*NightEdit).list)
 	}
-}
-
-func (s *Stay) hasEdits() bool {
-	return s != nil && slices.ContainsFunc(s.Added, func(a AddedNight) bool { return a.Edit != nil })
 }
 
 type arriving struct {

@@ -14,9 +14,6 @@ import (
 // has relied on, and get ErrSettingsChanged if that no longer holds. Only what could change the engine's decision counts, so neither
 // sales nor changes elsewhere in the series starve a command. Positions and starts are in unix seconds.
 
-// SeriesOrderVersion is the cluster version with ChangeEvent.Reschedule and ChangeNights.Order.
-const SeriesOrderVersion = 19
-
 // OrderSeen is the part of a series' order that a command was planned from.
 type OrderSeen struct {
 	Events, Reschedules uint32   // how many of each the group had before the order was read

@@ -78,20 +78,6 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	fields.Optional(f, &c.Limits.Products, (*inventory.ProductLimits).Fields)
 }
 
-// MinVersion implements [opcode.Versioned].
-func (c *ChangeEvent) MinVersion() uint32 {
-	if c.Limits.Products != nil {
-		return shard.ProductsVersion
-	}
-	if c.Reschedule != nil {
-		return SeriesOrderVersion
-	}
-	if c.UndoScansBefore != 0 {
-		return UndoScansVersion
-	}
-	return 0
-}
-
 // apply sets out.Count to the new version of the settings, or with ErrSettingsChanged to the present one.
 func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {

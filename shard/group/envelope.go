@@ -46,12 +46,7 @@ func Applies(c opcode.Command) bool {
 }
 
 // Since returns the cluster version that all nodes must have before the command is proposed.
-func (e *Envelope) Since() uint32 {
-	if e.Audit != nil {
-		return max(opcode.Since(e.Cmd), audit.CarriedVersion)
-	}
-	return opcode.Since(e.Cmd)
-}
+func (e *Envelope) Since() uint32 { return opcode.Since(e.Cmd) }
 
 // HasAdmission reports whether the command presents an admission.
 func (e *Envelope) HasAdmission() bool { return e.Admission != waitroom.TicketRef{} }

@@ -115,11 +115,11 @@ func All() []*Op { return slices.Clone(defined) }
 
 // Newest is the newest cluster version that this release supports. It need not have ops of its own: a version may only
 // change what existing commands do.
-const Newest uint32 = 19
+const Newest uint32 = 20
 
 // Oldest is the oldest cluster version at which this release writes, and from which a cluster can be upgraded node by node. Code
 // that proposes commands may rely on all that it has. Logs of earlier versions are only replayed.
-const Oldest uint32 = 18
+const Oldest uint32 = 19
 
 // New returns an empty command of the op's type.
 func (op *Op) New() Command { return op.empty() }

@@ -8,7 +8,7 @@ const (
 	MaxUnitLen = 64 // bytes of a name
 )
 
-// UnitsClusterVersion is the cluster version from which all nodes can decode a chart or a plan with units.
+// UnitsClusterVersion is the cluster version with units in charts and plans.
 const UnitsClusterVersion = 19
 
 // Unit is a named place of an area, such as a hotel room. Claims take no units: the box office assigns them to bookings.

@@ -38,9 +38,6 @@ const (
 	unitsVersion    = 4
 )
 
-// SeatlessClusterVersion is the cluster version from which all nodes can decode a plan whose Numbers count no seat.
-const SeatlessClusterVersion = 19
-
 // These flags are in a seat's first byte, above its traits. Each says that a field follows.
 const (
 	wireCategory trait = 1 << (iota + 5)

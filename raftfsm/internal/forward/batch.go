@@ -17,16 +17,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Layout of a batch of commands: group (2 bytes), number of commands (4), for each command the time that its caller still waits,
-// in milliseconds (4), the commands. Integers are little-endian.
+// Layout of a batch of commands: group, with the bit withCauses (2 bytes), number of commands (4), for each command the time that its
+// caller still waits, in milliseconds (4), the commands, the sender's vector clock. Integers are little-endian.
 //
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of commands
-// (4), and for each command, in order, 0 and its result, or 1 and its error.
-//
-// With the bit withCauses in the group's number, the batch ends with the sender's vector clock, and the response with the
-// leader's term (8). A node of cluster version 18 sends no vector clock while it bootstraps a cluster.
+// (4), for each command, in order, 0 and its result, or 1 and its error, and the leader's term (8).
 
 const (
+	// withCauses is always set. Without it, a node of cluster version 19 would not expect the vector clock.
 	withCauses = 1 << 15
 
 	batchHeader     = 2 + 4
@@ -47,7 +45,7 @@ var errBadResponse = errors.New("usher: the response to forwarded commands is co
 
 type Batch struct {
 	Group    int
-	causes   command.Vector // the sender's vector clock; nil if it sent none
+	causes   command.Vector // the sender's vector clock
 	requests []*propose.Request
 	budgets  []time.Duration // how long each caller still waits
 	traces   []traced
@@ -62,7 +60,7 @@ const (
 )
 
 func appendBatch(buf []byte, group int, budgets []time.Duration) []byte {
-	buf = wire.PutU32(wire.PutU16(buf, uint16(group)), uint32(len(budgets)))
+	buf = wire.PutU32(wire.PutU16(buf, uint16(group|withCauses)), uint32(len(budgets)))
 	for _, d := range budgets {
 		timeout := min(max(d, time.Millisecond), maxForwardTime) // ReadBatch rejects any other
 		buf = wire.PutU32(buf, uint32(timeout/time.Millisecond))
@@ -76,21 +74,17 @@ func ReadBatch(body []byte) (*Batch, error) {
 		return nil, fmt.Errorf("%w: %d bytes", outcome.ErrBadBatch, len(body))
 	}
 
-	b := &Batch{Group: int(binary.LittleEndian.Uint16(body))}
+	b := &Batch{Group: int(binary.LittleEndian.Uint16(body) &^ withCauses)}
 	count := binary.LittleEndian.Uint32(body[2:])
-	if b.Group&withCauses != 0 {
-		commands, vector, err := command.SplitVector(body[batchHeader:])
-		if err == nil {
-			b.causes, err = command.DecodeVector(vector, command.Vector{})
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, err)
-		}
-		b.Group = b.Group &^ withCauses
-		body = body[:batchHeader+len(commands)]
+	commands, vector, err := command.SplitVector(body[batchHeader:])
+	if err == nil {
+		b.causes, err = command.DecodeVector(vector, command.Vector{})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, err)
 	}
 
-	reader := command.NewReader(body[batchHeader:], count)
+	reader := command.NewReader(commands, count)
 	isTooShort := uint64(len(reader.Buf)) < uint64(count)*minCommandBytes
 	if count == 0 || count > maxBatchCommands || isTooShort {
 		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, count, len(body))

@@ -113,7 +113,7 @@ func batchOf(group int, cmds []command.Envelope) []byte {
 	for i := range cmds {
 		buf = command.AppendCommand(buf, &cmds[i])
 	}
-	return buf
+	return new(command.VectorClock).AppendTo(buf)
 }
 
 func TestBatchReadsBack(t *testing.T) {
@@ -139,12 +139,15 @@ func TestBatchRefuses(t *testing.T) {
 	copy(noTime[batchHeader:], []byte{0, 0, 0, 0})
 	many := bytes.Clone(good)
 	many[2] = 200
+	var noClock command.VectorClock
+	commands := good[:len(good)-len(noClock.AppendTo(nil))]
 	for name, raw := range map[string][]byte{
 		"nothing":                nil,
 		"no command":             batchOf(1, nil),
 		"more commands than are": many,
-		"cut off":                good[:len(good)-1],
-		"bytes behind it":        append(bytes.Clone(good), 0),
+		"no vector clock":        commands,
+		"cut off":                noClock.AppendTo(bytes.Clone(commands[:len(commands)-1])),
+		"bytes behind it":        noClock.AppendTo(append(bytes.Clone(commands), 0)),
 		"no time left":           noTime,
 		"a sweep":                batchOf(1, []command.Envelope{{Cmd: &shard.Expire{Limit: 1}}}),
 		"a tick":                 batchOf(1, []command.Envelope{{Cmd: &shard.Tick{}}}),

@@ -191,7 +191,7 @@ func (l *lane) encode(b *outBatch) []byte {
 		body = appendTraces(body, b.traces)
 	}
 
-	body = appendBatch(body, l.group|withCauses, b.budgets)
+	body = appendBatch(body, l.group, b.budgets)
 	body = append(body, b.commands...)
 	return l.forwarder.vectorClock.AppendTo(body)
 }

@@ -18,9 +18,7 @@ import (
 // Answer proposes the commands together, and returns the response when all have a result or have timed out. vectorClock is the
 // one that p writes into its entries. The batch must not be used again.
 func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Proposer, vectorClock *command.VectorClock, applied func() command.Position) []byte {
-	if b.causes != nil {
-		vectorClock.Merge(b.causes) // the commands may depend on every entry that their sender knew of
-	}
+	vectorClock.Merge(b.causes) // the commands may depend on every entry that their sender knew of
 
 	proposed := propose.NewBatch(b.requests)
 	p.ProposeMany(proposed)
@@ -50,10 +48,7 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	// The index is read last, so that it covers the entries of all decided commands.
 	last := applied()
 	binary.LittleEndian.PutUint64(reply, last.Index)
-	if b.causes != nil {
-		reply = wire.PutU64(reply, last.Term)
-	}
-	return reply
+	return wire.PutU64(reply, last.Term)
 }
 
 // RemoteError converts an error for callers on other nodes. If this node is starting, closing or halted, they get

@@ -79,7 +79,7 @@ paths:
 
         A guest who holds or has booked seats with this turn or invitation keeps everything, and the call gets `admission_in_use`. So
         does one who has begun a turn in a standalone room. During the draw, the call gets `overloaded`. It counts against the rate
-        limit of joins. Until all nodes have cluster version 19, it takes over nothing. The buyers' page and the components make it by themselves.
+        limit of joins. The buyers' page and the components make it by themselves.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}

@@ -23,7 +23,7 @@ func StatelessMethods(providers map[string]payment.Provider) map[string]bool {
 // ConfirmAhead asks a stateless provider about the payment of c.Pay, and reports whether it is complete. It then sets the other fields of
 // c, so that one command books the hold. Any other payment, such as one of the wrong amount, is left to its checkout's driver.
 func (s *Service) ConfirmAhead(ctx context.Context, ref *catalog.Event, c *boxoffice.PayPrepaid) bool {
-	if !s.Stateless[string(c.Pay.Method)] || !s.Replicas.Supports(boxoffice.PrepaidVersion) {
+	if !s.Stateless[string(c.Pay.Method)] {
 		return false
 	}
 	hold := ref.HoldID(c.Pay.Hold)

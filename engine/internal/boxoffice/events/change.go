@@ -170,7 +170,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 // not accept.
 func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
 	was := &ref.Settings
-	if err := cmp.Or(m.awaitProducts(ctx, next), m.ensureGuestSecret(ctx, next)); err != nil {
+	if err := m.ensureGuestSecret(ctx, next); err != nil {
 		return err
 	}
 	lacksSeatingPlan := ref.PlanSum == [32]byte{}

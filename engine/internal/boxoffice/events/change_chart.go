@@ -19,7 +19,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/seating"
 )
 
 // An event can move to another chart while it is on sale. Seats that stay keep their numbers, so holds and bookings remain valid.
@@ -53,11 +52,6 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	}
 	if err := settings.RequirePrices(move.unpriced); err != nil {
 		return nil, nil, err
-	}
-	if move.index.Len() == 0 { // the event has never had a seat
-		if err := m.Replicas.Require(ctx, ref.Group, seating.SeatlessClusterVersion); err != nil {
-			return nil, nil, err
-		}
 	}
 
 	plan := move.plan

@@ -30,7 +30,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -162,11 +161,6 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 	if set.ChartID != "" {
 		return m.Catalog.ChartForEvent(ctx, set.ChartID, "")
 	}
-	if set.IsStock() {
-		if err := m.Replicas.AwaitVersion(ctx, boxoffice.StockVersion); err != nil {
-			return catalog.ChartSum{}, err
-		}
-	}
 	return m.putItems(ctx, "prices", nil, input.SortedKeys(set.Prices))
 }
 
@@ -228,7 +222,7 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	if err := m.checkCharges(set.Pricing()); err != nil {
 		return err
 	}
-	if err := cmp.Or(m.awaitProducts(ctx, set), m.ensureGuestSecret(ctx, set), m.checkRoom(ctx, set, by)); err != nil {
+	if err := cmp.Or(m.ensureGuestSecret(ctx, set), m.checkRoom(ctx, set, by)); err != nil {
 		return err
 	}
 	if set.IsStock() {

@@ -85,18 +85,10 @@ func sameTime(a, b *time.Time) bool {
 	return a.Equal(*b)
 }
 
-// spaceVersion is the cluster version from which all nodes can read an id with a space, and keep the space when they change settings.
-const spaceVersion = 19
-
 // checkTimeIsFree returns ErrEventExists if another event that is not cancelled has the same venue, space, date and time. Unique
 // ids do not ensure that, because a postponed event keeps its id. It reads this node's replicas, so it can miss a concurrent
 // change.
 func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, ownID string) error {
-	if s.Space != "" {
-		if err := c.Replicas.Require(ctx, directoryGroup, spaceVersion); err != nil {
-			return err
-		}
-	}
 	candidates, err := eventsPossiblyAt(c, s)
 	if err != nil {
 		return err

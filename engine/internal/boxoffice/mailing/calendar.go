@@ -76,7 +76,7 @@ func (b *booking) earlierEntries(ctx context.Context) (entries []byte, _ error) 
 		return nil, err
 	}
 	if soldAs != nil {
-		// Until the cluster has reached shard.RefundMailVersion, an upgraded node sends an entry for each run, but cannot log that.
+		// During the upgrade to shard.RefundMailVersion, nodes sent an entry for each run, but could not log that.
 		for entry := range max(b.runsInLastMessage(), 1) {
 			entries = append(entries, byte(entry))
 		}

@@ -19,7 +19,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -118,9 +117,7 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	// So far, b.over describes only the first event.
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	b.compareNights(s.Wall())
-	if s.Catalog.Replicas.Supports(shard.RefundMailVersion) {
-		b.money = amountsOf(&b.order).hash()
-	}
+	b.money = amountsOf(&b.order).hash()
 	if b.order.IsSpan {
 		if err := b.addCalendar(ctx); err != nil {
 			return nil, err
@@ -309,9 +306,7 @@ func (b *booking) kindOfChange() mail.Kind {
 func (b *booking) messageID() string {
 	c := b.content
 	facts := fmt.Appendln(nil, b.order.BookingID, b.log.Accepted, c.Address, c.Tickets, c.Dates, c.Resends)
-	if b.money != 0 {
-		facts = fmt.Appendln(facts, b.money)
-	}
+	facts = fmt.Appendln(facts, b.money)
 	sum := sha256.Sum256(facts)
 	return fmt.Sprintf("%x", sum[:16])
 }

@@ -177,13 +177,9 @@ const accepted = 0
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
 	cmd.LocalDates = localDatesOf(&b.order)
-	if s.Catalog.Replicas.Supports(boxoffice.MailPauseVersion) {
-		cmd.Reissues = b.reissues
-	}
-	if b.money != 0 { // the cluster supports both fields
-		cmd.Money = b.money
-		cmd.Entries = b.entries
-	}
+	cmd.Reissues = b.reissues
+	cmd.Money = b.money
+	cmd.Entries = b.entries
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
 		_, err := s.Catalog.Replicas.Commit(attempt, b.Event.Group, cmd)

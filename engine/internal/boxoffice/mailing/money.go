@@ -64,7 +64,7 @@ func stillTrue(o *mail.Order) []amounts {
 
 func (b *booking) hasMoneyNews() bool {
 	switch {
-	case b.money == 0 || b.log.Accepted == 0 || b.money == b.log.Money:
+	case b.log.Accepted == 0 || b.money == b.log.Money:
 		return false
 	case b.log.Money == 0:
 		return b.wasRefundedSinceMessage()

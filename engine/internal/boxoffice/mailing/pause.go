@@ -40,11 +40,7 @@ func seriesSubject(ref *catalog.Event) uint64 {
 	return hash("series", ref.Settings.Series, fmt.Sprint(ref.SeriesNo))
 }
 
-// pause pauses a subject's mail, unless some node does not support that yet.
 func pause(ctx context.Context, ref *catalog.Event, subject uint64) (resume func(), _ error) {
-	if !ref.Replicas.Supports(boxoffice.MailPauseVersion) {
-		return func() {}, nil
-	}
 	call := rand.Uint64()
 	resume = func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)

@@ -14,7 +14,7 @@ import (
 
 // PlanReschedule checks new settings against the spans of the event's series, with the errors of CheckSpansAllow. It also rejects
 // settings that would reorder a span that has the event. The result lets the log reject the change if the check no longer holds.
-// It is nil if the event stays where it is, or the cluster is too old.
+// It is nil if the event stays where it is.
 func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings.Settings) (*boxoffice.Reschedule, error) {
 	series := was.Series()
 	if series.Name == "" {
@@ -29,7 +29,7 @@ func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings
 		return nil, err
 	}
 	order, spans, err := change.checkSpans(ctx, next)
-	if err != nil || seen == nil {
+	if err != nil {
 		return nil, err
 	}
 
@@ -49,22 +49,15 @@ func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings
 	return r, err
 }
 
-// BeforeOrder notes how far a series' group is, before the caller catches up with the directory and reads the order. The result
-// is nil until all nodes can check it.
+// BeforeOrder notes how far a series' group is, before the caller catches up with the directory and reads the order.
 func (c *Catalog) BeforeOrder(series Series) (seen *boxoffice.OrderSeen, _ error) {
-	if !c.Replicas.Supports(boxoffice.SeriesOrderVersion) {
-		return nil, nil
-	}
 	inMeta := []byte(`"series":"` + series.Name + `"`) // a name has no character that JSON escapes
 	err := c.Replicas.Reader(series.Group).ViewOffice(func(o *boxoffice.Office) { seen = new(o.OrderSeen(inMeta)) })
 	return seen, err
 }
 
-// RelyOn adds the events of a span to a result of BeforeOrder, which may be nil.
+// RelyOn adds the events of a span to a result of BeforeOrder.
 func RelyOn(seen *boxoffice.OrderSeen, span []*Event) {
-	if seen == nil {
-		return
-	}
 	seen.From = math.MaxInt64
 	seen.To = math.MinInt64
 	for _, ref := range span {

@@ -15,6 +15,9 @@ import (
 // A feature of a version above opcode.Oldest is used only once all nodes support it, because an older node could not apply its
 // commands. For earlier versions, see raftfsm.Group.CheckBarrier.
 
+// PassedBarrier reports whether this process knows that all nodes support opcode.Oldest.
+func (s *Set) PassedBarrier() bool { return s.Reader(0).CheckBarrier() == nil }
+
 // Supports reports whether this process knows that all nodes support the version want. It asks no other node, so it suits the
 // claim path.
 func (s *Set) Supports(want uint32) bool {
@@ -52,15 +55,6 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32) error {
 			return versionError(want)
 		}
 	}
-}
-
-// Require waits until a group applies the rules of the version want, or returns an ErrOldNodes. It is for a feature that needs
-// the version although its commands are old ones.
-func (s *Set) Require(ctx context.Context, group int, want uint32) error {
-	if err := s.AwaitVersion(ctx, want); err != nil {
-		return err
-	}
-	return s.Upgrade(ctx, group)
 }
 
 var ErrOldNodes = errors.New("usher: some nodes are not upgraded")

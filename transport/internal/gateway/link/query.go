@@ -45,9 +45,6 @@ type Policy struct {
 
 	Lineage  *serving.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from a gateway that has not reached a node yet
 	Replaced bool             `json:",omitempty"` // the node knows that its cluster was replaced
-
-	// Packed is always set. Without it, a gateway of cluster version 18 would send callers and tunnels as JSON, which nothing reads.
-	Packed bool
 }
 
 type remoteError struct {

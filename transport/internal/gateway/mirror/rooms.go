@@ -87,7 +87,6 @@ func (m *Rooms) fetch(ctx context.Context, tickets []string) (PositionsResponse,
 func (m *Rooms) ask(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	req.Packed = true
 	res, err := m.Positions(ctx, req)
 	if err == nil {
 		err = res.unpack(req.Tickets)

@@ -39,8 +39,6 @@ type PositionsRequest struct {
 	Tickets []string `json:"tickets"`
 	// Local forbids waiting for the leader, so a ticket that is reported as unknown may exist nevertheless.
 	Local bool `json:"local,omitempty"`
-	// Packed is always set. Without it, a node of cluster version 18 would respond with positions in JSON, which nothing reads.
-	Packed bool `json:"packed"`
 }
 
 // PositionsResponse holds one element for each ticket of the request: nil for one that is unknown or has failed.

@@ -20,11 +20,7 @@ type query func(context.Context, []byte) ([]byte, error)
 // queries returns all that a gateway may ask with its own key.
 func (s *Server) queries(seats mirror.SeatSource, callers Callers) map[string]query {
 	all := map[string]query{}
-	define(all, link.GetPolicy, func(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
-		p, err := callers.Policy(ctx, r)
-		p.Packed = true
-		return p, err
-	})
+	define(all, link.GetPolicy, callers.Policy)
 	define(all, link.CatchUp, func(ctx context.Context, none struct{}) (struct{}, error) { return none, s.CatchUp(ctx) })
 	define(all, mirror.SeatsQuery, ofEvent(s, api.SeatsPath, func(r mirror.SeatsRequest) string { return r.EventID }, seats.Seats))
 	define(all, mirror.ChartQuery, ofEvent(s, api.SeatsPath, func(r mirror.ChartRequest) string { return r.EventID }, seats.Chart))
