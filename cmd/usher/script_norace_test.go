@@ -11,15 +11,25 @@ import (
 // TestBenchScripts runs each benchmark briefly.
 func TestBenchScripts(t *testing.T) { runScripts(t, scriptsIn(t, "bench")) }
 
-// TestReleasedData opens the data directories and backups of earlier releases. season.txtar runs once for each release that has
-// stored a season, and finds it in $RELEASE.
+// TestReleasedData opens the data directories and backups of earlier releases. A script in byRelease runs once for each release that
+// has stored its data, and finds it in $RELEASE.
 func TestReleasedData(t *testing.T) {
-	season := filepath.Join("testdata", "released", "season.txtar")
-	runScripts(t, slices.DeleteFunc(scriptsIn(t, "released"), func(script string) bool { return script == season }))
-	for _, release := range []string{"9aece1b4", "4a0161d18"} {
+	byRelease := map[string][]string{
+		"9aece1b4":  {"season"},
+		"4a0161d18": {"season", "stays", "killed"},
+		"949c30a0d": {"season", "stays", "killed"},
+	}
+	others := scriptsIn(t, "released")
+	for release, names := range byRelease {
+		var scripts []string
+		for _, name := range names {
+			scripts = append(scripts, filepath.Join("testdata", "released", name+".txtar"))
+		}
+		others = slices.DeleteFunc(others, func(script string) bool { return slices.Contains(scripts, script) })
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			runScripts(t, []string{season}, "RELEASE="+release)
+			runScripts(t, scripts, "RELEASE="+release)
 		})
 	}
+	runScripts(t, others)
 }
