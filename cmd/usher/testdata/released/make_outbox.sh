@@ -32,7 +32,8 @@ keep data
 rm data.said
 launch data
 use data
-curl -sSf "$api/v1/audit?consistency=leader" | python3 -c '
+await "$api/v1/audit" '"number":4,'
+curl -sSf "$api/v1/audit" | python3 -c '
 import json, sys
 statuses = [entry.get("status", 0) for entry in json.load(sys.stdin)["items"] if entry["action"].endswith("/confirm")]
 assert sorted(statuses) == [0, 0, 201], statuses'
