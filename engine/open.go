@@ -86,11 +86,10 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, panicGuard), guard: panicGuard, opened: make(chan struct{}), done: make(chan struct{})}
 	e.impl = e
 	withoutCluster := cfg.Cluster == nil
-	e.replicas = replicas.New(e, withoutCluster)
+	e.replicas = replicas.New(e, withoutCluster, telemetry.NewTracer(cfg.TracerProvider))
 	barrier.Replicas = e.replicas
 	e.isolation = barrier
 	e.plaintextUndecided = plaintextUndecided
-	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
@@ -146,7 +145,7 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 		e.access.UseMail(func(compose mailing.Compose) error { return e.mail.Post("", compose) })
 		e.access.CountMail(e.countMail)
 	}
-	if t := e.replicas.Tracer; t != nil {
+	if t := replicas.TracerOf(e.replicas); t != nil {
 		t.OnPropose = e.payments.NoteCause
 	}
 }
@@ -154,7 +153,7 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 func (e *instance) open(ctx context.Context) error {
 	node := raftfsm.Config{
 		Dir: e.cfg.Dir, InMemory: e.cfg.inMemory, Groups: e.cfg.Groups, LogStore: store.Kind(e.cfg.LogStore),
-		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Tracer: e.replicas.Tracer, OnSuspend: e.forgetEvents,
+		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Tracer: replicas.TracerOf(e.replicas), OnSuspend: e.forgetEvents,
 		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.settingsChanged, OnEvicted: e.catalog.SettingsChanged,
 		OnCheckoutsChanged: e.replicas.Changes.Raise,
 		MaxPending:         e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter, EraseWithin: e.cfg.EraseWithin,

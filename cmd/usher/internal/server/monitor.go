@@ -69,7 +69,7 @@ func (m *monitor) note(why string) {
 	}
 }
 
-func (m *monitor) serveFrom(s *transport.Server) {
+func (m *monitor) serveFrom(s servable) {
 	if m != nil {
 		h := s.MonitorHandler()
 		m.handler.Store(&h)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"net/http"
 	"strings"
 	"sync"
 
@@ -30,7 +31,18 @@ type Site struct {
 
 	Registry *prometheus.Registry // set by Open
 	monitor  *monitor
-	server   *transport.Server
+	server   servable
+}
+
+// servable is a [transport.Server]. As an interface, it spares the importers of this package the compilation of the server's generic
+// types.
+type servable interface {
+	Serve(ctx context.Context, l, ops net.Listener) error
+	ServeAPI(ctx context.Context, l net.Listener) error
+	Handler() http.Handler
+	OpsHandler() http.Handler
+	MonitorHandler() http.Handler
+	Close()
 }
 
 // Listen opens all listeners before the data directory is touched. So a port in use is reported first,

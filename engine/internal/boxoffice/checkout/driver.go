@@ -13,6 +13,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/internal/saga"
@@ -312,7 +313,7 @@ func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) 
 }
 
 func (s *Service) callProvider(ctx context.Context, method string, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
-	if s.Replicas.Tracer != nil {
+	if replicas.TracerOf(s.Replicas) != nil {
 		var span trace.Span
 		ctx, span = s.startCall(ctx, method, step.Ask)
 		defer endCall(span, &got, &err)

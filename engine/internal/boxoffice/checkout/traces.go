@@ -9,6 +9,7 @@ import (
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -95,7 +96,7 @@ func (c *causes) latest(subjects ...subject) trace.SpanContext {
 
 func (d *driver) withCause(ctx context.Context, info *shard.CheckoutInfo) context.Context {
 	s, group := d.w.s, d.w.group
-	if s.Replicas.Tracer == nil {
+	if replicas.TracerOf(s.Replicas) == nil {
 		return ctx
 	}
 	var move boxoffice.MoveInfo // a move is paid with a hold of its own, which its command does not name
@@ -107,7 +108,7 @@ func (d *driver) withCause(ctx context.Context, info *shard.CheckoutInfo) contex
 }
 
 func (s *Service) startCall(ctx context.Context, method string, ask saga.Ask) (context.Context, trace.Span) {
-	return s.Replicas.Tracer.Start(ctx, "provider "+ask.String(), trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.payment.method", method)))
+	return replicas.TracerOf(s.Replicas).Start(ctx, "provider "+ask.String(), trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.payment.method", method)))
 }
 
 // endCall omits the error's text, in which a provider may name the buyer.

@@ -49,12 +49,12 @@ type worker struct {
 
 type pollState struct {
 	leads   bool
-	term    uint64                    // the Raft term in which it last led; 0 if it never has
-	first   bool                      // term is the first in which this process leads
-	since   int64                     // log time when this process began to lead
+	term    uint64                      // the Raft term in which it last led; 0 if it never has
+	first   bool                        // term is the first in which this process leads
+	since   int64                       // log time when this process began to lead
 	seen    map[*raftfsm.Replica]uint64 // by replica: shard.State.ChangeCount at the last poll
-	scanned time.Duration             // when the last scan ended, on the clock of Service.Jobs
-	open    []shard.CheckoutInfo      // scan's buffer of busy checkouts
+	scanned time.Duration               // when the last scan ended, on the clock of Service.Jobs
+	open    []shard.CheckoutInfo        // scan's buffer of busy checkouts
 	found
 }
 

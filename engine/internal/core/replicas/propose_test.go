@@ -21,7 +21,7 @@ func TestRepeatedExtension(t *testing.T) {
 	} {
 		r := propose.NewRequest()
 		r.Cmd = &shard.Extend{Key: c.key}
-		r, err := New(t.Context(), false).retryWith(t.Context(), r, true, c.first, func(r *propose.Request) error {
+		r, err := New(t.Context(), false, nil).retryWith(t.Context(), r, true, c.first, func(r *propose.Request) error {
 			r.Result.Err = inventory.ErrNotExtendable
 			r.Result.Expires = 5000
 			return nil

@@ -49,12 +49,11 @@ type Node interface {
 type Set struct {
 	// Changes can be used before nodes are added.
 	Changes Signal
-	// Tracer is nil if tracing is off. Set it before nodes are added.
-	Tracer *telemetry.Tracer
 
-	owner Owner
-	alone bool
-	nodes []Node // the first one also talks to other processes
+	tracer any // see TracerOf
+	owner  Owner
+	alone  bool
+	nodes  []Node // the first one also talks to other processes
 
 	// gaveUpAt is, for each group, the index for which a Stale read has waited in vain.
 	gaveUpAt [MaxGroups + 1]atomic.Uint64
@@ -63,7 +62,12 @@ type Set struct {
 }
 
 // New returns a set without nodes. alone says that all replicas will be in this process, so none can be behind another node.
-func New(owner Owner, alone bool) *Set { return &Set{owner: owner, alone: alone} }
+func New(owner Owner, alone bool, tracer *telemetry.Tracer) *Set {
+	return &Set{owner: owner, alone: alone, tracer: tracer}
+}
+
+// TracerOf returns nil if tracing is off. It is no field or method, for the reason that [raftfsm.Replica] gives.
+func TracerOf(s *Set) *telemetry.Tracer { return s.tracer.(*telemetry.Tracer) }
 
 func (s *Set) Add(n Node) { s.nodes = append(s.nodes, n) }
 

@@ -38,7 +38,7 @@ type Proposal struct {
 func (s *Set) Begin(ctx context.Context, t *Together, group int, r *propose.Request) Proposal {
 	p := Proposal{set: s, group: group, request: r}
 	minVersion := r.Since()
-	if t == nil || s.Tracer.Sampled(ctx) || !s.Supports(minVersion) || s.Reader(group).CheckBarrier() != nil {
+	if t == nil || TracerOf(s).Sampled(ctx) || !s.Supports(minVersion) || s.Reader(group).CheckBarrier() != nil {
 		return p
 	}
 	p.entry = s.addCaller(ctx, group, r)

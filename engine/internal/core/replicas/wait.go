@@ -12,13 +12,13 @@ import (
 // Wait adds a wait for a group to the call's timing of a stage, and to its trace.
 type Wait struct {
 	timed timing.Wait
-	span  trace.Span // nil unless sampled
+	span  any // a trace.Span, or nil unless sampled; see TracerOf
 }
 
 func (s *Set) BeginWait(ctx context.Context, stage timing.Stage, group int) (context.Context, Wait) {
 	w := Wait{timed: timing.Begin(ctx, stage)}
-	if s.Tracer.Sampled(ctx) {
-		ctx, w.span = s.Tracer.Start(ctx, stage.String(), trace.WithAttributes(telemetry.GroupAttribute(group)))
+	if tracer := TracerOf(s); tracer.Sampled(ctx) {
+		ctx, w.span = tracer.Start(ctx, stage.String(), trace.WithAttributes(telemetry.GroupAttribute(group)))
 	}
 	return ctx, w
 }
@@ -26,6 +26,6 @@ func (s *Set) BeginWait(ctx context.Context, stage timing.Stage, group int) (con
 func (w Wait) End(err error) {
 	w.timed.End()
 	if w.span != nil {
-		telemetry.EndSpan(w.span, err)
+		telemetry.EndSpan(w.span.(trace.Span), err)
 	}
 }
