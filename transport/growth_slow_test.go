@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -145,6 +146,10 @@ func inForm(target, form string) string {
 
 // leastCost returns the cheapest of a few calls. The others may have filled a pool, grown a map or run beside a background job.
 func (w *rightsWorld) leastCost(column, method string, ask func(*rightsWorld) asked) (least cost) {
+	// What one try leaves in a pool must be there for the next. Each CPU has its own part of a pool, and the collector empties it.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+
 	for try := range 3 {
 		w.nextHolder()
 		a := ask(w)
