@@ -6,6 +6,10 @@
 # The slow tests that only compute, or wait on virtual time. They may share the cores; all other slow tests run alone.
 MODELS="^$MODULE/proptest/(model/|internal/|mutants |engine/features |engine/highdemand TestStripe)"
 
+# These tests let rapid drive a model that also runs from seeds. The tier all drives each model once, so they have their full rounds
+# only in the step model_seeds, where their seeds are new.
+RAPID_TWINS=' Test((Shard|Groups|Office|Blocks|Caps|AddedRooms|Features|Rooms)AgainstModel|ViewsAgree|SagasAgainstProvider)$'
+
 # The tests of the tier packaging. All others belong to the tier all.
 PACKAGING="^$MODULE/(\.ci/(recipes|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
 
@@ -46,6 +50,7 @@ tests() {
 	go_test "$WORK/fast" ./... ./.ci/testreport ./.ci/effects -exec "env 'PATH=$WORK/forbidden:$PATH'" || rc=1
 	# The models run again, with their full rounds.
 	awk -v module="$MODULE" '/^[^#]/ { print module "/" $1 " " }' .ci/rounds | grep -vFf - "$WORK/fast" >>"$RAN"
+	grep -E "$RAPID_TWINS" "$WORK/fast" >>"$RAN"
 	return "$rc"
 }
 
