@@ -19,7 +19,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 	nodes := openCluster(t, 1)
 	ctx := t.Context()
 	id := newEvent(t, nodes[0], "2099-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
+	at := findFollower(nodes, 0)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	save := func(e *engine.Engine, chartID, ifRevision string, n int) (draft.Draft, error) {
 		return boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})
@@ -29,7 +29,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 	must(boxoffice.Of(lagging).Drafts().Get(ctx, "small"))(t)
 	hold(t, lagging, id, "A-1")
 
-	resume := sync.OnceFunc(lagging.StallReplica(0))
+	resume := stallFollower(t, lagging, 0)
 	defer resume()
 	latest := must(save(other, "small", stale.Revision, 2))(t)
 	unseen := must(save(other, "annex", "", 1))(t)

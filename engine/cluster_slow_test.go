@@ -402,10 +402,10 @@ func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2094-05-01")
-	follower := nodes[slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })]
+	follower := nodes[findFollower(nodes, 1)]
 	h := hold(t, follower, id, "A-1")
 	must(follower.HoldByID(t.Context(), h.HoldID))(t)
-	defer follower.StallReplica(1)()
+	defer stallFollower(t, follower, 1)()
 	_, err := follower.Extend(t.Context(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken + 1, TTL: time.Minute})
 	wantRefusal(t, "a stale token", err, engine.ErrStaleFencingToken)
 }
@@ -467,14 +467,14 @@ func TestRevokedKeyDoesNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2094-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
+	at := findFollower(nodes, 0)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	key := must(other.Access().Create(t.Context(), access.NewKey{Name: "web-shop", Role: access.Shop}))(t)
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: must(lagging.Access().Recognise(t.Context(), key.Secret))(t)})
 	claim := engine.HoldRequest{EventID: id, HolderID: "ann", SeatIDs: []string{"A-1"}}
 	h := must(lagging.Hold(ctx, claim))(t)
 
-	defer lagging.StallReplica(0)()
+	defer stallFollower(t, lagging, 0)()
 	must(other.Access().Revoke(t.Context(), key.KeyID))(t)
 	claim.SeatIDs = []string{"A-2"}
 	wantRefusal(t, "a claim", errOf(lagging.Hold(ctx, claim)), access.ErrUnauthenticated)

@@ -3,7 +3,6 @@
 package engine_test
 
 import (
-	"slices"
 	"sync"
 	"testing"
 
@@ -21,12 +20,12 @@ func TestGuestsOnALaggingNode(t *testing.T) {
 	box := new(enginetest.Mailbox)
 	nodes := openCluster(t, 1, func(c *engine.Config) { c.Mail = box })
 	event := guestEvent(t, nodes[0], engine.EventSpec{})
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
+	at := findFollower(nodes, 0)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	old := must(boxoffice.Of(lagging).GuestToken(ctx, guest.Request{EventID: event}))(t)
 	must(lagging.Access().Recognise(ctx, old.Token))(t)
 
-	resume := sync.OnceFunc(lagging.StallReplica(0))
+	resume := stallFollower(t, lagging, 0)
 	defer resume()
 	must(boxoffice.Of(other).RotateGuestSecret(ctx, guest.Rotation{}))(t)
 	code := mailedCode(t, other, box, event)

@@ -4,7 +4,6 @@ package engine_test
 
 import (
 	"context"
-	"slices"
 	"testing"
 	"time"
 
@@ -42,7 +41,7 @@ func openBehindProxies(t *testing.T) (nodes []*engine.Engine, proxies []*testkit
 func TestPackageAtANodeWhoseDirectoryLags(t *testing.T) {
 	t.Parallel()
 	nodes, proxies := openBehindProxies(t)
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
+	at := findFollower(nodes, 0)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	prices := categoryPrices{"stalls": euros(100_00), "circle": euros(50_00)}
 	createNight := func(date string) string {
@@ -52,6 +51,7 @@ func TestPackageAtANodeWhoseDirectoryLags(t *testing.T) {
 	first := createNight("2099-05-01")
 	noError(t, lagging.Parts().Replicas.CatchUp(t.Context(), 0, replicas.Linearizable))
 
+	makeFollower(t, lagging, 0)
 	resume := proxies[at].Stall([]byte(directoryHeader))
 	defer resume()
 	nights := []string{first, createNight("2099-05-02")}

@@ -4,7 +4,6 @@ package engine_test
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -22,7 +21,7 @@ const firstGroupHeader = "USHR\x02\x01\x00\x01"
 func TestPreviewsWaitForTheLeader(t *testing.T) {
 	t.Parallel()
 	nodes, proxies := openBehindProxies(t)
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
+	at := findFollower(nodes, 1)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	nights := renewalSeason(t, other, "last", time.Now().Add(2*renewalDay), 3, nil)
 	next := renewalSeason(t, other, "next", time.Now().Add(30*renewalDay), 2, nil)
@@ -65,6 +64,7 @@ func TestPreviewsWaitForTheLeader(t *testing.T) {
 	}
 
 	// The follower misses a change. It must not respond from what it has, even if the caller accepts stale reads.
+	makeFollower(t, lagging, 1)
 	resume := proxies[at].Stall([]byte(firstGroupHeader))
 	defer resume()
 	must(other.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}, EventIDs: nights[:2]}))(t)

@@ -3,7 +3,6 @@
 package engine_test
 
 import (
-	"slices"
 	"sync"
 	"testing"
 
@@ -18,12 +17,12 @@ func TestAddedRoomAtALaggingNode(t *testing.T) {
 	nodes := openCluster(t, 2)
 	event, gated := newEvent(t, nodes[0], "2099-05-01"), newEvent(t, nodes[0], "2099-05-02") // in groups 1 and 2
 	must(nodes[0].ChangeEvent(ctx, addRoom(gated, nil)))(t)
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
+	at := findFollower(nodes, 1)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	hold(t, lagging, event, "A-1")
 	foreign := admittedTo(t, lagging, gated, "eve").AdmissionToken
 
-	resume := sync.OnceFunc(lagging.StallReplica(1))
+	resume := stallFollower(t, lagging, 1)
 	defer resume()
 	must(other.ChangeEvent(ctx, addRoom(event, nil)))(t)
 	token := admittedTo(t, other, event, "ada").AdmissionToken
@@ -57,11 +56,11 @@ func TestOwnAdmissionAtALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 2, func(c *engine.Config) { c.Admission = admitsNobody{} })
 	event := newEvent(t, nodes[0], "2099-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
+	at := findFollower(nodes, 1)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	hold(t, lagging, event, "A-1")
 
-	resume := sync.OnceFunc(lagging.StallReplica(1))
+	resume := stallFollower(t, lagging, 1)
 	defer resume()
 	must(other.ChangeEvent(t.Context(), addRoom(event, nil)))(t)
 	var call sync.WaitGroup
@@ -90,12 +89,12 @@ func TestAddedNightAtALaggingNode(t *testing.T) {
 		s.WithoutWaitingRoom = true
 	})
 	invite(t, nodes[0], first, engine.Invitation{Code: "code-of-ada"}, engine.Invitation{Code: "code-of-bob"}, engine.Invitation{Code: "code-of-cyd"})
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
+	at := findFollower(nodes, 1)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	hold(t, lagging, second, "A-1")
 	roomOf(t, lagging, first)
 
-	resume := sync.OnceFunc(lagging.StallReplica(1))
+	resume := stallFollower(t, lagging, 1)
 	defer resume()
 	must(other.ChangeEvent(ctx, addRoom(second, byInvitation)))(t)
 	forSecond := func(holder string) engine.JoinRequest {

@@ -5,7 +5,6 @@ package engine_test
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"testing"
 
@@ -19,13 +18,13 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	nodes := openCluster(t, 1)
 	ctx := t.Context()
 	id := newEvent(t, nodes[0], "2099-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
+	at := findFollower(nodes, 1)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	b := book(t, lagging, hold(t, lagging, id, "A-1", "A-2"))
 	oldHold := hold(t, lagging, id, "B-1")
 	putChart(t, other, "large", smallChart(5))
 
-	resume := sync.OnceFunc(lagging.StallReplica(1))
+	resume := stallFollower(t, lagging, 1)
 	defer resume()
 	must(other.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large"}))(t)
 	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "NEW", Percent: 5}}}))(t)

@@ -4,7 +4,6 @@ package engine_test
 
 import (
 	"errors"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -18,7 +17,7 @@ func TestEndedSessionDoesNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2094-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
+	at := findFollower(nodes, 0)
 	other := nodes[(at+1)%len(nodes)].Access()
 	lagging := nodes[at]
 	key := must(other.Create(t.Context(), access.NewKey{Name: "till", Role: access.BoxOffice}))(t)
@@ -35,7 +34,7 @@ func TestEndedSessionDoesNotWriteThroughALaggingNode(t *testing.T) {
 	// A caller's first claim caches the event and the cluster version. Reading either from a stalled replica would block.
 	first := engine.WithCaller(t.Context(), engine.Caller{Identity: callers[3]})
 	must(lagging.Hold(first, engine.HoldRequest{EventID: id, HolderID: "bob", SeatIDs: []string{"A-2"}}))(t)
-	defer lagging.StallReplica(0)()
+	defer stallFollower(t, lagging, 0)()
 	wantIs(t, "revoking", other.RevokeSession(t.Context(), sessions[0].SessionID), nil)
 	wantIs(t, "signing out", other.SignOut(t.Context(), sessions[1].Secret), nil)
 	must(other.Revoke(t.Context(), key.KeyID))(t)

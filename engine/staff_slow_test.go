@@ -3,7 +3,6 @@
 package engine_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
@@ -17,7 +16,7 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 	ctx := t.Context()
 	nodes := openCluster(t, 1)
 	event := newEvent(t, nodes[0], "2094-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
+	at := findFollower(nodes, 0)
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	acc := other.Access()
 	ids := map[string]string{}
@@ -31,7 +30,7 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 		return errOf(lagging.Hold(engine.WithCaller(ctx, callers[name]), engine.HoldRequest{EventID: event, HolderID: name, SeatIDs: []string{seat}}))
 	}
 	noError(t, claimAs("removed", "A-2")) // caches the event, which a stalled replica cannot read
-	defer lagging.StallReplica(0)()
+	defer stallFollower(t, lagging, 0)()
 
 	must(other.Parts().Replicas.Commit(ctx, 0, &directory.RemoveStaff{ID: ids["retried"]}))(t) // a removal that has failed halfway
 	noError(t, claimAs("retried", "A-3"))
