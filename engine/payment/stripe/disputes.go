@@ -50,12 +50,12 @@ func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []paymen
 	return all, nil
 }
 
-// disputeStatus returns "" for a dispute that has moved no money: an inquiry, or one that was prevented without a payment.
+// disputeStatus returns "" for a dispute that has moved no money: an inquiry, or one that was prevented without a payment. Stripe
+// adds statuses over time. An unknown one is open, so that nothing is refunded that the bank may have taken back.
 func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	switch d.Status {
-	case stripego.DisputeStatusNeedsResponse, stripego.DisputeStatusUnderReview,
-		stripego.DisputeStatusAppealNeedsResponse, stripego.DisputeStatusAppealUnderReview:
-		return payment.DisputeOpen
+	case stripego.DisputeStatusWarningNeedsResponse, stripego.DisputeStatusWarningUnderReview, stripego.DisputeStatusWarningClosed:
+		return ""
 	case stripego.DisputeStatusWon:
 		return payment.DisputeWon
 	case stripego.DisputeStatusLost:
@@ -63,13 +63,15 @@ func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	case stripego.DisputeStatusPrevented:
 		// The status does not say who has the money, but the number of its movements does.
 		switch len(d.BalanceTransactions) {
+		case 0:
+			return ""
 		case 1: // withdrawn
 			return payment.DisputeLost
 		case 2: // withdrawn and reinstated
 			return payment.DisputeWon
 		}
 	}
-	return ""
+	return payment.DisputeOpen
 }
 
 func readDispute(raw json.RawMessage) (payment.Notice, error) {

@@ -85,13 +85,13 @@ func TestDisputeWithoutWebhooks(t *testing.T) {
 	wantMoney(t, e, b, engine.PaymentChargedBack, 0)
 }
 
-// TestAppealedDisputeIsOpen: the bank still has the money, so a refund must wait.
-func TestAppealedDisputeIsOpen(t *testing.T) {
+// TestUndecidedDisputeIsOpen: the bank may still have the money, so a refund must wait.
+func TestUndecidedDisputeIsOpen(t *testing.T) {
 	p, fake := start(t, fakestripe.Config{})
 	c := charge("h", "pm_card_visa")
 	id := must(p.Authorize(t.Context(), c))(t).ID
 	must(p.Capture(t.Context(), call(c, id, "capture")))(t)
-	for _, status := range []string{"appeal_needs_response", "appeal_under_review"} {
+	for _, status := range []string{"appeal_needs_response", "appeal_under_review", "a_status_of_next_year"} {
 		noError(t, fake.SetDispute(id, status, price.Amount))
 		if got := must(p.Disputes(t.Context(), id))(t); len(got) != 1 || got[0].Status != payment.DisputeOpen {
 			t.Errorf("%s: %+v", status, got)
