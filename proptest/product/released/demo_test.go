@@ -3,7 +3,10 @@
 package released
 
 import (
+	"bufio"
 	"encoding/json"
+	"io"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -42,12 +45,34 @@ func TestDemoKeepsTheDataOfARelease(t *testing.T) {
 		}
 		return sum
 	}
-	demo := []string{"demo", "--listen", "127.0.0.1:0", "--admin-listen", "off", "--duration", "1s", "--no-buyers"}
+	demo := []string{"demo", "--listen", "127.0.0.1:0", "--admin-listen", "off", "--no-buyers"}
 
-	run(released, demo...) // the theatre begins with hundreds of bookings
+	run(released, append(demo, "--duration", "1s")...) // the theatre begins with hundreds of bookings
 	before := bookings()
-	run(process.Binary(t), append(demo, "--rush")...)
+	interruptInTheLobby(t, exec.CommandContext(t.Context(), process.Binary(t), append(demo, "--rush", "--data", dir)...))
 	if after := bookings(); after != before || before == 0 {
 		t.Errorf("%d bookings before the upgrade, and %d after it", before, after)
+	}
+}
+
+// interruptInTheLobby runs a demo until its rush has begun, and ends it with Ctrl-C before the sale opens.
+func interruptInTheLobby(t *testing.T, demo *exec.Cmd) {
+	t.Helper()
+	var output strings.Builder
+	pipe, err := demo.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	demo.Stderr = demo.Stdout
+	if err := demo.Start(); err != nil {
+		t.Fatal(err)
+	}
+	for lines := bufio.NewScanner(io.TeeReader(pipe, &output)); lines.Scan(); {
+		if strings.Contains(lines.Text(), "The sale opens in") {
+			_ = demo.Process.Signal(os.Interrupt) // Wait reports a demo that has ended early
+		}
+	}
+	if err := demo.Wait(); err != nil {
+		t.Fatalf("%v\n%s", err, &output)
 	}
 }
