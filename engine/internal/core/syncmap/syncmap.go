@@ -46,12 +46,6 @@ func (m *Map) LoadOrStore(key, value any) (actual any, loaded bool) {
 }
 
 //go:noinline
-func (m *Map) Swap(key, value any) (previous any, loaded bool) { return open(m).Swap(key, value) }
-
-//go:noinline
-func (m *Map) CompareAndSwap(key, old, new any) bool { return open(m).CompareAndSwap(key, old, new) }
-
-//go:noinline
 func (m *Map) Delete(key any) { open(m).Delete(key) }
 
 //go:noinline
