@@ -49,7 +49,20 @@ func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
 		marks: map[string]network.Mark{}, wasDeferred: map[uint32]bool{}, successors: map[uint32]bool{},
 	}
 	err = errors.Join(err, h.addToRoom(0, waitroom.Config{Guarantee: h.guarantee, PerHolder: h.limit}))
-	return h, errors.Join(err, h.do(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: networkMaxActive}))
+	err = errors.Join(err, h.do(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: networkMaxActive}))
+	if err == nil && property.OneIn(d, 8) {
+		err = h.fillBehindOneNetwork()
+	}
+	return h, err
+}
+
+// fillBehindOneNetwork lets a network get above its share in the empty room, and then sends a shop's buyers for all places inside.
+// Random steps seldom get there.
+func (h *NetworkHouse) fillBehindOneNetwork() error {
+	if err := errors.Join(h.joinMany(networkMarks[0], networkMaxActive/2), h.Verify(), h.admit()); err != nil {
+		return err
+	}
+	return errors.Join(h.joinMany(0, networkMaxActive), h.Verify(), h.admit())
 }
 
 func (h *NetworkHouse) Actions() map[string]func() error {
@@ -62,9 +75,12 @@ func (h *NetworkHouse) Actions() map[string]func() error {
 
 func (h *NetworkHouse) info() waitroom.RoomInfo { return h.First.Rooms.Room(0).Info(h.now) }
 
-func (h *NetworkHouse) crowdJoins() (err error) {
-	m := property.Pick(h.Dice, networkMarks...)
-	for range 1 + h.Roll(16) {
+func (h *NetworkHouse) crowdJoins() error {
+	return h.joinMany(property.Pick(h.Dice, networkMarks...), 1+h.Roll(16))
+}
+
+func (h *NetworkHouse) joinMany(m network.Mark, people int) (err error) {
+	for range people {
 		holder := fmt.Sprint("buyer ", len(h.holders))
 		if info := h.info(); err != nil || info.Joined-info.Over >= mostLiveTickets {
 			break
@@ -225,6 +241,7 @@ func (h *NetworkHouse) admit() error {
 	if info.Waiting > 0 && withinShares < networkMaxActive {
 		return fmt.Errorf("%d wait, although only %d are inside within their shares", info.Waiting, withinShares)
 	}
+	h.sawIf(info.Waiting > 0 && withinShares < info.Admitted+info.InShop, "full with a network above its share")
 
 	// While the room is less than half full, only a network's places may keep its guests out.
 	if info.Admitted+info.InShop >= networkMaxActive/2 {
