@@ -39,7 +39,7 @@ var suites = []suite{
 	{"guarantee", "model/boxoffice", "GuaranteeFromSeeds", 200, 10},
 	{"networks", "model/boxoffice", "NetworksFromSeeds", 100, 10},
 	{"added", "model/boxoffice", "AddedRoomsFromSeeds", 200, 20},
-	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
+	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled|FeaturesAfterTheDoorsOpen", 60, 1},
 	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},
 	{"seasons", "engine/features", "SeasonsFromSeeds", 60, 1},
 	{"spans", "engine/features", "SpansFromSeeds", 60, 1},

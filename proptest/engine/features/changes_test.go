@@ -68,6 +68,7 @@ func (w *world) choose(o *order, tickets []*ticket) (s selection, meant []*ticke
 			meant = append(meant, t)
 		}
 	}
+	w.sawIf(len(meant) > 0 && meant[0].place == lastFirst[0].place && meant[0] != lastFirst[0], "a count spares a used ticket")
 	for _, other := range without(o.nights, []*night{n}) {
 		alike := where(other.of(o.with(valid)), func(t *ticket) bool { return slices.Contains(s.seatIDs, other.layout[t.place]) })
 		if len(alike) == len(tickets) && property.OneIn(w, 3) {

@@ -60,6 +60,26 @@ func TestFeaturesWhileAnEventIsCancelled(t *testing.T) {
 	}))
 }
 
+// TestFeaturesAfterTheDoorsOpen cancels one standing ticket of each party whose last has gone in, which random steps seldom do.
+func TestFeaturesAfterTheDoorsOpen(t *testing.T) {
+	t.Parallel()
+	property.Seeds(t, 2, 20, property.Once("a count spares a used ticket"), inWorld(t, func(w *world) error {
+		w.open()
+		for range 12 {
+			w.buy()
+		}
+		for _, o := range slices.Clone(w.orders) {
+			standing := where(o.night().of(o.with(valid)), func(t *ticket) bool { return t.place.isArea() })
+			if len(standing) > 1 && !o.isFrozen() {
+				w.scanTicket(standing[len(standing)-1])
+				w.cancelTicketsOf(o, standing[:1])
+				w.verify()
+			}
+		}
+		return nil
+	}))
+}
+
 // TestTaxesFromSeeds changes a few holds and bookings again and again, while the rates and the fees change.
 func TestTaxesFromSeeds(t *testing.T) {
 	t.Parallel()

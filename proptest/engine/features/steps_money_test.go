@@ -26,10 +26,12 @@ func (w *world) keep(r *engine.CancelRequest, most int64) int64 {
 }
 
 func (w *world) cancelTickets() {
-	o, tickets, ok := w.pickBooking(valid)
-	if !ok {
-		return
+	if o, tickets, ok := w.pickBooking(valid); ok {
+		w.cancelTicketsOf(o, tickets)
 	}
+}
+
+func (w *world) cancelTicketsOf(o *order, tickets []*ticket) {
 	s, tickets := w.choose(o, tickets)
 	r := engine.CancelRequest{
 		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed, EventIDs: s.eventIDs,
