@@ -33,9 +33,11 @@ func (g *Group) followRoom(room uint32) {
 }
 
 type tours struct {
-	*boxoffice.Office
-	rooms *waitroom.Rooms
+	office *boxoffice.Office
+	rooms  *waitroom.Rooms
 }
+
+func (t tours) IsCancelled(event uint32) bool { return t.office.IsCancelled(event) }
 
 // TourOf returns the zero Tour if the event shares no limit.
 func (t tours) TourOf(event uint32) shard.Tour {
