@@ -74,7 +74,7 @@ func TestPreviewsWaitForTheLeader(t *testing.T) {
 			ctx, cancel := context.WithTimeout(engine.WithConsistency(t.Context(), engine.Stale), time.Second)
 			defer cancel()
 			if err := preview(ctx); err == nil || replicas.IsRejection(err) {
-				t.Errorf("%s on a lagging node: %v", name, err)
+				t.Errorf("%s on a lagging node in the state %s: %v", name, lagging.Admin().Status()[1].State, err)
 			}
 		})
 	}
