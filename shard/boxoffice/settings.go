@@ -76,6 +76,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.I64(&c.UndoScansBefore)
 	fields.Optional(f, &c.Reschedule, (*Reschedule).list)
 	fields.Optional(f, &c.Limits.Products, (*inventory.ProductLimits).Fields)
+	f.Bool(&c.Limits.NeedsTerms)
 }
 
 // apply sets out.Count to the new version of the settings, or with ErrSettingsChanged to the present one.

@@ -1,6 +1,11 @@
 package group
 
-import "github.com/usherhq/usher/shard"
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
 
 // Whenever seats may have been sold or freed, Office.After must run, so that the box office records the sales and serves its
 // waiting lists.
@@ -10,6 +15,11 @@ import "github.com/usherhq/usher/shard"
 // applyClaim takes a claim through the box office, the waiting room and the seats, and writes the result to out. No phase rejects
 // a retry, which must get its first result even if its voucher or its admission has expired since.
 func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *shard.Result) {
+	officeInUse := g.Office.InUse()
+	if officeInUse && g.rejectIfUnchecked(now, e, out) {
+		return
+	}
+
 	// Only a new claim with terms, such as ticket types or a voucher, needs them checked.
 	mustCheckTerms := false
 	if e.Terms != nil {
@@ -26,7 +36,6 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 	}
 
 	// Buyers on a waiting list come before this claim, so offer them the seats of expired holds.
-	officeInUse := g.Office.InUse()
 	if officeInUse && !g.serveWaitingLists(now, e, out) {
 		g.Office.After(now)
 		return
@@ -63,6 +72,25 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 	if officeInUse || !isPlain {
 		g.Office.After(now)
 	}
+}
+
+// rejectIfUnchecked reports whether a claim lacks terms that one of its events needs, because its node has not applied a change
+// of the settings. out is then the rejection, or the first result of a retry.
+func (g *Group) rejectIfUnchecked(now int64, e *Envelope, out *shard.Result) bool {
+	for item := range e.ClaimedItems() {
+		event := e.ClaimedEvent(item)
+		stored := g.State.Event(event)
+		if stored == nil || !stored.NeedsTerms() || e.hasTermsFor(event) {
+			continue
+		}
+		out.Reset(now)
+		if !g.replayIfRetry(now, e, out) {
+			out.Event = event
+			out.Err = boxoffice.ErrSettingsChanged
+		}
+		return true
+	}
+	return false
 }
 
 // applyWithAdmission applies a claim that comes through a waiting room. knownToBeNew means that the caller has ruled out a retry,
@@ -107,3 +135,11 @@ func (g *Group) replayIfRetry(now int64, e *Envelope, out *shard.Result) (isRetr
 }
 
 func isNew(out *shard.Result) bool { return out.Err == nil && !out.Replayed }
+
+// hasTermsFor counts a plain span's versions of the settings as terms.
+func (e *Envelope) hasTermsFor(event uint32) bool {
+	if claim, ok := e.Cmd.(*shard.Claim); ok && len(claim.Settings) > 0 {
+		return true
+	}
+	return e.Terms != nil && slices.ContainsFunc(e.Terms.Events, func(t boxoffice.EventTerms) bool { return t.Event == event })
+}

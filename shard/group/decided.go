@@ -16,6 +16,9 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 		e = g.withKnownKey(now, *e)
 	}
 
+	if g.Office.InUse() && g.rejectIfUnchecked(now, e, out) {
+		return true
+	}
 	if e.Terms != nil || e.HasAdmission() {
 		// A retry gets its first result, even if its voucher is used up or its admission has ended.
 		out.Reset(now)

@@ -21,6 +21,9 @@ type HoldLimits struct {
 	Offers   *OfferRules    // if nil, buyers who ask for seats in a waiting room get nothing
 	Guests   network.Rules  // the limits of buyers without an account
 	Products *ProductLimits // nil if no area has a limit for its product
+
+	// NeedsTerms means that every claim must name the version of the settings with which it was checked.
+	NeedsTerms bool
 }
 
 // These limits apply to a buyer unless the event sets others.
@@ -38,6 +41,12 @@ const (
 
 // HoldLimits returns the event's limits on holds.
 func (e *Event) HoldLimits() HoldLimits { return e.limits }
+
+// NeedsTermsVersion adds HoldLimits.NeedsTerms.
+const NeedsTermsVersion = 20
+
+// NeedsTerms returns that field of the limits, without copying the others.
+func (e *Event) NeedsTerms() bool { return e.limits.NeedsTerms }
 
 // SetHoldLimits replaces the event's limits on holds. Existing holds keep their seats and their expiry.
 func (e *Event) SetHoldLimits(l HoldLimits) {
@@ -187,7 +196,7 @@ func (l *HoldLimits) ListNewer(f *fields.Fields) {
 }
 
 func (l *HoldLimits) hasNewerLimits() bool {
-	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{} || l.Products != nil
+	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{} || l.Products != nil || l.NeedsTerms
 }
 
 // newerLimits encodes only the fields that need cluster version 17 or later.
@@ -196,6 +205,7 @@ type newerLimits HoldLimits
 func (l *newerLimits) Fields(f *fields.Fields) {
 	(*HoldLimits)(l).ListNewer(f)
 	fields.Optional(f, &l.Products, (*ProductLimits).Fields)
+	f.Bool(&l.NeedsTerms)
 }
 
 func (l *HoldLimits) types() TypeLimits {

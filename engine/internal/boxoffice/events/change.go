@@ -159,6 +159,9 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 		return nil, err
 	}
 	setRounding(next)
+	if next.Narrows(&ref.Settings) && m.Replicas.Supports(inventory.NeedsTermsVersion) {
+		next.Narrowed = true
+	}
 	*channels, err = settings.ChannelChanges(ref.ID, ref.Chart, existingChannels, spec.Channels)
 	if err != nil {
 		return nil, err

@@ -20,9 +20,9 @@ type PriceList struct {
 	ForBuyers *pricing.Settings // the ticket types and rules that a buyer without a channel sees
 	Chart     *chart.Index      // indexed by the log's seat numbers
 	Currency  string            // empty: nothing costs anything
-	// NeedsTerms means that a price depends on more than the seat, so every claim must carry its ticket types and voucher.
+	// NeedsTerms means that every claim must carry terms: a price depends on more than the seat, or the settings are Narrowed.
 	NeedsTerms bool
-	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
+	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or if a price depends on more
 	TypeLimits inventory.TypeLimits
 	// Unpriced lists the categories that lack a price although the event has prices. Only earlier releases accepted such settings.
 	Unpriced []string
@@ -40,10 +40,11 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p.firstNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{First: true}) })
 	p.laterNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{}) })
 	p.Currency = p.List.Currency()
-	p.NeedsTerms = !p.OnlyByPlace()
+	onlyByPlace := p.OnlyByPlace()
+	p.NeedsTerms = !onlyByPlace || s.Narrowed
 
 	// With a price for each seat, a claim only adds numbers.
-	if p.Currency == "" || p.NeedsTerms {
+	if p.Currency == "" || !onlyByPlace {
 		return p
 	}
 	p.Seats = make([]int64, c.Len())

@@ -82,6 +82,7 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 // claim. It leaves out OfferRules and ProductLimits, which depend on the chart.
 func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	l := s.HoldLimits()
+	l.NeedsTerms = s.Narrowed
 	if types := s.TypeLimits(); len(types) > 0 {
 		l.Types = &types
 	}
@@ -89,6 +90,20 @@ func (s *Settings) LimitsToStore() inventory.HoldLimits {
 		l.Presales = &presales
 	}
 	return l
+}
+
+// Narrows reports whether s forbids a claim without terms that was allowed under old, and that the log would grant.
+func (s *Settings) Narrows(old *Settings) bool {
+	least, most := s.claimSizes()
+	oldLeast, oldMost := old.claimSizes()
+	narrowsSizes := least > oldLeast || most < oldMost
+	narrowsGuests := old.GuestCheckout && (!s.GuestCheckout || s.ConfirmEmail && !old.ConfirmEmail)
+	return narrowsSizes || narrowsGuests || s.PairCompanions && !old.PairCompanions
+}
+
+func (s *Settings) claimSizes() (least, most int) {
+	l := cmp.Or(s.Limits, new(eventspec.Limits))
+	return max(l.MinPerClaim, 1), cmp.Or(l.MaxPerClaim, seating.MaxSeatsPerHold)
 }
 
 // GuestRules returns what the log needs to limit a network's share, and to hold no seats for a waiting guest who could not buy them.

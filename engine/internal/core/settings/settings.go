@@ -27,6 +27,9 @@ type Settings struct {
 	FirstChannels []byte `json:"first_channels,omitempty"`
 	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
+	// Narrowed means that a change has forbidden claims that were allowed before, by a rule that only the engine checks. Claims then
+	// carry terms, so that the log rejects those of a node that lacks the change.
+	Narrowed bool `json:"narrowed,omitempty"`
 	// Presales is keyed by channel.
 	Presales map[string]eventspec.Presale `json:"presales,omitempty"`
 	// Packages are not in Spec, so they survive a change of the spec, and a copy of the event has none.
@@ -52,6 +55,7 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	s.Channels = nil
 	if old != nil {
 		s.Packages = old.Packages
+		s.Narrowed = old.Narrowed
 		s.Timezone = cmp.Or(s.Timezone, old.Timezone)
 	}
 	s.Timezone = cmp.Or(s.Timezone, "UTC")
