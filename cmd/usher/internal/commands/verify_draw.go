@@ -188,6 +188,7 @@ func (v *drawVerdict) print(t *cli.Term) {
 		return
 	}
 	t.Printf("The draw matches: it gives every published place.\n")
+	t.Printf("That does not show that the entrants are real people, or that the operator tried only one entropy.\n")
 	if e := v.Entrant; e != nil {
 		tier := ""
 		if e.Tier != "" {
