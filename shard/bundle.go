@@ -46,6 +46,8 @@ type BundleInfo struct {
 	Pending []uint16 // groups that have not yet acknowledged the bundle's state
 	Since   int64    // unix ms, while the bundle is open. In the home group: when it may be aborted. Elsewhere: when it began
 	Split   Split    // set if the bundle is split
+
+	Revision Revision // see bundle_relay.go
 }
 
 // bundle is the stored form of a BundleInfo. Its slices are replaced, never changed in place, because a snapshot may be reading them.
@@ -60,6 +62,8 @@ type bundle struct {
 	key     inventory.Key // kept only in the home group, while the bundle is open
 	parts   []Part
 	pending []uint16
+
+	revision Revision
 }
 
 // bundles keeps booked bundles forever, like bookings.
@@ -110,7 +114,9 @@ func (b *bundles) reindex(n uint32, r *bundle) {
 	}
 }
 
-func (r *bundle) busy() bool { return r.state == BundleOpen || len(r.pending) > 0 }
+func (r *bundle) busy() bool {
+	return r.state == BundleOpen || len(r.pending) > 0 || r.revision.Seq != 0
+}
 
 // Sum returns the contribution of bundle n to the state's digest.
 func (r *bundle) Sum(n uint32) uint64 {
@@ -133,6 +139,9 @@ func (r *bundle) Sum(n uint32) uint64 {
 	for _, g := range r.pending {
 		h = frame.Mix(h, uint64(g)^frame.K2)
 	}
+	if r.revision.Seq != 0 {
+		h = frame.Mix(h^uint64(r.revision.Kind), r.revision.Seq)
+	}
 	return h
 }
 
@@ -152,7 +161,9 @@ func (s *State) Bundle(n uint32) (BundleInfo, bool) {
 	if r == nil {
 		return BundleInfo{}, false
 	}
-	return BundleInfo{Number: n, State: r.state, Home: r.home, At: r.at, Parts: r.parts, Pending: r.pending, Since: r.since, Split: r.split}, true
+	return BundleInfo{
+		Number: n, State: r.state, Home: r.home, At: r.at, Parts: r.parts, Pending: r.pending, Since: r.since, Split: r.split, Revision: r.revision,
+	}, true
 }
 
 // JoinedBundle returns this group's record of a bundle that another group decides.

@@ -7,12 +7,16 @@ func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.Chan
 	s.beginFeed()
 
 	// Readers of the feed see only a bundle's first record. Cluster versions before TicketsVersion always published the named record.
-	r := s.bundles.Get(s.at(event).Booking(booking).Bundle)
+	bundle := s.at(event).Booking(booking).Bundle
+	r := s.bundles.Get(bundle)
 	firstRecordIsHere := r != nil && r.home == 0
 	if firstRecordIsHere && s.Version() >= TicketsVersion {
 		event, booking = r.parts[0].Event, r.parts[0].Booking
 	}
 	s.noteChange(now, s.own(event), booking, kind, nil)
+	if r != nil && r.home != 0 {
+		s.revise(bundle, kind)
+	}
 }
 
 // Trim cancels seats of a booking without validating the command. The caller has checked the seats and the refund.

@@ -10,12 +10,16 @@ import (
 const (
 	bundleHasLife = 0x80 // its maximum lifetime follows
 	bundleIsSplit = 0x40 // the record ends with its Split and the End of each part
+	bundleRevised = 0x20 // its Revision follows the pending groups
 )
 
 func (r *bundle) Write(f *frame.Writer) {
 	state := uint8(r.state)
 	if r.split.Sold > 0 {
 		state |= bundleIsSplit
+	}
+	if r.revision.Seq != 0 {
+		state |= bundleRevised
 	}
 	if r.life == (inventory.Life{}) {
 		f.U8(state)
@@ -41,6 +45,10 @@ func (r *bundle) Write(f *frame.Writer) {
 	f.U32(uint32(len(r.pending)))
 	for _, g := range r.pending {
 		f.U16(g)
+	}
+	if r.revision.Seq != 0 {
+		f.U64(r.revision.Seq)
+		f.U8(uint8(r.revision.Kind))
 	}
 	if r.split.Sold > 0 {
 		f.U8(r.split.Sold)
@@ -68,7 +76,7 @@ func (s *State) readBundles(f *frame.Reader) frame.Kind {
 
 func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	flags := f.U8()
-	r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit))
+	r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit | bundleRevised))
 	if flags&bundleHasLife != 0 {
 		r.life = inventory.Life{Buyer: f.U32(), Others: f.U32()}
 	}
@@ -96,6 +104,12 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 		r.pending = append(r.pending, f.U16())
 	}
 
+	if flags&bundleRevised != 0 {
+		r.revision = Revision{f.U64(), inventory.ChangeKind(f.U8())}
+		if r.revision.Seq == 0 || !isBookingChange(r.revision.Kind) {
+			f.Fail("a bundle's change %d is of kind %d", r.revision.Seq, r.revision.Kind)
+		}
+	}
 	if flags&bundleIsSplit != 0 {
 		r.readSplit(f)
 	}

@@ -67,14 +67,17 @@ func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 		return GuestPage{}, err
 	}
 
-	// Only a booking's other events may know its cancellation and its code.
+	// Only a booking's other events may know its cancellation, its code and its order.
 	page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool {
 		c := corrections[g.BookingID]
 		return c != nil && c.Cancelled
 	})
 	for i := range page.Items {
-		if c := corrections[page.Items[i].BookingID]; c != nil {
-			page.Items[i].BookingCode = c.Code
+		attendee := &page.Items[i]
+		if c := corrections[attendee.BookingID]; c != nil {
+			attendee.BookingCode = c.Code
+			attendee.OrderReference = c.Order.Reference
+			attendee.Name = c.NameOn(attendee.TicketID)
 		}
 	}
 	if !engine.CallerFrom(ctx).Identity.May(access.Read) {
@@ -101,8 +104,8 @@ func (e *instance) attendeePage(v txn.View, q *GuestQuery, corrections records.C
 		if passes[booking] == nil {
 			passes[booking], err = doorPasses(v, booking)
 		}
-		corrections.Note(v, booking)
 		page.Items[i] = describeAttendee(v, &found[i], passes[booking])
+		corrections.Note(v, booking).NoteTicket(page.Items[i].TicketID, found[i].Key)
 	}
 	return page, err
 }
@@ -117,7 +120,7 @@ func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Gue
 		BookingCode:    v.BookingCode(booking),
 		Door:           checkin.Door,
 		HolderID:       string(v.Inventory().BookingHolder(booking)),
-		OrderReference: tickets.OrderOf(v, booking).Reference,
+		OrderReference: v.Office.Order(v.No, booking).Reference,
 	}
 
 	if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == shardoffice.ScanExit {

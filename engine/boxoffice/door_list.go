@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/records"
@@ -83,10 +83,26 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 	}
 
 	ctx = replicas.OneRead(ctx)
+	ref, _, err := e.Find(ctx, tickets.EventToList(q.EventID, q.After), invalid)
+	if err != nil {
+		return DoorList{}, err
+	}
+	foundElsewhere, err := namedElsewhere(ctx, ref, q.Name)
+	if err != nil {
+		return DoorList{}, err
+	}
+
+	var list DoorList
 	corrections := make(records.Corrections)
-	list, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (DoorList, error) {
-		return doorListPage(v, &q, corrections)
-	}, invalid)
+	err = txn.Read(ctx, ref, func(v txn.View) (err error) {
+		list, err = doorListPage(v, &q, foundElsewhere, corrections)
+		return err
+	})
+
+	// A change that another group has relayed comes only once, so this node must have what that group has.
+	if q.After != "" && replicas.LevelOf(ctx) != replicas.Local {
+		ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
+	}
 	if err == nil {
 		err = corrections.Read(ctx)
 	}
@@ -94,7 +110,7 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 		return DoorList{}, err
 	}
 
-	// Only a booking's other events may know its code, its cancellation and its buyer's name.
+	// Only a booking's other events may know its code, its cancellation and its names.
 	for i := range list.Items {
 		item := &list.Items[i]
 		c := corrections[item.BookingID]
@@ -106,30 +122,58 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 			item.Tickets = []DoorTicket{}
 		}
 		if len(item.Tickets) > 0 {
-			item.BuyerName, err = records.BuyerName(ctx, c.Record)
+			item.BuyerName = c.Order.BuyerName
 		}
-		if err != nil {
-			return DoorList{}, err
+		for k := range item.Tickets {
+			item.Tickets[k].Name = c.NameOn(item.Tickets[k].TicketID)
 		}
 	}
 	return list, nil
 }
 
-func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections) (list DoorList, err error) {
+// namedElsewhere searches the event's bookings whose orders are in other groups. It finds none for an empty name.
+func namedElsewhere(ctx context.Context, ref *catalog.Event, name string) (found []uint32, err error) {
+	if name == "" {
+		return nil, nil
+	}
+	var candidates []uint32
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		candidates = tickets.OrderedElsewhere(v)
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	for _, booking := range candidates {
+		matches, err := records.OrderMatches(ctx, records.Ref{Event: ref, Number: booking}, &shardoffice.OrderQuery{Name: name})
+		if err != nil {
+			return nil, err
+		}
+		if matches {
+			found = append(found, booking)
+		}
+	}
+	return found, nil
+}
+
+func doorListPage(v txn.View, q *DoorListQuery, foundElsewhere []uint32, corrections records.Corrections) (list DoorList, err error) {
 	list.Items = []DoorBooking{}
 	list.Cancelled = v.Office.IsCancelled(v.No)
 
 	ticketsLeft := q.Limit
 	add := func(booking uint32) bool {
-		corrections.Note(v, booking)
 		var b DoorBooking
-		b, err = doorBooking(v, booking)
+		b, err = doorBooking(v, booking, corrections.Note(v, booking))
 		list.Items = append(list.Items, b)
 		ticketsLeft -= max(len(b.Tickets), 1)
 		return ticketsLeft > 0 && err == nil
 	}
 
 	if q.Name != "" {
+		for _, booking := range foundElsewhere {
+			if !add(booking) {
+				return list, err
+			}
+		}
 		tickets.Named(v, q.Name, add)
 		return list, err
 	}
@@ -157,7 +201,7 @@ func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections)
 	return list, err
 }
 
-func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
+func doorBooking(v txn.View, booking uint32, correction *records.Correction) (DoorBooking, error) {
 	passes, err := doorPasses(v, booking)
 	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}
 	if err != nil {
@@ -173,6 +217,7 @@ func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 		if last, ok := v.Office.ScansOf(shardoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
 			listed.LastScan = &DoorScan{At: localtime.FromLog(last.At), Door: last.Door, Exit: last.Kind == shardoffice.ScanExit}
 		}
+		correction.NoteTicket(listed.TicketID, t.Key)
 		b.Tickets = append(b.Tickets, listed)
 	}
 	return b, err

@@ -121,7 +121,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		case err != nil && i > 0:
 			// Shops must learn of the parts that are already reissued. This announcement has no idempotency key: with the
 			// request's, that of a later retry would count as a duplicate.
-			_ = e.announceReissue(context.WithoutCancel(ctx), first, booking, "")
+			_ = e.announceReissue(context.WithoutCancel(ctx), first, booking, parts[:i], "")
 			return 0, replicas.Applied(err)
 		case err != nil:
 			return 0, err
@@ -130,15 +130,22 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		}
 	}
 
-	// The feed lists a booking only in the group of its first event. Without an announcement there, shops would keep the tickets
-	// that another group has ended.
-	if slices.ContainsFunc(parts, func(part tickets.Part) bool { return part.Event.Group != first.Group }) {
-		return version, replicas.Applied(e.announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
-	}
-	return version, nil
+	return version, replicas.Applied(e.announceReissue(context.WithoutCancel(ctx), first, booking, parts, r.IdempotencyKey))
 }
 
-func (e *instance) announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
+// announceReissue tells the feed in the first event's group of the parts that other groups have reissued. Shops would otherwise keep
+// the ended tickets.
+func (e *instance) announceReissue(ctx context.Context, first *catalog.Event, booking uint32, parts []tickets.Part, key string) error {
+	mustAnnounce := false
+	for _, part := range parts {
+		if part.Event.Group != first.Group {
+			relays := e.Events.Bundles.RelayBooking(ctx, part.Event.Group, part.Event.No, part.Booking)
+			mustAnnounce = mustAnnounce || !relays
+		}
+	}
+	if !mustAnnounce {
+		return nil
+	}
 	_, err := backstage.Commit(ctx, &e.Steps, txn.Op[struct{}]{
 		Event: first, Key: e.IdempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
 		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {

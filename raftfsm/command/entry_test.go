@@ -248,6 +248,8 @@ func everyCommand() []Envelope {
 			Settings: []uint32{1, 300, 1}, TTL: 1000, Holder: []byte("b"), Override: true,
 		}},
 		{Cmd: &group.TakeOver{Event: 1, From: "a", To: "b", Confirmed: true, Email: "b@example.org"}},
+		{Cmd: &shard.Relay{Txn: shard.Txn{Home: 1, Bundle: 2}, Kind: inventory.ChangeCheckedIn}},
+		{Cmd: &shard.Relayed{Bundle: 1, Seq: 2}},
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // AnnounceBooking moves a booking over several events to the end of the feed, after another group has changed the tickets in one
-// of them.
+// of them. From shard.RelayVersion on, shard.Relay does that.
 type AnnounceBooking struct {
 	Event, Booking uint32
 	Key            inventory.Key

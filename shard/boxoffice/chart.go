@@ -183,10 +183,12 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 		// The feed shows a bundle as its first record.
 		event := c.Event
 		shown := booking
-		if bundle, ok := o.seats.Bundle(e.Booking(booking).Bundle); ok && bundle.Home == 0 {
+		bundle, isBundle := o.seats.Bundle(e.Booking(booking).Bundle)
+		if isBundle && bundle.Home == 0 {
 			event, shown = bundle.Parts[0].Event, bundle.Parts[0].Booking
 		}
-		if o.seats.BookingIsShown(event, shown) {
+		isRelayed := bundle.Home != 0 && o.seats.Version() >= shard.RelayVersion
+		if isRelayed || o.seats.BookingIsShown(event, shown) {
 			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails)
 		}
 	}

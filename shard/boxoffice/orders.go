@@ -110,7 +110,7 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 		}
 		if !next.Order.equal(&old.Order) {
 			o.write(c.Event).orders.store(o.gen, next)
-			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails)
+			o.seats.NoteOrder(now, c.Event, c.Booking)
 		}
 		if !next.Order.keepsAllOf(&old.Order) {
 			o.seats.NoteRemoval() // older log entries and snapshots still contain the removed personal data

@@ -3,7 +3,6 @@ package group
 import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -101,7 +100,7 @@ func (g *Group) eraseBooking(now int64, event, booking uint32, pseudonym []byte,
 	// The feed lets shops erase their copies.
 	changed := holderChanged || orderChanged
 	if changed && g.State.BookingIsShown(event, booking) {
-		g.State.NoteChange(now, event, booking, inventory.ChangeDetails)
+		g.State.NoteOrder(now, event, booking)
 	}
 }
 

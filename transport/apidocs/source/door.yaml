@@ -219,14 +219,11 @@ paths:
         If a ticket has a valid signature and is not in the copy, compare its id with `sold_after`, character by character. An id
         that sorts after it was sold since. Any other has ended, or has replaced a listed one since. If it sorts between `from` and
         `to` of a range in `lost`, a [restore](/docs/operations/backup#the-door) has lost its sale.
-
-        The `buyer_name` of a multi-event booking is stored with its first event. If that is in another group, a correction or an
-        erasure of the name reaches this list only with the booking's next change, or when the list is read from the start.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {name: after, in: query, description: 'The `next` cursor from the previous response.', schema: {type: string}}
       - {name: limit, in: query, description: 'The page ends with the booking that reaches this many tickets.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
-      - {name: name, in: query, description: 'Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is not found if its first event is in another group. Not with `after`.', schema: {type: string}}
+      - {name: name, in: query, description: 'Returns one page with the bookings whose buyer or attendee has each of these words in their name. Not with `after`.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':

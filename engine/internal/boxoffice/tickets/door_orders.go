@@ -11,12 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// OrderOf returns a booking's order, unless its first event is in another group.
-func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
-	at := orderRecordOf(v, booking)
-	return v.Office.Order(at.Event, at.Booking)
-}
-
 // orderRecordOf returns a booking's record in its first event if that is in this group, and otherwise the given record.
 func orderRecordOf(v txn.View, booking uint32) boxoffice.OrderAt {
 	if first := v.Seats().NightOf(v.No, booking); first.Booking != 0 {
@@ -71,17 +65,30 @@ func EventToList(eventID, cursor string) catalog.Target {
 
 const maxSearched = 2000
 
-// Named yields the bookings with tickets whose buyer or an attendee matches name.
+// Named yields the bookings with tickets whose buyer or an attendee matches name, without those of OrderedElsewhere.
 func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
-	ev := v.Inventory()
 	for _, event := range eventsWithOrders(v) {
 		scan := shard.BookingScan{Event: event, Look: maxSearched, Most: maxSearched}
 		for _, found := range v.Office.FindOrders(&boxoffice.OrderQuery{Name: name}, &scan, nil) {
 			n := recordOn(v, boxoffice.OrderAt{Event: event, Booking: found})
-			hasTickets := n != 0 && ev.Booking(n).State == inventory.BookingBooked && len(ev.BookingSeats(n)) > 0
-			if hasTickets && !yield(n) {
+			if n != 0 && hasTickets(v, n) && !yield(n) {
 				return
 			}
 		}
 	}
+}
+
+// OrderedElsewhere returns the bookings with tickets whose orders are in other groups.
+func OrderedElsewhere(v txn.View) (bookings []uint32) {
+	for n := uint32(1); n <= v.Inventory().Bookings(); n++ {
+		if v.Bundle(n).Home != 0 && hasTickets(v, n) {
+			bookings = append(bookings, n)
+		}
+	}
+	return bookings
+}
+
+func hasTickets(v txn.View, booking uint32) bool {
+	ev := v.Inventory()
+	return ev.Booking(booking).State == inventory.BookingBooked && len(ev.BookingSeats(booking)) > 0
 }

@@ -38,6 +38,7 @@ func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Replica, before map
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
 	seen = make(map[uint32]bool, len(busy))
 	next = jobs.Never
+	var revised []shard.BundleInfo
 	for i := range busy {
 		b := &busy[i]
 		seen[b.Number] = true
@@ -46,10 +47,15 @@ func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Replica, before map
 			next = 0
 			continue
 		}
-		if ctx.Err() == nil {
+		if b.Revision.Seq != 0 {
+			revised = append(revised, *b)
+		}
+		isUnfinished := b.State == shard.BundleOpen || len(b.Pending) > 0
+		if isUnfinished && ctx.Err() == nil {
 			c.advanceBundle(ctx, g.No(), b, g.Now())
 		}
 	}
+	c.relayAll(ctx, g.No(), revised)
 	return seen, next
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/publicid"
-	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -89,19 +88,4 @@ func Code(ctx context.Context, b Ref) (string, error) {
 		return "", err
 	}
 	return whole.Event.BookingCode(whole.Number), nil
-}
-
-// BuyerName returns the name in the whole booking that contains b, or "". It does not wait for this replica to be current.
-func BuyerName(ctx context.Context, b Ref) (name string, err error) {
-	whole, err := WholeBooking(ctx, b)
-	if errors.Is(err, inventory.ErrUnknownBooking) {
-		return "", nil
-	} else if err != nil {
-		return "", err
-	}
-	err = txn.Local(ctx, whole.Event, func(v txn.View) error {
-		name = v.Office.Order(v.No, whole.Number).BuyerName
-		return nil
-	})
-	return name, err
 }

@@ -19,13 +19,32 @@ type Correction struct {
 	Record    Ref
 	Code      string
 	Cancelled bool
+	Order     Order
+
+	keys map[string]uint32 // by ticket id
 }
 
-func (c Corrections) Note(v txn.View, n uint32) {
-	if v.Inventory().Booking(n).Bundle != 0 {
-		c[v.BookingID(n)] = &Correction{Record: Ref{v.Event, n}}
+// Note returns the correction of record n, or nil if it needs none.
+func (c Corrections) Note(v txn.View, n uint32) *Correction {
+	if v.Inventory().Booking(n).Bundle == 0 {
+		return nil
+	}
+	id := v.BookingID(n)
+	if c[id] == nil {
+		c[id] = &Correction{Record: Ref{v.Event, n}, keys: make(map[string]uint32)}
+	}
+	return c[id]
+}
+
+// NoteTicket prepares NameOn for a ticket of the record. c may be nil.
+func (c *Correction) NoteTicket(id string, key uint32) {
+	if c != nil {
+		c.keys[id] = key
 	}
 }
+
+// NameOn returns the attendee of a noted ticket, or "".
+func (c *Correction) NameOn(ticketID string) string { return c.Order.NameOn(c.keys[ticketID]) }
 
 func (c Corrections) Read(ctx context.Context) (err error) {
 	for _, correction := range c {
@@ -34,6 +53,10 @@ func (c Corrections) Read(ctx context.Context) (err error) {
 			return err
 		}
 		correction.Code, err = Code(ctx, correction.Record)
+		if err != nil {
+			return err
+		}
+		correction.Order, err = OrderOf(ctx, correction.Record)
 		if err != nil {
 			return err
 		}
