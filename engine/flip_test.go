@@ -106,6 +106,32 @@ func TestFlippedBitInEachFile(t *testing.T) {
 	}
 }
 
+func TestCorruptLastAppendIsLeftOutOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	e, event := open(t, engine.Config{Dir: dir, Groups: 1})
+	hold(t, e, event, "A-1")
+	claim(t, e, engine.HoldRequest{EventID: event, SeatIDs: []string{"A-2"}, HolderID: "the-last-holder"})
+	noError(t, e.Close())
+
+	path := must(filepath.Glob(filepath.Join(dir, "groups", "01", "wal", "*.wal")))(t)[0]
+	data := must(os.ReadFile(path))(t)
+	data[bytes.Index(data, []byte("the-last-holder"))] ^= 3
+	noError(t, os.WriteFile(path, data, 0o600))
+
+	_, err := engine.Open(t.Context(), engine.Config{Dir: dir})
+	if !errors.Is(err, engine.ErrDamaged) || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "--allow-partial") {
+		t.Errorf("the node says: %v", err)
+	}
+	recovered := filepath.Join(t.TempDir(), "data")
+	wantIs(t, "a plain recovery", errOf(engine.Recover(t.Context(), dir, recovered, engine.RestoreOptions{})), engine.ErrDamaged)
+	report := must(engine.RecoverWith(t.Context(), dir, recovered, engine.RestoreOptions{}, engine.BackupSource{AllowPartial: true}))(t)
+	if !strings.Contains(fmt.Sprint(report.Warnings), path) || !bytes.Equal(must(os.ReadFile(path))(t), data) {
+		t.Errorf("the file has changed, or the warnings do not name it: %q", report.Warnings)
+	}
+	wantHeld(t, start(t, engine.Config{Dir: recovered}), []string{event}, 1, 0)
+}
+
 // The first erasure reads the oldest event from the directory's archive, outside the replica's lock.
 func TestFlippedBitInTheArchiveStopsTheNode(t *testing.T) {
 	if runtime.GOOS != "linux" {

@@ -147,7 +147,8 @@ func Recover(ctx context.Context, from, dir string, o RestoreOptions) (*RecoverR
 }
 
 // RecoverWith is Recover for a node that may lack erasures and decisions about access. It takes them from later.Store and
-// later.ErasuresFrom, and has the errors of RestoreFrom too.
+// later.ErasuresFrom, and has the errors of RestoreFrom too. With later.AllowPartial, which needs no Store, it leaves out the
+// corrupt end of a log, although those writes may have been acknowledged.
 func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later BackupSource) (*RecoverReport, error) {
 	switch {
 	case ctx == nil:
@@ -163,6 +164,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	var reapplied erasures.Reapplied
 	var access AccessReport
 	var facts restoredFacts
+	folder.AllowPartial = later.AllowPartial
 	folder.Visit = facts.add
 	folder.Amend = func(all []machine.Machine) (err error) {
 		state := &continuous.State{Machines: all}

@@ -277,7 +277,8 @@ func (g *Group) checkLength(timePath string) error {
 		return err
 	}
 	if end := max(last, snapshot); end < timeFile.Index {
-		return disk.Damaged(g.stores.LogPath, fmt.Errorf("log and snapshots end at entry %d, but entry %d had been applied", end, timeFile.Index))
+		lost := fmt.Errorf("log and snapshots end at entry %d, but entry %d had been applied. %s", end, timeFile.Index, store.LostEndRemedy)
+		return disk.Damaged(g.stores.LogPath, lost)
 	}
 	return nil
 }

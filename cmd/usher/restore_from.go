@@ -22,7 +22,7 @@ import (
 type storeFlags struct {
 	ErasuresFrom []string `sep:"none" placeholder:"URL" help:"A continuous backup of the same cluster, or of one that was restored from it. Its later erasures, key revocations and other changes of access are applied again. Repeatable."`
 	IdentityFile string   `placeholder:"FILE" help:"The file from age-keygen that decrypts continuous backups; - reads standard input."`
-	AllowPartial bool     `help:"If an object of a continuous backup is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
+	AllowPartial bool     `help:"If an object of a continuous backup is corrupt or missing and cannot be bypassed, or the end of a recovered log is, restore what comes before it instead of failing."`
 }
 
 // fromStore restores or verifies a continuous backup. If file is not nil, it restores that file instead, and takes only the later

@@ -28,7 +28,11 @@ func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, er
 		return nil, fmt.Errorf("usher: %s and %s must not be inside each other", from, f.Dir)
 	}
 
-	old, err := inspect.Replay(ctx, from)
+	replay := inspect.Replay
+	if f.AllowPartial {
+		replay = inspect.ReplayPartial
+	}
+	old, err := replay(ctx, from)
 	if err != nil {
 		return nil, err
 	}

@@ -35,6 +35,8 @@ type NewFolder struct {
 	// Isolated makes the isolation permanent. Otherwise a later restore with Live or Replace ends it.
 	Isolated bool
 
+	// AllowPartial lets Recover leave out the corrupt end of a log.
+	AllowPartial bool
 	// Amend may change the states that Recover has read. It may be nil.
 	Amend func([]machine.Machine) error
 	// Visit is called with each state before the state is written. It may be nil.

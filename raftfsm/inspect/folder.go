@@ -15,7 +15,7 @@ import (
 type Folder struct {
 	ReplicaReport
 	Machines []machine.Machine // by group, each at its GroupReport.Applied
-	Warnings []string          // about entries that were left out because of a panic
+	Warnings []string          // about entries that were left out
 	in       *inspection
 }
 
@@ -23,7 +23,17 @@ type Folder struct {
 // state is the one before that entry. A problem in the data is an error that wraps disk.ErrDamaged. Other errors are as for
 // Folders.
 func Replay(ctx context.Context, dir string) (*Folder, error) {
-	in := &inspection{report: &Report{Problems: []string{}}, salvage: true}
+	return replay(ctx, dir, &inspection{})
+}
+
+// ReplayPartial is Replay, but a log whose end is corrupt or missing is replayed up to there, with a warning.
+func ReplayPartial(ctx context.Context, dir string) (*Folder, error) {
+	return replay(ctx, dir, &inspection{partial: true})
+}
+
+func replay(ctx context.Context, dir string, in *inspection) (*Folder, error) {
+	in.report = &Report{Problems: []string{}}
+	in.salvage = true
 	folder, err := in.readFolder(ctx, dir)
 	if err != nil {
 		in.close()
@@ -45,9 +55,7 @@ func (in *inspection) readFolder(ctx context.Context, dir string) (*Folder, erro
 	folder := &Folder{ReplicaReport: in.report.Replicas[0], in: in}
 	for _, g := range in.replicas[0].groups {
 		folder.Machines = append(folder.Machines, g.m)
-		if g.warning != "" {
-			folder.Warnings = append(folder.Warnings, g.warning)
-		}
+		folder.Warnings = append(folder.Warnings, g.warnings...)
 	}
 	return folder, nil
 }

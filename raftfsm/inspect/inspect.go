@@ -100,6 +100,7 @@ type inspection struct {
 	replicas []*storedReplica
 	// salvage is for a recovery. A group that has halted with a panic is read up to that entry, and evicted events are not checked.
 	salvage bool
+	partial bool // a log whose end is corrupt or missing is read up to there
 }
 
 type storedReplica struct {
@@ -125,7 +126,8 @@ type storedGroup struct {
 	m        machine.Machine // the state at report.Applied; nil if the replay has failed
 	problems []string
 	panicked error // why the last replay ended, if that was a panic
-	warning  string
+	warnings []string
+	partial  bool // as in inspection
 }
 
 func (in *inspection) open(dir string) error {
@@ -149,7 +151,7 @@ func (in *inspection) open(dir string) error {
 			in.problem("%s: the directory of group %d is missing", dir, i)
 			break
 		}
-		r.groups = append(r.groups, &storedGroup{no: i, groups: max(len(names)-1, 1), dir: filepath.Join(dir, "groups", name)})
+		r.groups = append(r.groups, &storedGroup{no: i, groups: max(len(names)-1, 1), dir: filepath.Join(dir, "groups", name), partial: in.partial})
 	}
 	return nil
 }
@@ -242,6 +244,10 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	g.report.Totals = machine.TotalsOf(m)
 	g.report.Voters = g.voters()
 	return nil
+}
+
+func (g *storedGroup) warn(format string, args ...any) {
+	g.warnings = append(g.warnings, fmt.Sprintf(format, args...))
 }
 
 func (g *storedGroup) problem(format string, args ...any) {

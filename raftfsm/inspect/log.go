@@ -25,9 +25,13 @@ type entryMark struct {
 
 func (g *storedGroup) openLog() {
 	g.report.LogStore = store.KindOf(g.dir)
+	var options []store.Option
+	if g.partial {
+		options = append(options, store.WithoutCorruptEnd(func(err error) { g.warn("%v; it and all later entries are left out", err) }))
+	}
 	err := machine.CatchPanic(func() (err error) {
 		const defaultSegmentBytes, readOnly = 0, true
-		g.stores, err = store.Open(g.dir, g.report.LogStore, defaultSegmentBytes, readOnly)
+		g.stores, err = store.Open(g.dir, g.report.LogStore, defaultSegmentBytes, readOnly, options...)
 		return err
 	})
 	if err != nil {
@@ -129,10 +133,13 @@ func (g *storedGroup) checkEnds() {
 
 	timeFile, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName))
 	switch {
+	case err == nil && g.partial && timeFile.Index > g.report.Last:
+		g.report.Known = g.report.Last
+		g.warn("group %d: the acknowledged entries %d to %d are lost", g.no, g.report.Last+1, timeFile.Index)
 	case err == nil:
 		g.report.Known = max(g.report.Known, timeFile.Index)
 		if timeFile.Index > g.report.Last {
-			g.problem("log and snapshots end at entry %d, but entry %d had been applied: acknowledged entries are lost", g.report.Last, timeFile.Index)
+			g.problem("log and snapshots end at entry %d, but entry %d had been applied: acknowledged entries are lost. %s", g.report.Last, timeFile.Index, store.LostEndRemedy)
 		}
 	case !errors.Is(err, os.ErrNotExist):
 		g.problem("%v", err)

@@ -3,7 +3,6 @@ package inspect
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/store"
@@ -42,7 +41,7 @@ func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, err
 		return nil, nil
 	}
 	g.problems = g.problems[:len(g.problems)-1]
-	g.warning = fmt.Sprintf("%v. Entries %d to %d, which this node never applied, are left out. A fixed binary would recover them too", cause, record.From(), g.report.Last)
+	g.warn("%v. Entries %d to %d, which this node never applied, are left out. A fixed binary would recover them too", cause, record.From(), g.report.Last)
 	return g.replay(ctx, record.From()-1)
 }
 

@@ -86,7 +86,7 @@ func TestFullDiskLosesNothing(t *testing.T) {
 			last := uint64(10)
 			var err error
 			for ; err == nil; last += 3 {
-				err = s.Log.StoreLogs(testkit.Entries(last+1, 3, 1500))
+				err = NewSealedLog(s.Log, nil, nil).StoreLogs(testkit.Entries(last+1, 3, 1500))
 			}
 			last -= 3
 			if disk.WhyFull(err) != disk.Full {

@@ -41,8 +41,12 @@ func (l *walLog) Boundary(index uint64) (end uint64, ok bool) {
 	return end, true
 }
 
-// Purge only checks that the segments are gone. raft-wal removes a segment's file once its last reader is done, and only logs a failure.
+// Purge removes the copies of torn appends, and checks that the segments are gone. raft-wal removes a segment's file once its last
+// reader is done, and only logs a failure.
 func (l *walLog) Purge(index uint64) error {
+	if err := removeTorn(l.dir); err != nil {
+		return err
+	}
 	files, err := l.filer.List()
 	for _, first := range files {
 		if first <= index {

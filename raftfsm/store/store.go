@@ -51,12 +51,24 @@ type Stores struct {
 // Option changes how Open opens a store.
 type Option func(*storeConfig)
 
-type storeConfig struct{ logger hclog.Logger }
+type storeConfig struct {
+	logger       hclog.Logger
+	onCorruptEnd func(error)
+}
 
-// WithLogger sets raft-wal's logger. By default raft-wal logs nothing: its only message that matters, a
-// failed rotation, is also the error of the next append.
+// WithLogger sets the logger of a raft-wal log, which reports a torn append. By default nothing is logged.
 func WithLogger(l hclog.Logger) Option {
 	return func(c *storeConfig) { c.logger = l }
+}
+
+// LostEndRemedy tells an operator what to do about a log whose last entries are corrupt or missing.
+const LostEndRemedy = "Keep the data directory. In a cluster, replace the node's disk. Otherwise restore a backup, " +
+	"or give up the end of the log with: usher cluster recover --replace --allow-partial"
+
+// WithoutCorruptEnd ends a raft-wal log before the first corrupt append of its last segment, and tells f why. The stores must be
+// opened read-only.
+func WithoutCorruptEnd(f func(error)) Option {
+	return func(c *storeConfig) { c.onCorruptEnd = f }
 }
 
 // Open opens the stores in dir, and creates them unless readOnly is set. segmentBytes is the size of a raft-wal segment; 0 means
@@ -106,7 +118,7 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 	}
 
 	s := &Stores{}
-	if err := s.open(dir, kind, segmentBytes, readOnly, hasStable, cfg.logger); err != nil {
+	if err := s.open(dir, kind, segmentBytes, readOnly, hasStable, cfg); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -114,11 +126,11 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 
 // open opens the log before the stable store. A crash between the two leaves an empty log and no stable store, which
 // counts as a fresh directory.
-func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStable bool, logger hclog.Logger) error {
+func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStable bool, cfg storeConfig) error {
 	var err error
 	if kind == WAL {
 		s.LogPath = filepath.Join(dir, walDirName)
-		err = s.openWAL(s.LogPath, segmentBytes, readOnly, logger)
+		err = s.openWAL(s.LogPath, segmentBytes, readOnly, cfg)
 	} else {
 		s.LogPath = filepath.Join(dir, boltLogName)
 		err = s.openBoltLog(s.LogPath, readOnly)

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/fs"
@@ -25,22 +24,22 @@ const walMetaName = metadb.FileName
 
 var errNoStable = errors.New("raft-wal's stable store is not used")
 
-func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hclog.Logger) error {
-	meta := &walMeta{segmentBytes: segmentBytes, readOnly: readOnly}
+func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, cfg storeConfig) error {
+	meta := &walMeta{storeConfig: cfg, segmentBytes: segmentBytes, readOnly: readOnly}
 	files := &trackingFS{VFS: segmentFS{fs.New()}}
 	if readOnly {
-		files.VFS = readOnlyFS{fs.New()}
+		files.VFS = readOnlyFS{fs.New(), &meta.intactTail}
 	} else if err := disk.MakeDir(dir); err != nil {
 		return err
 	}
 	meta.files = files
-	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed, logger: logger}
-	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(logger))
+	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed, logger: cfg.logger}
+	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(cfg.logger))
 	files.endTracking(err != nil)
 	if err != nil {
 		return errors.Join(err, meta.Close())
 	}
-	s.Log = &walLog{w, meta, filer}
+	s.Log = &walLog{w, dir, meta, filer}
 	s.closers = append(s.closers, meta.Close, w.Close) // the log first, then its metadata
 	return nil
 }
@@ -51,8 +50,10 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 //
 // raft-wal calls CommitState from one goroutine at a time, never together with Load.
 type walMeta struct {
+	storeConfig
 	segmentBytes int
 	readOnly     bool
+	intactTail   []byte // if read-only: the tail without its torn or corrupt end; nil if it has no such end
 	files        types.VFS
 	db           *bbolt.DB
 	failed       firstError                          // the first failure of CommitState or of creating a segment
@@ -117,7 +118,7 @@ func (m *walMeta) verifySegments(dir string, state types.PersistentState) error 
 		return disk.Damaged(m.db.Path(), err)
 	}
 	for _, info := range state.Segments {
-		if err := verifySegment(dir, info, m.readOnly); err != nil {
+		if err := m.verifySegment(dir, info); err != nil {
 			return err
 		}
 	}
@@ -243,6 +244,7 @@ func (m *walMeta) Close() error {
 // created. raft-wal only logs the cause, and fails the next append with "segment is sealed".
 type walLog struct {
 	*wal.WAL
+	dir   string
 	meta  *walMeta
 	filer *walFiler
 }

@@ -98,7 +98,10 @@ var errReadOnly = errors.New("the store is read-only")
 
 // readOnlyFS lets raft-wal, which has no read-only mode, open a log without changing a byte of it: `usher
 // check` must not repair the damage that it reports.
-type readOnlyFS struct{ types.VFS }
+type readOnlyFS struct {
+	types.VFS
+	intactTail *[]byte // see walMeta
+}
 
 // Create returns an empty file in memory, for a log whose tail is missing. A crash can cause that, but only before any entry in
 // the tail was acknowledged.
@@ -110,7 +113,10 @@ func (readOnlyFS) Create(string, string, uint64) (types.WritableFile, error) {
 func (readOnlyFS) Delete(string, string) error { return errReadOnly }
 
 // OpenWriter opens the tail only for reading, which lets raft-wal find its end.
-func (readOnlyFS) OpenWriter(dir, name string) (types.WritableFile, error) {
+func (r readOnlyFS) OpenWriter(dir, name string) (types.WritableFile, error) {
+	if *r.intactTail != nil {
+		return &readOnlyFile{ReaderAt: bytes.NewReader(*r.intactTail)}, nil
+	}
 	f, err := os.Open(filepath.Join(dir, name))
 	if err != nil {
 		return nil, err

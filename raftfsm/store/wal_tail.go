@@ -2,32 +2,120 @@ package store
 
 import (
 	"bytes"
-	"errors"
+	"encoding/binary"
 	"hash/crc32"
 	"math/bits"
-	"os"
 	"slices"
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
+	"github.com/hashicorp/raft-wal/segment"
 )
 
 // An append that fails its checksum at the end of a raft-wal log is either torn or corrupt. A torn one was cut short by a power
 // loss, a full disk or a failed fsync. It was never acknowledged, and must be dropped. A corrupt one may have been acknowledged,
 // and must not be dropped.
+//
+// A segment is all zeros beyond its last append. So a torn append differs from an intact one only by zeros, which fill whole
+// sectors or all of its end. An append with any other difference counts as corrupt.
 
 // sectorBytes is the least that a disk writes or loses.
 const sectorBytes = 512
 
-// isTorn reports whether the tail may end in a torn append. data is the tail, and start is the end of its intact appends. The
-// rest is corrupt instead if an intact append follows, or if it differs from an intact append in only one bit.
-//
-// The flip may have broken a frame's header, so besides the append that readAppend finds, the whole rest is tried as one append.
+// isTorn reports whether the tail ends in a torn append. data is the tail, and start is the end of its intact appends.
 func isTorn(data []byte, start int) bool {
+	if !isPartlyUnwritten(data, start) || hasLaterAppend(data, start) {
+		return false
+	}
+
+	// An entry may have a sector of zeros of its own, so look for a single flipped bit too. It may have broken a frame's header, so
+	// besides the append that readAppend finds, the whole rest is tried as one append.
 	if _, end, _ := readAppend(data, start); end > 0 && hasFlippedBit(data[:end], start) {
 		return false
 	}
-	return !hasLaterAppend(data, start) && !hasFlippedBit(data, start)
+	return !hasFlippedBit(data, start)
+}
+
+// isPartlyUnwritten follows the frames of the append at start as far as they were written, and reports whether missing bytes
+// explain all that is wrong with them.
+func isPartlyUnwritten(data []byte, start int) bool {
+	hasGap := false
+	for at := max(start, walFileHeader); at < len(data); {
+		if hasBlankSector(data, start, at, at+walFrameHeader) {
+			return true
+		}
+		kind, length := walFrame(data[at:])
+		body := at + walFrameHeader
+		if kind == walFrameCommit {
+			return hasGap && body == len(data) // a later append would prove that this one was on the disk
+		}
+		if kind != walFrameEntry && kind != walFrameIndex || length > segment.MaxEntrySize {
+			return false
+		}
+
+		end := body + padded(length)
+		lacksSector := hasBlankSector(data, start, body, min(end, len(data)))
+		if end >= len(data) {
+			return hasGap || lacksSector || !hidesCommit(data, start, at)
+		}
+		switch {
+		case kind == walFrameIndex: // it has no seal
+			hasGap = hasGap || lacksSector
+		case !failsSeal(data[body:][:length]):
+		case lacksSector:
+			hasGap = true
+		default:
+			return false
+		}
+		at = end
+	}
+	return true
+}
+
+// hasBlankSector reports whether one of the bytes from..to is in a sector that has only zeros of the append at start.
+func hasBlankSector(data []byte, start, from, to int) bool {
+	for sector := from / sectorBytes * sectorBytes; sector < to; sector += sectorBytes {
+		if isZero(data[max(sector, start):min(sector+sectorBytes, len(data))]) {
+			return true
+		}
+	}
+	return false
+}
+
+// hidesCommit reports whether the frame at the offset at reaches the end of the data only because its header is corrupt. Either it
+// is the commit frame with another type, or its length has grown to cover the commit frame.
+func hidesCommit(data []byte, start, at int) bool {
+	const (
+		maxFlips      = 4  // of the checksum's 32 bits. A length comes as near by chance once in 100,000 times.
+		shortestEntry = 32 // bytes, with its padding
+	)
+	kind, value := walFrame(data[at:])
+	body := data[at+walFrameHeader:]
+	switch {
+	case len(body) == 0:
+		return at > start && bits.OnesCount32(value^crc32.Checksum(data[start:at], crcTable)) <= maxFlips
+	case kind == walFrameEntry:
+		return len(body) > shortestEntry && !beginsEntryOf(body, value)
+	}
+	lastKind, _ := walFrame(data[len(data)-walFrameHeader:])
+	return lastKind == walFrameCommit // an index has only offsets, which are higher
+}
+
+// beginsEntryOf reports whether encoded is the beginning of a sealed entry of the given length. wal.BinaryCodec writes the index,
+// term, type and length of the data as varints, and then the data, the seal with its length, and a time.
+func beginsEntryOf(encoded []byte, length uint32) bool {
+	const varints, timeBytes = 4, 15
+	head := 0
+	var dataBytes uint64
+	for range varints {
+		var n int
+		dataBytes, n = binary.Uvarint(encoded[head:])
+		if n <= 0 {
+			return false
+		}
+		head += n
+	}
+	return uint64(length) == uint64(head+1+sealLen+timeBytes)+dataBytes
 }
 
 // hasLaterAppend reports whether an intact append follows. An append begins only when the one before it is on the disk.
@@ -46,8 +134,7 @@ func hasFlippedBit(data []byte, start int) bool {
 		return false
 	}
 	at := start + bit/8
-	sector := at / sectorBytes * sectorBytes
-	if isZero(data[max(sector, start):min(sector+sectorBytes, len(data))]) {
+	if hasBlankSector(data, start, at, at+1) {
 		return false // the sector may never have been written
 	}
 	// The CRC of a long torn append can point at a bit by chance, so each entry must match its seal after the repair.
@@ -82,16 +169,4 @@ func failsSeal(encoded []byte) bool {
 	var l raft.Log
 	err := catchDecoder(func() error { return new(wal.BinaryCodec).Decode(encoded, &l) })
 	return err != nil || CheckSeal(&l) != nil
-}
-
-// eraseTorn durably overwrites a torn append with zeros. raft-wal (v0.4.0 to v0.4.2) would leave it, and later read its remains as
-// frames. Worse, the torn append may include the index that ends a full segment. The library would then treat the segment as
-// complete, and lose entries that were acknowledged earlier.
-func eraseTorn(path string, start, end int) error {
-	f, err := os.OpenFile(path, os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt(make([]byte, end-start), int64(start))
-	return errors.Join(err, f.Sync(), f.Close())
 }

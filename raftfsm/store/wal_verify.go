@@ -62,8 +62,8 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	return nil
 }
 
-// verifySegment verifies every append to a segment. Unless readOnly is set, it erases a torn append at the end of the log.
-func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
+// verifySegment verifies every append to a segment, and drops a torn append at the end of the log.
+func (m *walMeta) verifySegment(dir string, info types.SegmentInfo) error {
 	path := filepath.Join(dir, segment.FileName(info))
 	isTail := info.SealTime.IsZero()
 	data, err := readSegment(path)
@@ -83,14 +83,28 @@ func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 	if isIntact {
 		return nil
 	}
-	endsInTornAppend := isTail && isTorn(data, end)
-	if !endsInTornAppend {
-		return disk.Damaged(path, fmt.Errorf("the append of entry %d, at byte %d, fails its checksum", info.BaseIndex+entries, end))
+	corrupt := disk.Damaged(path, fmt.Errorf("the append of entry %d, at byte %d, fails its checksum", info.BaseIndex+entries, end))
+	if !isTail {
+		return corrupt
 	}
-	if readOnly {
+
+	// The tail's end is torn or corrupt.
+	if !isTorn(data, end) {
+		if m.onCorruptEnd == nil {
+			return fmt.Errorf("%w, and may have been acknowledged. %s", corrupt, LostEndRemedy)
+		}
+		m.onCorruptEnd(corrupt)
+	}
+	if m.readOnly {
+		m.intactTail = data[:end]
 		return nil
 	}
-	return eraseTorn(path, end, len(data))
+	kept, err := dropTorn(path, data, end)
+	if err != nil {
+		return fmt.Errorf("the torn end of %s cannot be moved aside: %w", path, err)
+	}
+	m.logger.Warn("the log's last append was interrupted, as by a power loss, and is dropped", "entry", info.BaseIndex+entries, "copy", kept)
+	return nil
 }
 
 // readSegment returns a segment without the preallocated zeros at its end. The length is a multiple of walFrameHeader.
@@ -151,10 +165,12 @@ func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
 		case kind == walFrameEntry:
 			entries = append(entries, data[body:][:value])
 		}
-		at = body + (int(value)+7)&^7
+		at = body + padded(value)
 	}
 	return nil, 0, false
 }
+
+func padded(length uint32) int { return (int(length) + 7) &^ 7 }
 
 func walFrame(header []byte) (kind, value uint32) {
 	return littleEndian.Uint32(header), littleEndian.Uint32(header[4:])
