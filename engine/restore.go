@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
@@ -164,6 +165,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	var reapplied erasures.Reapplied
 	var access AccessReport
 	var facts restoredFacts
+	later.goesLive = o.Replace || o.Live
 	folder.AllowPartial = later.AllowPartial
 	folder.Visit = facts.add
 	folder.Amend = func(all []machine.Machine) (err error) {
@@ -232,13 +234,24 @@ type BackupSource struct {
 	// File, if set, is a backup from [Engine.Backup] to restore instead of a cut. Only erasures and decisions about access then
 	// come from Store, even beyond its retention time. At must be zero.
 	File io.Reader
-	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At.
+	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At. With Replace or Live,
+	// it is also needed if a later erasure or decision about access cannot be repeated.
 	AllowPartial bool
 	// Progress, if not nil, is called after each object that was read. total changes if the restore has to fall back.
 	Progress func(done, total int)
 	// ErasuresFrom lists the continuous backups of clusters that were restored from this data before, whose erasures and
 	// decisions about access are applied too. Decrypt must open them.
 	ErasuresFrom []objectstore.Store
+
+	goesLive bool // the result will contact buyers and shops
+}
+
+// refuseUnknown keeps a live cluster from giving back access or personal data unasked. unknown says what cannot be repeated.
+func (from BackupSource) refuseUnknown(unknown []string) error {
+	if len(unknown) == 0 || !from.goesLive || from.AllowPartial {
+		return nil
+	}
+	return fmt.Errorf("%w: %s; only %w goes live without that", ErrBadBackup, strings.Join(unknown, "; "), ErrBackupPartial)
 }
 
 // RestoreReport describes the cut that was restored from a continuous backup.
@@ -279,6 +292,7 @@ func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOp
 	if err != nil {
 		return nil, ownError(err)
 	}
+	from.goesLive = o.Replace || o.Live
 	return from.load(ctx, func(state *continuous.State) error {
 		return o.explain(folder.Create(ctx, state.Machines, state.Indexes))
 	})
@@ -359,6 +373,6 @@ func (from BackupSource) reapply(ctx context.Context, state *continuous.State) (
 	if err != nil {
 		return reapplied, fmt.Errorf("%w: %w", ErrBadBackup, err)
 	}
-	reapplied.Warnings = slices.Concat(state.Warnings, reapplied.Warnings)
-	return reapplied, nil
+	reapplied.Warnings = slices.Concat(state.Warnings, reapplied.NotApplied, reapplied.Warnings)
+	return reapplied, from.refuseUnknown(reapplied.NotApplied)
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,8 +42,8 @@ func (a laterAccess) compare(b laterAccess) int {
 	return 1
 }
 
-// repeatAccess applies the stores' later decisions to state. A store whose end is unreadable only gives a warning, because that
-// may be the very reason for restoring an earlier moment.
+// repeatAccess applies the stores' later decisions to state. A store whose end is unreadable gives a warning, and is accepted as
+// refuseUnknown says: it may be the very reason for restoring an earlier moment.
 func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.State, stores []objectstore.Store) (report AccessReport, _ error) {
 	var all []laterAccess
 	for _, store := range stores {
@@ -66,6 +67,10 @@ func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.Sta
 			report.noteUnreadable(err)
 		}
 		all = append(all, later)
+	}
+
+	if err := cmp.Or(ctx.Err(), from.refuseUnknown(report.Unknown)); err != nil {
+		return report, err
 	}
 
 	slices.SortStableFunc(all, laterAccess.compare)

@@ -174,7 +174,13 @@ func TestRestoreReportsUnreadableDecisions(t *testing.T) {
 			store.Corrupt(name)
 		}
 	}
-	if report := r.restore(engine.BackupSource{Store: store, At: cut}); len(report.Repeated) != 1 || len(report.Unknown) != 1 {
+
+	// A removed member of the staff would be back.
+	from := engine.BackupSource{Store: store, At: cut}
+	wantIs(t, "a restore that will sell", errOf(engine.RestoreFrom(t.Context(), from, t.TempDir(), engine.RestoreOptions{Replace: true})), engine.ErrBackupPartial)
+	must(engine.RestoreFrom(t.Context(), from, t.TempDir(), engine.RestoreOptions{Isolated: true}))(t)
+	from.AllowPartial = true
+	if report := r.restore(from); len(report.Repeated) != 1 || len(report.Unknown) != 1 {
 		t.Errorf("%+v", report)
 	}
 }

@@ -59,9 +59,10 @@ func (s *Service) Records(stored func(name string) bool) (records []continuous.R
 }
 
 type Reapplied struct {
-	Erasures int
-	Keys     []string // the ids of the revoked API keys
-	Warnings []string
+	Erasures   int
+	Keys       []string // the ids of the revoked API keys
+	NotApplied []string // a sentence for each erasure that could not be applied
+	Warnings   []string
 }
 
 // Reapply applies the records that a restored state does not contain yet. machines are indexed by group, and all restored to the
@@ -131,11 +132,10 @@ func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error
 	if e := r.dir.Erasure(c.ID); e != nil && e.Erased {
 		return nil
 	}
-	warn := func(text string) { r.done.Warnings = append(r.done.Warnings, "erasure "+PublicID(c.ID)+" "+text) }
 	k, found := findKey(r.dir, c.KeyID)
 	if !found {
 		if len(r.dir.Events()) > 0 {
-			warn("was not applied, because the restored state is older than its key: repeat it")
+			r.done.NotApplied = append(r.done.NotApplied, "erasure "+PublicID(c.ID)+" was not applied, because the restored state is older than its key: repeat it")
 		}
 		return nil
 	}
@@ -147,7 +147,7 @@ func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error
 	e := r.dir.Erasure(c.ID)
 	r.done.Erasures++
 	if c.Kind == directory.OfEmail && len(e.Notes) == 0 {
-		warn("has no list of what it had found: if the person's e-mail address was changed after the cut, erase the earlier one too")
+		r.done.Warnings = append(r.done.Warnings, "erasure "+PublicID(c.ID)+" has no list of what it had found: if the person's e-mail address was changed after the cut, erase the earlier one too")
 	}
 	return apply(context.Background(), r, k, e, r.dir.Now())
 }
