@@ -29,6 +29,7 @@ var (
 	perNight     = header(`(night|nacht|nuit|nuitee|noche)\b|nightly|daily|\badr\b`)
 	wholeStay    = header(`\d ?(night|nacht|nuit|noche)|overnight|\ball\b`)
 	roomType     = header(`room|unit|zimmer|chambre|habitacion`)
+	saysOut      = header(`(out|co)(date|day|at|on)?$`)
 	mayNameStops = spreadsheet.WordSet("arrival, departure, arrivée, départ, llegada, salida")
 )
 
@@ -226,9 +227,15 @@ func (r *reader) reviewStays(sample *event) {
 	}
 	r.nights = byDates
 	r.reviewPrices()
-	if at := r.guessed(colDeparture); at >= 0 && r.Columns[at].Weak && !r.Has(colNights) {
-		r.Warn(r.Header.Number, "column %s was read as the day of departure. If it is the last night, choose %s for it", spreadsheet.Quote(r.Columns[at].Header), spreadsheet.Choice("through"))
+
+	// If the last night were read as the day of departure, it would stay on sale.
+	if at := r.guessed(colDeparture); at >= 0 && r.Columns[at].Weak && !r.Has(colNights) && !saysOut.MatchString(spreadsheet.Word(r.Columns[at].Header)) {
+		r.askAboutEnd()
 	}
+}
+
+func (r *reader) askAboutEnd() {
+	r.askAbout(colDeparture, "may say when a stay ends. Choose %s if it is the day of departure, %s if it is the last night", spreadsheet.Choice("departure"), spreadsheet.Choice("through"))
 }
 
 func isCheckIn(header string) bool {
@@ -283,7 +290,7 @@ func (r *reader) reviewDeparture(sample *event) {
 	case days == 0 && isScan, isVague && (days == 0 || endsOvernight):
 		r.Keep(at)
 	case isVague && !sample.isNight():
-		r.askAbout(colDeparture, "may say when a stay ends. Choose %s if it is the day of departure, %s if it is the last night", spreadsheet.Choice("departure"), spreadsheet.Choice("through"))
+		r.askAboutEnd()
 	}
 }
 

@@ -17,17 +17,15 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 	for _, c := range []struct{ file, answer, want string }{
 		// The columns that say when a stay begins and how long it lasts.
 		{"Booking,Room,Arrival,Departure\nR1,101,2030-05-03,2030-05-06", "", ada},
-		{"Confirmation code,Room,Start date,End date\nR1,101,2030-05-03,2030-05-06", "", ada},
 		{"Booking,Room no.,Check-in,Check-out,Adults,Children\nR1,Room 101,2030-05-03,2030-05-06,2,1", "", ada},
 		{"Booking,Room,Arrival,Nights\nR1,101,2030-05-03,3 nights", "", ada},
 		{"Booking,Room,Departure,# of nights\nR1,101,2030-05-06,3", "", ada},
 		{"Booking,Room,First night,Last night\nR1,101,2030-05-03,2030-05-05", "", ada},
-		{"Booking,Room,From,To\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,From,To\nR1,101,2030-05-03,2030-05-06\nR2,102,2030-05-03,2030-05-03", "", "?column To"},
 		{"Booking,Room,Arrival,Departure,Origin\nR1,101,2030-05-03,2030-05-06,Web", "", ada},
 		{"order,seat_id,event_id,through\nR1,101,inn:2030-05-03,inn:2030-05-05", "inn:2030-05-03", ada},
 		{"order,seat_id,event_id,nights\nR1,101,inn:2030-05-03,3", "inn:2030-05-03", ada},
 		{"Buchungsnummer;Zimmer;Anreise;Abreise;Nächte\nR1;101;03.05.2030;06.05.2030;3", "", ada},
-		{"Buchung;Zimmer;von;bis\nR1;101;3. Mai 2030;6. Mai 2030", "", ada},
 		{"Réservation;Chambre;Date d'arrivée;Date de départ\nR1;101;3 mai 2030;6 mai 2030", "", ada},
 		{"Réservation;Chambre;Arrivée;Nuitées\nR1;101;2030-05-03;3", "", ada},
 		{"Reserva;Habitación;Entrada;Salida\nR1;101;3 de mayo de 2030;6 de mayo de 2030", "", ada},
@@ -70,7 +68,6 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 		{"Booking,Room,Stay\nR1,101,3.5.2030 - 6.5.2030", "", "?column Stay"},
 		{"Booking,Room,Duration\nR1,101,3", "", "?column Duration"},
 		{"Booking,Room,Arrival,Departure,Actual departure\nR1,101,2030-05-03,2030-05-06,2030-05-05", "", "?column Actual departure"},
-		{"Booking,Room,From,To\nR1,101,2030-05-03,2030-05-06\nR2,102,2030-05-03,2030-05-03", "", "?column To"},
 		{"Booking,Room,Arrival,Departure,Nights\nR1,101,2030-05-03,2030-05-06,2", "", "!2"},
 		{"Booking,Room,Arrival,Departure\nR1,101,2030-05-06,2030-05-03\nR2,102,2030-05-03,2030-05-03\nR3,103,2030-05-03,", "", "!2; !3; !4"},
 		{"Booking,Room,Arrival,Departure\nR1,101,2030-05-19,2030-05-22", "", "!2"},
@@ -93,13 +90,6 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 		{"Order,Seat,Start date,End date\nR1,101,2030-05-03,2030-05-06", legs[0], "?column End date"},
 
 		// Cells that are no dates do not hide a stay.
-		{"Booking,Status,Room,Date from,Date to\nR0,cancelled,103,-,-\nR1,confirmed,101,2030-05-03,2030-05-06", "", ada},
-		{"Booking,Status,Seat,From,To\nR0,cancelled,103,-,-\nR1,confirmed,101,2030-05-03,2030-05-06", "", ada},
-		{"Booking,Room,Check-in,End date\nR0,103,TBC,TBC\nR1,101,2030-05-03,2030-05-06", "", "R1 03..05 101; !2"},
-		{"Booking,Status,Room,Start date,End date\nR0,cancelled,103,2030-05-03,n/a\nR1,confirmed,101,2030-05-03,2030-05-06", "", ada},
-		{"Booking,Room,Check-in,End date\nR1,101,TBC,TBC", "", "!2"},
-		{"Booking,Room,Date from,Date to\nR1,101,10 May,13 May", "", "!2"},
-		{"Booking,Seat,Date from,Date to\nR1,101,May 10,May 13", "", "!2"},
 		{"Order,Seat,Check-in\nR1,101,yes", "", "R1 01 101"},
 
 		// Headers that mean something only at a hotel.
@@ -107,8 +97,6 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 		{"Booking,Room,DateIn,DateOut\nR1,101,2030-05-03,2030-05-06", "", ada},
 		{"Booking,Room,In,Out\nR1,101,2030-05-03,2030-05-06", "", ada},
 		{"Booking,Room,C/I,C/O\nR1,101,2030-05-03,2030-05-06", "", ada},
-		{"Booking,Room,starts_at,ends_at\nR1,101,2030-05-03,2030-05-06", "", ada},
-		{"Booking,Room,Reservation start,Reservation end\nR1,101,2030-05-03,2030-05-06", "", ada},
 		{"Booking,Room,Aankomst,Vertrek\nR1,101,2030-05-03,2030-05-06", "", "?column Aankomst; ?column Vertrek"},
 		{"Booking,Seat,Aankomst,Vertrek\nR1,101,2030-05-03,2030-05-06", "", "?column Aankomst; ?column Vertrek"},
 		{"Booking,Room type,Aankomst\nR0,Double,-\nR1,Double,47606", "", "?column Aankomst"},
@@ -164,6 +152,42 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 		if got := n.describe(c.file, o); got != c.want {
 			t.Errorf("%s\n got %s\nwant %s", c.file, got, c.want)
 		}
+	}
+}
+
+// If the last night were taken for the day of departure, it would stay on sale.
+func TestEndOfAStayIsNotGuessed(t *testing.T) {
+	n := openInn(t)
+	const ada = "R1 03..05 101"
+	for _, c := range []struct{ file, asDeparture string }{
+		{"Confirmation code,Room,Start date,End date\nR1,101,2030-05-03,2030-05-06", ada},
+		{"Booking,Room,From,To\nR1,101,2030-05-03,2030-05-06", ada},
+		{"Buchung;Zimmer;von;bis\nR1;101;3. Mai 2030;6. Mai 2030", ada},
+		{"Booking,Status,Room,Date from,Date to\nR0,cancelled,103,-,-\nR1,confirmed,101,2030-05-03,2030-05-06", ada},
+		{"Booking,Status,Seat,From,To\nR0,cancelled,103,-,-\nR1,confirmed,101,2030-05-03,2030-05-06", ada},
+		{"Booking,Room,Check-in,End date\nR0,103,TBC,TBC\nR1,101,2030-05-03,2030-05-06", "R1 03..05 101; !2"},
+		{"Booking,Status,Room,Start date,End date\nR0,cancelled,103,2030-05-03,n/a\nR1,confirmed,101,2030-05-03,2030-05-06", ada},
+		{"Booking,Room,Check-in,End date\nR1,101,TBC,TBC", "!2"},
+		{"Booking,Room,Date from,Date to\nR1,101,10 May,13 May", "!2"},
+		{"Booking,Seat,Date from,Date to\nR1,101,May 10,May 13", "!2"},
+		{"Booking,Room,starts_at,ends_at\nR1,101,2030-05-03,2030-05-06", ada},
+		{"Booking,Room,Reservation start,Reservation end\nR1,101,2030-05-03,2030-05-06", ada},
+	} {
+		header, _, _ := strings.Cut(c.file, "\n")
+		end := header[strings.LastIndexAny(header, ",;")+1:]
+		o := Options{EventID: may(1)}
+		if got := n.describe(c.file, o); got != "?column "+end {
+			t.Errorf("%s\nis read as %s", c.file, got)
+		}
+		o.Columns = map[string]string{end: "departure"}
+		if got := n.describe(c.file, o); got != c.asDeparture {
+			t.Errorf("%s\n got %s\nwant %s", c.file, got, c.asDeparture)
+		}
+	}
+
+	o := Options{EventID: may(1), Columns: map[string]string{"To": "through"}}
+	if got := n.describe("Booking,Room,From,To\nR1,101,2030-05-03,2030-05-05", o); got != ada {
+		t.Error(got)
 	}
 }
 
