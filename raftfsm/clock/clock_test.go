@@ -275,6 +275,29 @@ func TestTornFileStillLimitsTheWallClock(t *testing.T) {
 	})
 }
 
+// servedClock is set by a time service some time after the boot.
+type servedClock struct {
+	*testkit.Clock
+	booted, synchronizedAt time.Time
+}
+
+func (c servedClock) Boot() (string, time.Duration) { return "another boot", time.Since(c.booted) }
+func (c servedClock) Synchronized() bool            { return !time.Now().Before(c.synchronizedAt) }
+
+// If it did not, sales would open and close late ever after.
+func TestLongDowntimeCountsWithASynchronizedClock(t *testing.T) {
+	const week = 7 * 24 * time.Hour
+	for syncTakes, want := range map[time.Duration]time.Duration{0: week, 20 * time.Second: week, time.Hour: maxDowntime} {
+		synctest.Test(t, func(t *testing.T) {
+			c := testkit.NewClock()
+			l := NewLogical(c, 0)
+			path := keepOnce(t, c, l, 1)
+			c.Jump(week)
+			wantTime(t, "after a week", Load(path, servedClock{c, time.Now(), time.Now().Add(syncTakes)}), l.Now()+want.Milliseconds())
+		})
+	}
+}
+
 func TestTimeKeeperWrites(t *testing.T) {
 	path := filepath.Join(t.TempDir(), FileName)
 	synctest.Test(t, func(t *testing.T) {

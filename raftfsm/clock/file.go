@@ -21,10 +21,12 @@ const (
 	SpareSuffix = ".spare"
 	spareEvery  = 5 * time.Minute
 
-	// maxDowntime limits the downtime that Load adds after a reboot, because the wall clock may be wrong by years. After a longer
-	// downtime, holds expire late. The limit is an hour less than the lifetime of idempotency keys, so a request that was in
-	// flight can still be retried safely for an hour.
+	// maxDowntime limits the downtime that Load takes from a wall clock that is not synchronized, and so may be wrong by years. The
+	// limit is an hour less than the lifetime of idempotency keys, so a request that was in flight can still be retried safely for
+	// an hour.
 	maxDowntime = 23 * time.Hour
+	// synchronizedWithin is how long after the boot a time service may take to set the clock.
+	synchronizedWithin = time.Minute
 )
 
 var crcTable = crc32.MakeTable(crc32.Castagnoli)
@@ -75,7 +77,7 @@ func ReadFile(path string) (File, error) {
 }
 
 // Load returns the unix milliseconds at which to start a group's clock: the saved time plus the downtime. After a reboot, the
-// wall clock measures that, up to maxDowntime. Without a usable file or spare copy, the result is the wall clock's time.
+// wall clock measures that, up to maxDowntime unless it is synchronized. Without a usable file or spare copy, the result is the wall clock's time.
 func Load(path string, c Clock) int64 {
 	f, err := ReadFile(path)
 	if errors.Is(err, disk.ErrDamaged) {
@@ -92,8 +94,28 @@ func (f File) downtime(c Clock) time.Duration {
 	if bootID != "" && bootID == f.BootID {
 		return max(0, since-f.BootTime)
 	}
-	ms := c.Wall().UnixMilli() - f.Wall
-	return time.Duration(max(0, min(ms, maxDowntime.Milliseconds()))) * time.Millisecond
+
+	// The group's time would take a thousand times as long to make up for what is not counted here.
+	passed := func() time.Duration { return max(0, c.Wall().Truncate(time.Millisecond).Sub(time.UnixMilli(f.Wall))) }
+	if passed() > maxDowntime && !awaitSynchronized(c) {
+		return min(passed(), maxDowntime)
+	}
+	return passed()
+}
+
+// awaitSynchronized reports whether a time service has set the wall clock. Just after the boot, it waits for that.
+func awaitSynchronized(c Clock) bool {
+	served, canTell := c.(interface{ Synchronized() bool })
+	if !canTell {
+		return false
+	}
+	for !served.Synchronized() {
+		if bootID, since := c.Boot(); bootID == "" || since >= synchronizedWithin {
+			return false
+		}
+		time.Sleep(time.Second)
+	}
+	return true
 }
 
 // Keeper writes a group's time beside its log about once a second.
