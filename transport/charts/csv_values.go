@@ -53,7 +53,12 @@ func (in *sheetReader) markIn(row spreadsheet.Row, m markColumn) (meaning column
 	}
 
 	switch {
-	case m.meaning == colKind && neverSold[word] && in.at[colCategory] != m.at:
+	case word == disabled && (m.meaning == colAccessible || in.table.Columns[m.at].Mapped()):
+		return colAccessible, true
+	case word == disabled && m.meaning == colKind && in.at[colCategory] != m.at:
+		in.noteCell(row.Number, m.at, "seat type %s could %s. For wheelchair places, choose seat_type for the column", spreadsheet.Quote(cell), marksUnsoldOrAccessible)
+		return 0, false
+	case m.meaning == colKind && unsoldType[word] && in.at[colCategory] != m.at:
 		in.noteCell(row.Number, m.at, "seat type %s could %s. Delete the lines that must not be imported, or choose ignore for the column", spreadsheet.Quote(cell), marksUnsold)
 		return 0, false
 	case m.meaning == colKind: // a column of seat types has no mark of its own

@@ -51,7 +51,7 @@ var columnWords = [columns]string{
 	colY:     "y, pos y, y pos, y position, position y, y coordinate, coordinate y, y coord, coord y, y-Koordinate, coordonnée y, coordenada y",
 	colLast:  "last seat, to seat, seat to, high seat, to seat no, letzter Platz, Platz bis, bis Platz, Sitz bis, dernière place, último asiento",
 	colCount: "number of seats, no of seats, num seats, seat count, seats per row, capacity, quantity, qty, Anzahl, Anzahl Plätze, Anzahl Sitze, Plätze pro Reihe, Sitze pro Reihe, nombre de places, places par rang, places par rangée, número de asientos, asientos por fila",
-	colAccessible: "accessible, accessibility, wheelchair, wheelchair seat, wheelchair space, wheelchair accessible, disabled, ADA, Rollstuhl, Rollstuhlplatz, rollstuhlgerecht, barrierefrei, PMR, fauteuil roulant, accessible PMR, " +
+	colAccessible: "accessible, accessibility, wheelchair, wheelchair seat, wheelchair space, wheelchair accessible, ADA, Rollstuhl, Rollstuhlplatz, rollstuhlgerecht, barrierefrei, PMR, fauteuil roulant, accessible PMR, " +
 		"handicapé, accesible, silla de ruedas, movilidad reducida",
 	colCompanion: "companion, companion seat, carer, carer seat, Begleitperson, Begleitplatz, Begleiter, Begleitung, accompagnateur, accompagnant, acompañante",
 	colRestricted: "restricted_view, restricted, obstructed view, obstructed, limited view, partial view, sichtbehindert, Sichtbehinderung, Sichteinschränkung, eingeschränkte Sicht, visibilité réduite, vue réduite, vue partielle, " +
@@ -83,28 +83,41 @@ var layout = &spreadsheet.Layout{
 	Group: func(s *spreadsheet.Sheet, row spreadsheet.Row) bool { return s.Text(row, colNumber) == "" },
 	Risks: []spreadsheet.Risk{
 		unsold(`\b(removed|deleted|killed|kill|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`, spreadsheet.Filled),
+		unsold(`\b(deactivated|excluded|out of (service|order|use)|deaktiviert|desactivee?|deshabilitad[oa]|desactivad[oa])\b`, spreadsheet.Filled),
+		{Header: regexp.MustCompile(`disabled`), Matters: spreadsheet.Filled, Could: marksUnsoldOrAccessible, Fields: columnNames[colAccessible]},
 		unsold(`\b(blocked|locked|held|hold|reserved|sold|broken|off sale|house seats?|not available|unavailable|inactive|`+
 			`gesperrt|sperre|sperrung|reserviert|verkauft|bloquee?|reservee?|indisponible|bloquead[oa]|reservad[oa])\b`, spreadsheet.Filled),
 		unsold(`\b(for sale|on sale|sellable|saleable|bookable|available|active|enabled|verkauflich|buchbar|verfugbar|aktiv|disponible)\b`,
 			func(cell, _ string) bool { return spreadsheet.No[spreadsheet.Word(cell)] }),
 		unsold(`status|\b(state|availability|statut|etat|estado|zustand)\b`, func(cell, _ string) bool { return notForSale[spreadsheet.Word(cell)] }),
 		{Matters: func(cell, _ string) bool { return neverSold[spreadsheet.Word(cell)] }, Could: marksUnsold},
+		{Matters: func(cell, _ string) bool { return spreadsheet.Word(cell) == disabled }, Could: marksUnsoldOrAccessible, Fields: columnNames[colAccessible]},
 	},
 	FirstSheet: true,
 }
 
-// neverSoldWords take a seat off sale in any column. The further words of notForSale do so only as a status, since "reserved" is
-// also a kind of seating.
-const neverSoldWords = "removed, deleted, killed, kill, blocked, locked, broken, unavailable, not available, not for sale, do not sell, off sale, " +
-	"entfernt, gelöscht, gesperrt, unverkäuflich, defekt, supprimé, bloqué, indisponible, eliminado, bloqueado"
+// neverSoldWords take a seat off sale in any column. unsoldTypeWords do so as a seat type too. The further words of notForSale
+// do so only as a status, since "reserved" is also a kind of seating.
+const (
+	neverSoldWords = "removed, deleted, killed, kill, blocked, locked, broken, unavailable, not available, not for sale, do not sell, off sale, " +
+		"deactivated, out of service, out of order, entfernt, gelöscht, gesperrt, unverkäuflich, defekt, deaktiviert, " +
+		"supprimé, bloqué, indisponible, désactivé, eliminado, bloqueado, deshabilitado, desactivado"
+	unsoldTypeWords = neverSoldWords + ", held, hold, on hold, house, house seat, sold, closed, inactive, verkauft, vendu, vendido"
+)
 
 var (
 	neverSold  = spreadsheet.WordSet(neverSoldWords)
-	notForSale = spreadsheet.WordSet(neverSoldWords + ", held, hold, on hold, house, reserved, sold, closed, inactive, disabled, " +
-		"reserviert, verkauft, réservé, vendu, reservado, vendido")
+	unsoldType = spreadsheet.WordSet(unsoldTypeWords)
+	notForSale = spreadsheet.WordSet(unsoldTypeWords + ", reserved, disabled, reserviert, réservé, reservado")
 )
 
-const marksUnsold = "mark seats that must not be sold"
+// disabled means both "switched off" and "for people with a disability", so only the user can say what its seats are.
+const disabled = "disabled"
+
+const (
+	marksUnsold             = "mark seats that must not be sold"
+	marksUnsoldOrAccessible = marksUnsold + ", whose lines you must delete, or wheelchair places"
+)
 
 func unsold(header string, matters func(cell, first string) bool) spreadsheet.Risk {
 	return spreadsheet.Risk{Header: regexp.MustCompile(header), Matters: matters, Could: marksUnsold}

@@ -11,6 +11,8 @@ func TestSeatMarkedAsNotForSaleStopsTheImport(t *testing.T) {
 	for _, c := range []struct{ header, sold, unsold string }{
 		{"Blocked", "no", "yes"}, {"Gesperrt", "", "x"}, {"House seat", "0", "1"}, {"Reservado", "", "sí"}, {"For sale", "yes", "no"},
 		{"Status", "open", "not for sale"}, {"Seat status", "", "On hold"}, {"Remark", "aisle", "Do not sell"}, {"Seat type", "standard", "blocked"},
+		{"Disabled", "false", "true"}, {"is_disabled", "0", "1"}, {"Seat disabled", "", "x"}, {"Deaktiviert", "nein", "ja"}, {"Désactivé", "", "oui"},
+		{"Out of service", "", "x"}, {"Remark", "aisle", "disabled"}, {"Seat type", "reserved", "Disabled"}, {"Type", "standard", "house"},
 	} {
 		t.Run(c.header, func(t *testing.T) {
 			onSale := "Section,Row,Seat,Category," + c.header + "\nS,A,1,x," + c.sold + "\n"
@@ -24,6 +26,16 @@ func TestSeatMarkedAsNotForSaleStopsTheImport(t *testing.T) {
 				t.Errorf("with the column ignored: %v, %v", read, err)
 			}
 		})
+	}
+}
+
+func TestDisabledMeansWheelchairOnlyIfTheUserSaysSo(t *testing.T) {
+	for field, cell := range map[string]string{"accessible": "true", "seat_type": "disabled"} {
+		file := "Section,Row,Seat,Category,Disabled\nS,A,1,x,\nS,A,2,x," + cell + "\n"
+		read, err := ReadWith(t.Context(), []byte(file), Options{Columns: map[string]string{"Disabled": field}})
+		if err != nil || read.Chart.Contents().Accessible != 1 {
+			t.Errorf("as %s: %v, %v", field, read, err)
+		}
 	}
 }
 
