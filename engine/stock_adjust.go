@@ -25,8 +25,8 @@ import (
 
 // Adjustment changes how many units a stock has: all of its items, or none.
 type Adjustment struct {
-	// IdempotencyKey is required: 1–128 printable ASCII characters. The same adjustment with the same key counts once, for 24 hours and then
-	// for as long as [Stock.Adjustments] lists it.
+	// IdempotencyKey is required: 1–128 printable ASCII characters. The same adjustment with the same key counts once, however late it
+	// is sent again. If another caller has sent the same key and counts, the error is ErrIdempotencyMismatch.
 	IdempotencyKey string `json:"-"`
 	// Counts are deltas: positive for a delivery, and negative for a write-off, which takes only free units.
 	Counts Counts `json:"counts,omitempty"`
@@ -313,6 +313,9 @@ func (a *adjuster) command(ctx context.Context, key inventory.Key) (*boxoffice.A
 		return nil, err
 	}
 	cmd := &boxoffice.Adjust{Reason: a.Reason, By: by, Override: a.Override, Key: key}
+	if a.e.replicas.Supports(shard.LastingKeysVersion) {
+		cmd.AnyCaller = a.keyOfAnyCaller()
+	}
 	for _, ref := range a.nights {
 		night, err := a.night(ref, a.items)
 		if err != nil {
@@ -321,6 +324,13 @@ func (a *adjuster) command(ctx context.Context, key inventory.Key) (*boxoffice.A
 		cmd.Nights = append(cmd.Nights, night)
 	}
 	return cmd, nil
+}
+
+// keyOfAnyCaller lets the log notice that a colleague has recorded the same delivery note, although keys are scoped to their callers.
+// Its fields are hashed into the log, so they must never change.
+func (a *Adjustment) keyOfAnyCaller() inventory.Key {
+	fields := []string{"adjust by any caller", a.IdempotencyKey, a.Counts.String(), a.Set.String(), a.Through}
+	return inventory.Key{Hash: input.HalfFingerprint(fields...), Print: input.Fingerprint(fields...)}
 }
 
 func (a *adjuster) night(ref *catalog.Event, items []string) (boxoffice.AdjustNight, error) {
@@ -356,6 +366,10 @@ func (a *adjuster) rejection(res *shard.Result) error {
 		return &OutOfStockError{StockID: ref.ID, Left: inTheWay(func(_ inventory.Conflict, left uint32) int { return int(left) })}
 	case ErrCountChanged:
 		return &CountChangedError{StockID: ref.ID, OnHand: inTheWay(func(c inventory.Conflict, _ uint32) int { return int(c.Version) })}
+	case ErrIdempotencyMismatch:
+		if byAnotherCaller := res.Count == 1; byAnotherCaller {
+			return fmt.Errorf("%w: another caller has recorded these counts with this key. If this is a further adjustment, give it a key of its own", res.Err)
+		}
 	case ErrLimitExceeded:
 		no, _, _ := inventory.SplitCode(res.Conflicts[0].Seat)
 		return input.Invalid("counts."+ref.Chart.Areas()[no].AreaID, "would leave %s with more than %d on hand, or %d in all", ref.ID, MaxOnHand, inventory.MaxCapacity)

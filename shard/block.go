@@ -170,7 +170,7 @@ func (c *Restrict) Fields(f *fields.Fields) {
 // ErrLimitExceeded if the event would exceed inventory.MaxLots.
 func (c *Restrict) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
-	if !ok {
+	if !ok || s.office.RecallKey(c.Event, &c.Key, out) {
 		return
 	}
 
@@ -198,6 +198,9 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	}
 	out.Version = e.Version()
 	e.Remember(now, &c.Key, &out.Outcome)
+	if len(c.Places) > 0 { // a late retry would take further places
+		s.office.KeepKey(c.Event, &c.Key, out)
+	}
 }
 
 // refuse returns why the command cannot be applied. hash is that of the key that the channel would have.

@@ -38,6 +38,11 @@ type Office interface {
 	HoldEnded(event, hold uint32)
 	// BookingChanged is called when a booking is made or cancelled.
 	BookingChanged(event, booking uint32)
+
+	// KeepKey stores the result in out under an idempotency key, for as long as the event exists.
+	KeepKey(event uint32, key *inventory.Key, out *Result)
+	// RecallKey writes a result that outlasts the event's idempotency table to out. It returns false if there is none.
+	RecallKey(event uint32, key *inventory.Key, out *Result) bool
 }
 
 type noOffice struct{}
@@ -54,6 +59,9 @@ func (noOffice) ConfirmedLate(_, _ uint32) uint32   { return 0 }
 func (noOffice) HoldEnded(_, _ uint32)              {}
 func (noOffice) BookingChanged(_, _ uint32)         {}
 func (noOffice) Record(uint32, JournalEntry)        {}
+
+func (noOffice) KeepKey(uint32, *inventory.Key, *Result)        {}
+func (noOffice) RecallKey(uint32, *inventory.Key, *Result) bool { return false }
 
 func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
 	return func(func(*JournalEntry) bool) {}
@@ -88,6 +96,23 @@ func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, d
 	if out.Err == nil {
 		s.own(event).Remember(now, key, &out.Outcome)
 	}
+}
+
+// LastingKeysVersion is the cluster version from which OnceForever keeps keys.
+const LastingKeysVersion = 20
+
+// OnceForever is Once for a change that a late retry would repeat, such as the return of two socks. Its key is kept for as long
+// as the event exists. Of the result, only Number and Count are.
+func (s *State) OnceForever(now int64, event uint32, key *inventory.Key, out *Result, do func(e *inventory.Event)) {
+	s.Once(now, event, key, out, func(e *inventory.Event) {
+		if s.office.RecallKey(event, key, out) {
+			return
+		}
+		do(e)
+		if out.Err == nil {
+			s.office.KeepKey(event, key, out)
+		}
+	})
 }
 
 // Own returns an event for writing. The event must exist. A snapshot shares the event, so the pointer must not be used for writing

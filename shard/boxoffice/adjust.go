@@ -26,6 +26,8 @@ type Adjust struct {
 	By       string        // the caller's name, ≤ shard.MaxByLen
 	Override bool          // take places even if a waiting room has promised them
 	Key      inventory.Key
+	// AnyCaller is Key as every caller would have it, for the same counts. It may be zero, and needs shard.LastingKeysVersion.
+	AnyCaller inventory.Key
 }
 
 // AdjustNight is what an Adjust does to one event.
@@ -69,8 +71,11 @@ func (c *Adjust) Fields(f *fields.Fields) {
 	f.Text(&c.By, shard.MaxByLen)
 	f.Bool(&c.Override)
 	key(f, &c.Key)
+	key(f, &c.AnyCaller)
 }
 
+// apply fails with inventory.ErrIdempotencyMismatch, and 1 as out.Count, if another caller has sent the same key and counts. The
+// other errors are those of Refuse.
 func (c *Adjust) apply(o *Office, now int64, out *shard.Result) {
 	if len(c.Nights) == 0 {
 		out.Err = inventory.ErrBadRequest
@@ -78,12 +83,13 @@ func (c *Adjust) apply(o *Office, now int64, out *shard.Result) {
 	}
 	first := c.Nights[0].Event
 	o.seats.Once(now, first, &c.Key, out, func(*inventory.Event) {
-		// The history remembers keys for longer than the event does, so that a delivery that is sent again next week counts once.
-		if earlier := o.read(first).adjustments.withKey(&c.Key); earlier != nil {
-			out.Replayed = true
-			if !earlier.Key.SameRequest(&c.Key) {
-				out.Err = inventory.ErrIdempotencyMismatch
-			}
+		// This is not OnceForever, because the history has the key, until adjust drops the record.
+		if o.RecallKey(first, &c.Key, out) {
+			return
+		}
+		if o.RecallKey(first, &c.AnyCaller, new(shard.Result)) {
+			out.Err = inventory.ErrIdempotencyMismatch
+			out.Count = 1
 			return
 		}
 
@@ -98,6 +104,7 @@ func (c *Adjust) apply(o *Office, now int64, out *shard.Result) {
 		for i := range c.Nights {
 			c.resize(o, now, &c.Nights[i])
 		}
+		o.KeepKey(first, &c.AnyCaller, out)
 	})
 }
 
@@ -211,6 +218,8 @@ func (o *Office) adjust(now int64, event uint32, record Adjustment) {
 		}
 	}
 	record.At = now
-	o.write(event).adjustments.append(o.gen, record)
+	for _, dropped := range o.write(event).adjustments.append(o.gen, record) {
+		o.KeepKey(event, &dropped, new(shard.Result))
+	}
 	o.seats.Notify(now, event, inventory.NewsStockChanged, inventory.StockSubject)
 }

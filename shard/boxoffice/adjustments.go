@@ -82,16 +82,19 @@ func (h *adjustments) index(n uint32, r *Adjustment) {
 	}
 }
 
-func (h *adjustments) append(gen uint64, r Adjustment) {
+// append returns the keys of the records that it has dropped to make room.
+func (h *adjustments) append(gen uint64, r Adjustment) (dropped []inventory.Key) {
 	h.add(gen, r)
 	for ; h.weight > maxHistoryWeight; h.oldest++ {
 		old := h.get(h.oldest)
 		h.weight -= old.weight()
 		if h.byKey[old.Key.Hash] == h.oldest {
 			delete(h.byKey, old.Key.Hash)
+			dropped = append(dropped, old.Key)
 		}
 		h.put(gen, h.oldest, Adjustment{})
 	}
+	return dropped
 }
 
 func (h *adjustments) withKey(key *inventory.Key) *Adjustment { return h.get(h.byKey[key.Hash]) }

@@ -22,6 +22,7 @@ func (r *MailLog) isOld(e *inventory.Event) bool       { return e.IsEvicted(r.Bo
 func (r *JournalRecord) isOld(e *inventory.Event) bool { return e.IsEvicted(r.Payment) }
 func (r *sellerRun) isOld(e *inventory.Event) bool     { return e.IsEvicted(r.From) }
 func (r *termsRecord) isOld(e *inventory.Event) bool   { return r.Hold == 0 || e.IsEvicted(r.Booking) }
+func (r *lastingKey) isOld(e *inventory.Event) bool    { return r.Booking == 0 || e.IsEvicted(r.Booking) }
 
 // EvictablePages is shard.State.EvictablePages for the whole group: it returns pages of ledgers once the seats have none left. Store
 // the pages, and pass them to shard.State.EvictPages.

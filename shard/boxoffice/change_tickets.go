@@ -84,7 +84,7 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 
 // apply sets out.Number to the booking, and out.Count to the move, if any. The errors are those of RefuseChange, and ErrOffering.
 func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+	o.seats.OnceForever(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		// These actions take seats, like a claim, so the waiting list comes first.
 		if c.Action == ActionExchange || c.Action == ActionTakeBack {
 			o.seats.EndExpired(now, c.Event)

@@ -31,7 +31,7 @@ func (c *CorrectLedger) Fields(f *fields.Fields) {
 }
 
 func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+	o.seats.OnceForever(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if out.Err = c.refuse(o); out.Err != nil {
 			return
 		}

@@ -27,6 +27,7 @@ type file struct {
 	confirms    confirms
 	adjustments adjustments
 	assignments assignments
+	keys        lastingKeys
 	ledgers     []anyLedger // the fields above, in snapshot order
 
 	// These fields are derived, and are in no snapshot.
@@ -63,9 +64,11 @@ func newFile(event uint32) *file {
 	f.adjustments.init()
 	f.assignments.init()
 	f.confirms.init()
+	f.keys.init()
 	f.ledgers = []anyLedger{
 		f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger,
 		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.adjustments.ledger, f.assignments.ledger, f.confirms.ledger,
+		f.keys.ledger,
 	}
 	f.setHeader(header{})
 	return f

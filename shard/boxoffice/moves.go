@@ -104,6 +104,9 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 		}
 	}
 	o.moves.put(o.gen, n, move)
+	if move.State == MoveDone {
+		o.noteMoveDone(move.Event, n)
+	}
 	o.BookingChanged(move.Event, move.Booking)
 }
 

@@ -98,7 +98,7 @@ func (c *ChangeNights) all() (all []*ChangeTickets) {
 
 // apply sets out.Number to the booking, and out.Count to the move, if any. With an error, out.Event is the night that has caused it.
 func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+	o.seats.OnceForever(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if o.seats.Version() < shard.SeasonsVersion {
 			out.Err = inventory.ErrBadRequest
 			return

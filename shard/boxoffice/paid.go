@@ -132,6 +132,8 @@ type paidRecord struct {
 	// These fields are set for a night that was added to a stay.
 	OnPasses []uint32 // for each pass: 1 + the index of its ticket here, or 0
 	Granted  uint32   // how many added tickets have used this night's voucher
+
+	WrittenOff bool // a WriteOff has taken the record's last places
 }
 
 func (r *paidRecord) Fields(f *fields.Fields) {
@@ -147,6 +149,7 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Away)
 	f.U32s(&r.OnPasses, seating.MaxSeatsPerHold)
 	f.U32(&r.Granted)
+	f.Bool(&r.WrittenOff)
 }
 
 func (r *paidRecord) keptUntil() int64 { return never }

@@ -103,7 +103,7 @@ func (c *ReissueSeason) Fields(f *fields.Fields) {
 
 // apply sets out.Number to the booking. The errors are those of ChangeTickets.
 func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+	o.seats.OnceForever(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		var before []Tickets
 		var issue uint32
 		before, issue, out.Err = c.plan(o, now, e)

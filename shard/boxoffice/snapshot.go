@@ -40,6 +40,7 @@ const (
 	frameAdjustments  frame.Kind = 100
 	frameAssignments  frame.Kind = 101
 	frameConfirms     frame.Kind = 104
+	frameLastingKeys  frame.Kind = 117
 	frameTrailer      frame.Kind = 255
 )
 

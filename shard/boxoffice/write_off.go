@@ -62,14 +62,17 @@ func (c *WriteOff) Fields(f *fields.Fields) {
 	f.Text(&c.By, shard.MaxByLen)
 }
 
-// apply fails with inventory.ErrBadRequest unless MayWriteOff. A cancellation that frees nothing, such as a retry, writes nothing off.
+// WrittenOffVersion is the cluster version from which a booking remembers that a WriteOff has ended it.
+const WrittenOffVersion = 20
+
+// apply fails with inventory.ErrBadRequest unless MayWriteOff, and with ErrBookingCancelled if IsRestocked. A retry writes nothing off.
 func (c *WriteOff) apply(o *Office, now int64, out *shard.Result) {
 	event, booking, key := c.Subject()
 	if !c.onlyCancels() {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
-	if o.find(event, out) == nil || o.seats.Replay(now, event, key, out) {
+	if o.find(event, out) == nil || o.seats.Replay(now, event, key, out) || o.RecallKey(event, key, out) {
 		out.Event = event
 		return
 	}
@@ -79,6 +82,9 @@ func (c *WriteOff) apply(o *Office, now int64, out *shard.Result) {
 		return
 	case !o.MayWriteOff(event, booking):
 		out.Err = inventory.ErrBadRequest
+		return
+	case o.seats.Version() >= WrittenOffVersion && o.IsRestocked(event, booking):
+		out.Err = ErrBookingCancelled
 		return
 	}
 
@@ -104,9 +110,32 @@ func (c *WriteOff) apply(o *Office, now int64, out *shard.Result) {
 		}
 		if len(record.Deltas) > 0 {
 			o.adjust(now, part.event, record)
+			o.noteWriteOff(part)
 		}
 	}
 	out.Version = o.seats.Event(event).Version()
+}
+
+func (o *Office) noteWriteOff(record bookingRef) {
+	if len(o.bookedSeats(record)) > 0 || o.seats.Version() < WrittenOffVersion {
+		return
+	}
+	paid := &o.write(record.event).paid
+	r := paid.of(record.booking)
+	r.WrittenOff = true
+	paid.store(o.gen, r)
+}
+
+// IsWrittenOff reports whether a WriteOff has taken the last places of a booking record. Read-only.
+func (o *Office) IsWrittenOff(event, booking uint32) bool {
+	return o.read(event).paid.of(booking).WrittenOff
+}
+
+// IsRestocked reports whether a booking was cancelled without a WriteOff, so that its places went on sale again. MayWriteOff must
+// be true. Read-only.
+func (o *Office) IsRestocked(event, booking uint32) bool {
+	isWrittenOff := func(record bookingRef) bool { return o.IsWrittenOff(record.event, record.booking) }
+	return !o.isBooked(event, booking) && !slices.ContainsFunc(o.recordsOf(event, booking), isWrittenOff)
 }
 
 func (c *WriteOff) onlyCancels() bool {

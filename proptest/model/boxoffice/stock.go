@@ -25,10 +25,11 @@ const (
 // numbers of holds, bookings and parties from the replicas.
 type StockHouse struct {
 	*roomHouse
-	nights  [stockNights]stockNight
-	orders  []*stockOrder // those that are held, expired or sold
-	waiting []stockParty  // in the order of their arrival
-	sent    []command.Command
+	nights    [stockNights]stockNight
+	orders    []*stockOrder // those that are held, expired or sold
+	cancelled []*stockOrder
+	waiting   []stockParty // in the order of their arrival
+	sent      []command.Command
 }
 
 type units [stockItems]int
@@ -79,6 +80,7 @@ type stockOrder struct {
 	bothNights    bool
 	state         orderState
 	isOffer       bool
+	writtenOff    bool // a write-off has taken the last units of a night
 	expires       int64
 	hold, booking uint32 // at the first night
 }

@@ -18,11 +18,18 @@ func (h *StockHouse) Actions() map[string]func() error {
 		"adjust": h.adjust, "adjust too": h.adjust, "add an item": h.addItem, "limits": h.changeLimits, "block": h.block,
 		"claim": h.claim, "claim too": h.claim, "claim again": h.claim, "change a hold": h.changeHold, "release": h.release,
 		"confirm": h.confirm, "confirm too": h.confirm, "exchange": h.exchange, "return": h.giveBack, "return too": h.giveBack,
-		"join": h.join, "join too": h.join, "retry": h.retry, "time passes": h.wait, "restart": h.Restart,
+		"write off late": h.writeOffLate, "join": h.join, "join too": h.join, "retry": h.retry, "time passes": h.wait, "restart": h.Restart,
 	}
 }
 
 func (h *StockHouse) holder() string { return property.Pick(h.Dice, "ada", "ben", "cy", "dee") }
+
+// callersKey returns a key with a fingerprint, which only the keys that callers send have.
+func (h *StockHouse) callersKey() inventory.Key {
+	key := h.NewKey()
+	key.Print[0] = 1
+	return key
+}
 
 func (h *StockHouse) basket(night int) (u units) {
 	for range 1 + h.Roll(2) {
@@ -44,7 +51,7 @@ func (h *StockHouse) forget(order *stockOrder) {
 }
 
 func (h *StockHouse) adjust() error {
-	c := &boxoffice.Adjust{Key: h.NewKey()}
+	c := &boxoffice.Adjust{Key: h.callersKey()}
 	var want refusal
 	var deltas [stockNights]units
 	for _, night := range property.Pick(h.Dice, []int{0}, []int{0}, []int{1}, []int{0, 1}, []int{1, 0}) {
@@ -117,24 +124,24 @@ func (h *StockHouse) block() error {
 	no := h.Roll(stockNights)
 	night := &h.nights[no]
 	if night.blocked != (units{}) {
-		c := &shard.Restrict{Event: uint32(no), Unblock: true, Places: night.blocked.codes(), Key: h.NewKey()}
+		c := &shard.Restrict{Event: uint32(no), Unblock: true, Places: night.blocked.codes(), Key: h.callersKey()}
 		return h.run("unblock", refusal{}, c, func(*shard.Result) { night.blocked = units{} })
 	}
 	basket := h.basket(no)
-	c := &shard.Restrict{Event: uint32(no), Places: basket.codes(), Key: h.NewKey()}
+	c := &shard.Restrict{Event: uint32(no), Places: basket.codes(), Key: h.callersKey()}
 	return h.run("block", h.refuseShort(no, basket), c, func(*shard.Result) { night.blocked = basket })
 }
 
 func (h *StockHouse) claim() error {
 	ttl := property.Pick[int64](h.Dice, minute, 5*minute)
 	o := &stockOrder{holder: h.holder(), lines: [stockNights]units{h.basket(0)}, bothNights: property.OneIn(h.Dice, 3), expires: h.now + ttl}
-	var c command.Command = &shard.Hold{Seats: o.lines[0].codes(), Holder: []byte(o.holder), TTL: ttl, Key: h.NewKey()}
+	var c command.Command = &shard.Hold{Seats: o.lines[0].codes(), Holder: []byte(o.holder), TTL: ttl, Key: h.callersKey()}
 	what := "hold"
 	if o.bothNights {
 		what = "hold of both nights"
 		o.lines[1] = h.basket(1)
 		items := []inventory.Item{{Seats: o.lines[0].codes()}, {Event: 1, Seats: o.lines[1].codes()}}
-		c = &shard.Claim{Items: items, Holder: []byte(o.holder), TTL: ttl, Key: h.NewKey()}
+		c = &shard.Claim{Items: items, Holder: []byte(o.holder), TTL: ttl, Key: h.callersKey()}
 	}
 	return h.run(what, h.predictOrder(o), c, func(out *shard.Result) {
 		o.hold = out.Number
@@ -153,7 +160,7 @@ func (h *StockHouse) changeHold() error {
 	}
 	want := h.predict(0, o.holder, basket.plus(-1, o.lines[0]))
 	want.short = nil // they include the hold's own units, which the model of seats tests
-	return h.run("change", want, &boxoffice.ChangeHold{Hold: o.hold, Seats: basket.codes(), Key: h.NewKey()}, func(out *shard.Result) {
+	return h.run("change", want, &boxoffice.ChangeHold{Hold: o.hold, Seats: basket.codes(), Key: h.callersKey()}, func(out *shard.Result) {
 		o.hold = out.Number
 		o.lines[0] = basket
 	})
@@ -174,7 +181,7 @@ func (h *StockHouse) release() error {
 	if o == nil || property.OneIn(h.Dice, 2) {
 		return nil
 	}
-	return h.run("release", refusal{}, &shard.Release{Hold: o.hold, Key: h.NewKey()}, func(*shard.Result) { h.forget(o) })
+	return h.run("release", refusal{}, &shard.Release{Hold: o.hold, Key: h.callersKey()}, func(*shard.Result) { h.forget(o) })
 }
 
 // confirm must sell an expired order if it could be claimed now.
@@ -240,7 +247,7 @@ func (h *StockHouse) exchange() error {
 		return nil
 	}
 	c, old := h.changeOfTickets(o, 0, boxoffice.ActionExchange)
-	c.Key = h.NewKey()
+	c.Key = h.callersKey()
 	c.Override = property.OneIn(h.Dice, 5)
 	item := h.Roll(h.nights[0].items)
 	change := units{}.plus(-1, old)
@@ -265,6 +272,9 @@ func (h *StockHouse) giveBack() error {
 		return h.run("return of "+what, refusal{}, c, func(*shard.Result) { h.takeBack(o, returned) })
 	}
 	return h.run("write-off of "+what, refusal{}, writeOff, func(*shard.Result) {
+		for night, lost := range returned {
+			o.writtenOff = o.writtenOff || lost != (units{}) && lost == o.lines[night]
+		}
 		h.takeBack(o, returned)
 		for night, lost := range returned {
 			if lost != (units{}) {
@@ -281,16 +291,16 @@ func (h *StockHouse) cancellation(o *stockOrder) (what string, _ command.Command
 		night = 1 - night
 	}
 	if property.OneIn(h.Dice, 3) {
-		c := &shard.CancelSeats{Booking: o.booking, Key: h.NewKey()}
+		c := &shard.CancelSeats{Booking: o.booking, Key: h.callersKey()}
 		return "all", c, &boxoffice.WriteOff{Whole: c}, o.lines
 	}
 	tickets, changed := h.changeOfTickets(o, uint32(night), boxoffice.ActionCancel)
 	returned[night] = changed
 	if !o.bothNights {
-		tickets.Key = h.NewKey()
+		tickets.Key = h.callersKey()
 		return "units", tickets, &boxoffice.WriteOff{Tickets: tickets}, returned
 	}
-	c := &boxoffice.ChangeNights{Booking: o.booking, Nights: []boxoffice.ChangeTickets{*tickets}, Key: h.NewKey()}
+	c := &boxoffice.ChangeNights{Booking: o.booking, Nights: []boxoffice.ChangeTickets{*tickets}, Key: h.callersKey()}
 	return "a night's units", c, &boxoffice.WriteOff{Nights: c}, returned
 }
 
@@ -300,7 +310,21 @@ func (h *StockHouse) takeBack(o *stockOrder, returned [stockNights]units) {
 	}
 	if o.lines == [stockNights]units{} {
 		h.forget(o)
+		h.cancelled = append(h.cancelled, o)
 	}
+}
+
+// writeOffLate writes off a booking that is cancelled, which is too late unless it is the retry of a write-off.
+func (h *StockHouse) writeOffLate() error {
+	if len(h.cancelled) == 0 {
+		return nil
+	}
+	o := property.Pick(h.Dice, h.cancelled...)
+	var want refusal
+	if !o.writtenOff {
+		want.err = boxoffice.ErrBookingCancelled
+	}
+	return h.run("late write-off", want, &boxoffice.WriteOff{Whole: &shard.CancelSeats{Booking: o.booking}}, func(*shard.Result) {})
 }
 
 func (h *StockHouse) join() error {
@@ -321,7 +345,7 @@ func (h *StockHouse) join() error {
 		want.err = boxoffice.ErrSeatsLeft
 	}
 	wish := boxoffice.Wish{Quantity: uint32(p.quantity), Category: uint32(p.item + 1)}
-	return h.run("join", want, &boxoffice.JoinWaitlist{Wish: wish, Holder: []byte(p.holder), Offer: offerTime, Key: h.NewKey()}, func(out *shard.Result) {
+	return h.run("join", want, &boxoffice.JoinWaitlist{Wish: wish, Holder: []byte(p.holder), Offer: offerTime, Key: h.callersKey()}, func(out *shard.Result) {
 		p.number = out.Number
 		h.waiting = append(h.waiting, p)
 	})
@@ -354,15 +378,20 @@ func (h *StockHouse) wait() error {
 		}
 	}
 
-	// After days, the holds are forgotten, and so are all keys but those of adjustments.
+	// After days, the holds are forgotten, and so are all keys but those of changes of counts.
 	if daysPass {
 		h.orders = slices.DeleteFunc(h.orders, func(o *stockOrder) bool { return o.state == orderExpired })
 		for _, o := range h.orders {
 			o.hold = 0
 		}
 		h.sent = slices.DeleteFunc(h.sent, func(c command.Command) bool {
-			_, isAdjust := c.(*boxoffice.Adjust)
-			return !isAdjust
+			switch c := c.(type) {
+			case *boxoffice.Adjust, *boxoffice.ChangeTickets, *boxoffice.ChangeNights, *shard.Restrict:
+				return false
+			case *boxoffice.WriteOff:
+				return c.Whole != nil
+			}
+			return true
 		})
 	} else if len(h.waiting) == 0 && property.OneIn(h.Dice, 2) {
 		return nil

@@ -23,6 +23,8 @@ func TestStockFromSeeds(t *testing.T) {
 	for _, what := range []string{"all", "units", "a night's units"} {
 		expect(nil, "return of "+what, "write-off of "+what)
 	}
+	expect(nil, "late write-off")
+	expect(boxoffice.ErrBookingCancelled, "late write-off")
 	expect(boxoffice.ErrCountChanged, "adjust 1", "adjust 2")
 	expect(inventory.ErrSeatsUnavailable, "adjust 1", "adjust 2", "hold", "hold of both nights", "change", "exchange", "block")
 	expect(inventory.ErrProductLimit, "hold", "hold of both nights", "change", "exchange", "join")
