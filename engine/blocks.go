@@ -29,7 +29,7 @@ type BlockRequest struct {
 	// for everyone. 1–64 of A-Z a-z 0-9 . _ -
 	Channel        string
 	ChannelKey     string // 8–128 printable ASCII characters; empty: the channel exists, and keeps its key
-	IdempotencyKey string
+	IdempotencyKey string // required for a stock
 
 	// Areas are standing places, which are taken from those on general sale. With Unblock, up to this many go back on sale: places
 	// of Channel or, if that is empty, blocked places. Those with the same Reason and Until go first.
@@ -56,6 +56,9 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err = cmp.Or(err, r.check()); err != nil {
 		return BlockResult{}, err
+	}
+	if ref.Settings.IsStock() && r.IdempotencyKey == "" {
+		return BlockResult{}, errNeedsKey()
 	}
 	return commit(ctx, txn.Op[BlockResult]{
 		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),

@@ -77,7 +77,7 @@ func TestBlockedPlacesAreNotResold(t *testing.T) {
 		noError(t, enginetest.Check(e))
 	}
 	enginetest.Drain(t, e)
-	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: seller.BookingID, Areas: inPit(5)}))(t)
+	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: seller.BookingID, Areas: inPit(5), IdempotencyKey: newKey()}))(t)
 	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3)}))(t)
 	buy(2)
 	wantResold(2)

@@ -20,7 +20,7 @@ type CancelRequest struct {
 	SeatIDs        []string      // seats still booked
 	Areas          []AreaRequest // how many places in each area. Unused tickets go first, from the last one
 	Counts         Counts        // the short form of Areas; nil, or not empty
-	IdempotencyKey string        // required for a part of a stock's booking
+	IdempotencyKey string        // required with Areas, Counts or Tickets; for an event, IfRevision will do too
 	TicketIDs      []string
 	Tickets        []TicketRequest // more places of areas, by ticket type; the empty type means tickets without one
 
@@ -43,7 +43,8 @@ type CancelRequest struct {
 
 // CancelBooking cancels a booking or some of its tickets: the seats become available again, and their price is refunded.
 // It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a whole booking again
-// is not an error. If the remaining tickets break a ticket rule, Booking.Warnings says so.
+// is not an error, but it is too late for WriteOff, Keep or KeepAll if the first cancellation had none: the error is then
+// ErrBookingChanged. If the remaining tickets break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *InvalidError (also for a part of a booking over events of different series, or of a table that is sold as a whole),
 // ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea, ErrUnknownItem. If the error comes
@@ -53,11 +54,6 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	ref, change, err := e.findCancellation(ctx, &r)
 	if err != nil {
 		return Booking{}, err
-	}
-	if ref.Settings.IsStock() && !change.Selection.IsAll() {
-		if err := requireReturnKey(r.IdempotencyKey); err != nil {
-			return Booking{}, err
-		}
 	}
 	booking := change.Booking
 
@@ -73,9 +69,9 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	}
 
 	// Cancelling a whole booking is idempotent. If money is kept, this node computes the refund, so the command must be rebuilt
-	// if the booking changes first.
+	// if the booking changes first. A write-off is too, which explains its rejection.
 	op.Idempotent = true
-	op.Optimistic = r.Keep != nil || r.KeepAll
+	op.Optimistic = r.Keep != nil || r.KeepAll || r.WriteOff
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		return cancelWhole(ctx, ref, change, key)
 	}

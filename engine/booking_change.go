@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -53,9 +54,33 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 				return nil, err
 			}
 		}
-		return e.planChange(ctx, ref, change, key)
+		cmd, err := e.planChange(ctx, ref, change, key)
+		if err == nil && op.Key.Value == "" {
+			err = e.refuseWithoutKey(ctx, ref, change)
+		}
+		return cmd, err
 	}
 	return commit(ctx, ifRevision(ctx, op, change.Booking, change.IfRevision))
+}
+
+func errNeedsKey() error {
+	return input.Invalid("Idempotency-Key", "is required to change a number of units or places, so that a retry does not change more of them")
+}
+
+// refuseWithoutKey rejects a change that takes places by their number, unless something else tells its retry from a new request.
+// Units and standing places have no identity, so a retry would take more of them.
+func (e *instance) refuseWithoutKey(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
+	hasRevision := change.IfRevision != "" && !ref.Settings.IsStock() // a stock's booking can return to an earlier revision
+	spendsPayment := e.receiptOf(change).Reference != "" && e.refuseNeedlessPayment(change) != nil
+	if hasRevision || spendsPayment {
+		return nil
+	}
+	return txn.WithNights(ctx, ref, change.Booking, nil, func(v txn.View) error {
+		if change.PicksByCount(v) {
+			return errNeedsKey()
+		}
+		return nil
+	})
 }
 
 // withFallbackToIDs returns the fields of a change's fingerprint from byNumber, or else byID. byNumber looks up seats in the

@@ -39,7 +39,7 @@ func TestRulesHoldAfterResale(t *testing.T) {
 		h.want("taking the child back", errOf(h.e.TakeBack(t.Context(), child)), engine.ErrTicketsMissing)
 		must(h.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(h)
 
-		cancel := engine.CancelRequest{BookingID: b.BookingID, Tickets: []engine.TicketRequest{{AreaID: "pit", Count: 2}}}
+		cancel := engine.CancelRequest{BookingID: b.BookingID, Tickets: []engine.TicketRequest{{AreaID: "pit", Count: 2}}, IdempotencyKey: newKey()}
 		h.wantWarning(must(h.e.CancelBooking(t.Context(), cancel))(h).Warnings, "ticket_rules.child")
 		must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(h) // that makes nothing worse
 	})

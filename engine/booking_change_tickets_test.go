@@ -13,8 +13,8 @@ func TestCountTakesUnusedTickets(t *testing.T) {
 	h := newTicketHall(t)
 	b := h.buy(engine.HoldRequest{Areas: pit(4)})
 	h.want("the last ticket", h.scan(b.Tickets[3]), nil)
-	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1)}))(h)
-	listed := must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, Areas: pit(1)}))(h)
+	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1), IdempotencyKey: newKey()}))(h)
+	listed := must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, Areas: pit(1), IdempotencyKey: newKey()}))(h)
 	moved := h.move(b, pairs{"pit": "A-1"}, nil)
 	if listed.Items[0].TicketID != b.Tickets[1].TicketID || moved.Tickets[0].CheckedInAt != nil || moved.Tickets[1].TicketID != b.Tickets[3].TicketID {
 		t.Errorf("listed %+v, and has %+v", listed, moved.Tickets)
@@ -22,7 +22,7 @@ func TestCountTakesUnusedTickets(t *testing.T) {
 	for _, ended := range b.Tickets[:3] {
 		h.want("an ended ticket", h.scan(ended), engine.ErrTicketEnded)
 	}
-	h.want("resale of the used one", errOf(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, Areas: pit(1)})), engine.ErrAlreadyCheckedIn)
+	h.want("resale of the used one", errOf(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, Areas: pit(1), IdempotencyKey: newKey()})), engine.ErrAlreadyCheckedIn)
 }
 
 func TestStandingTicketsAreIndividuals(t *testing.T) {
@@ -32,7 +32,7 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 			return engine.CancelRequest{TicketIDs: []string{b.Tickets[1].TicketID}}
 		},
 		"by type": func(engine.Booking) engine.CancelRequest {
-			return engine.CancelRequest{Tickets: []engine.TicketRequest{{AreaID: "pit"}}}
+			return engine.CancelRequest{Tickets: []engine.TicketRequest{{AreaID: "pit"}}, IdempotencyKey: newKey()}
 		},
 	} {
 		b := h.buy(familyInPit, pairs{"pit#1": "Ada", "pit#2": "Bo", "pit#3": "Cy"})
@@ -100,7 +100,7 @@ func TestPrintedTicketsSurviveResale(t *testing.T) {
 	place := b.Tickets[3]
 	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, TicketIDs: []string{seat.TicketID, place.TicketID}}))(h)
 	h.want("while it is listed", h.scan(seat), engine.ErrTicketEnded)
-	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1)}))(h)
+	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1), IdempotencyKey: newKey()}))(h)
 	must(h.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(h)
 	h.want("the seat", h.scan(seat), nil)
 	h.want("the standing place", h.scan(place), nil)

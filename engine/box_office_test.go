@@ -280,7 +280,7 @@ func TestPlacesCancelledAtOnceRefundWhatEachCost(t *testing.T) {
 		var callers errgroup.Group
 		for range 2 {
 			callers.Go(func() error {
-				_, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
+				_, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, IdempotencyKey: newKey()})
 				return err
 			})
 		}

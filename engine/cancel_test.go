@@ -93,7 +93,7 @@ func TestCancelWhatIsNotOfIt(t *testing.T) {
 	wantRefusal(t, "unknown seat", err, engine.ErrUnknownSeat)
 	_, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1", "A-1"}})
 	wantInvalid(t, "twice", err, "seat_ids[1]")
-	_, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "floor", Quantity: 1}}})
+	_, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "floor", Quantity: 1}}, IdempotencyKey: newKey()})
 	wantRefusal(t, "unknown area", err, engine.ErrUnknownArea)
 	if p.count("refund") != 0 {
 		t.Errorf("provider was told %v", p.callList())

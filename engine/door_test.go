@@ -224,7 +224,7 @@ func TestGuestsFollowChanges(t *testing.T) {
 	}
 	compare("sold out")
 	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[1].BookingID}))(t)
-	must(e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: rows[3].BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 5}}}))(t)
+	must(e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: rows[3].BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 5}}, IdempotencyKey: newKey()}))(t)
 	compare("cancelled and given back")
 	must(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: rows[0].BookingID, Seats: map[string]string{"A-1": "B-1", "A-2": "pit"}}))(t)
 	rows = append(rows, book(t, e, claim(t, e, engine.HoldRequest{EventID: hall, SeatIDs: []string{"A-1"}})))

@@ -46,7 +46,7 @@ func TestChargebackOfASaleWithAMove(t *testing.T) {
 		cancel engine.CancelRequest
 		net    int64
 	}{
-		{engine.CancelRequest{Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}, 3000},
+		{engine.CancelRequest{Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, IdempotencyKey: newKey()}, 3000},
 		{engine.CancelRequest{Keep: new(euros(2000))}, 2000},
 	} {
 		o := newLedgerOffice(t)

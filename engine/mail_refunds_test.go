@@ -66,7 +66,7 @@ func TestMailNamesThePlacesOfAResale(t *testing.T) {
 	r := newMailroom(t)
 	b := r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: guests.HolderPrefix + "ada", SeatIDs: []string{"A-1", "A-2"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
 	r.want("ada tickets 3")
-	must(r.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}, Areas: b.Areas}))(t)
+	must(r.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}, Areas: b.Areas, IdempotencyKey: newKey()}))(t)
 	r.want("ada order_changed 1")
 	r.pay("bob", engine.HoldRequest{EventID: r.event, HolderID: "bob", SeatIDs: []string{"A-1"}})
 	ev := r.want("ada order_changed 1")[0].Orders[0].Events[0]

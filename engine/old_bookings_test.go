@@ -132,7 +132,7 @@ func TestTicketsOfAPositionalResaleAdmitOnceTakenBack(t *testing.T) {
 	must(e.Parts().Replicas.Commit(ctx, ref.Group, &boxoffice.GiveBack{Event: ref.No, Booking: 1, Seats: listed, Has: places}))(t)
 
 	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, TicketIDs: []string{printed[3].TicketID}}))(t)
-	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, Areas: pit(1)}))(t)
+	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, Areas: pit(1), IdempotencyKey: newKey()}))(t)
 	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id}))(t)
 	wantRefusal(t, "the cancelled ticket", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: printed[3].TicketID, EventID: ref.ID})), engine.ErrTicketEnded)
 	wantAdmitted(t, e, slices.Delete(printed, 3, 4))

@@ -93,7 +93,7 @@ func TestRenewalCountsStandingPlacesByTicket(t *testing.T) {
 	ctx := t.Context()
 	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	b := c.pay("ada", engine.HoldRequest{EventID: c.last[0], Package: "all", HolderID: "ada", Areas: pit(3)})
-	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, EventIDs: c.last, Areas: pit(1)}))(t)
+	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, EventIDs: c.last, Areas: pit(1), IdempotencyKey: newKey()}))(t)
 	c.resell(b, c.last[1])
 	c.before(2)
 	c.pay("bob", engine.HoldRequest{EventID: c.last[2], Package: "all", HolderID: "bob", Areas: pit(1)})

@@ -58,8 +58,8 @@ func TestBookingDoesNotBuyItsOwnPlaceInAnArea(t *testing.T) {
 	beds := func(count int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "dorm", Quantity: count}} }
 	other := n.sell(engine.HoldRequest{EventID: n.ids[0], Areas: beds(2)})
 	s := n.sell(engine.HoldRequest{EventID: n.ids[0], SeatIDs: []string{"101", "102", "103"}, Areas: beds(1)})
-	other.list(engine.ResaleRequest{Areas: beds(1)})
-	s.list(engine.ResaleRequest{Areas: beds(1)})
+	other.list(engine.ResaleRequest{Areas: beds(1), IdempotencyKey: newKey()})
+	s.list(engine.ResaleRequest{Areas: beds(1), IdempotencyKey: newKey()})
 
 	// The inn's own bed goes first, then the older listing.
 	s.move(engine.MoveRequest{Seats: pairs{"101": "dorm"}}, -70_00)

@@ -52,13 +52,15 @@ func TestOnePairAndAnySocks(t *testing.T) {
 	wantOnePair(t, "two events", errOf(e.Hold(ctx, both)), 1)
 
 	// Another size is no second pair, and a return gives the allowance back.
-	must(e.MoveBooking(ctx, engine.MoveRequest{BookingID: sale.BookingID, Seats: map[string]string{"air.42": "air.43"}}))(t)
+	must(e.MoveBooking(ctx, engine.MoveRequest{BookingID: sale.BookingID, Seats: map[string]string{"air.42": "air.43"}, IdempotencyKey: "size"}))(t)
 	must(shop.Return(ctx, "return", sale.BookingID, engine.Counts{"air.43": 1}))(t)
 	noError(t, hold("ada", engine.Counts{"air.44": 1}))
 
 	swap := engine.MoveRequest{BookingID: sellBasket(t, e, "ada", engine.Counts{"socks": 1}).BookingID, Seats: map[string]string{"socks": "air.42"}}
+	swap.IdempotencyKey = "swap"
 	wantOnePair(t, "a move", errOf(e.MoveBooking(ctx, swap)), 1)
 	swap.Override = true
+	swap.IdempotencyKey = "override"
 	wantWarningAbout(t, must(e.MoveBooking(ctx, swap))(t).Warnings, "limits.per_product.air")
 
 	if removed := mustChange(t, e, "shop", func(s *engine.EventSpec) { delete(s.Limits.PerProduct, "air") }); removed.Limits != nil {

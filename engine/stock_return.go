@@ -3,6 +3,8 @@ package engine
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
@@ -15,22 +17,14 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Return takes back some units of one of the stock's bookings, and puts them on sale again. key is the idempotency key, which is required
-// and lasts 24 hours. It is [Engine.CancelBooking] with CancelRequest.Counts, which can also write the units off, and lists the errors.
+// Return takes back some units of one of the stock's bookings, and puts them on sale again. key is the idempotency key, which is required.
+// It is [Engine.CancelBooking] with CancelRequest.Counts, which can also write the units off, and lists the errors.
 // The error for more units than the booking has left is ErrNotOfBooking.
 func (s *Stock) Return(ctx context.Context, key, bookingID string, counts Counts) (Booking, error) {
-	if err := cmp.Or(requireReturnKey(key), input.Required("counts", len(counts) > 0)); err != nil {
+	if err := input.Required("counts", len(counts) > 0); err != nil {
 		return Booking{}, err
 	}
 	return s.eng.CancelBooking(ctx, CancelRequest{BookingID: bookingID, Counts: counts, EventIDs: []string{s.id}, IdempotencyKey: key})
-}
-
-// requireReturnKey insists on a key because units have no identity, so a retry would return more of them.
-func requireReturnKey(key string) error {
-	if key == "" {
-		return input.Invalid("Idempotency-Key", "is required to return a part of a booking, so that a retry does not return more")
-	}
-	return nil
 }
 
 // checkCounts rejects empty Counts, which would mean the whole booking.
@@ -65,7 +59,23 @@ func checkWriteOff(ctx context.Context, ref *catalog.Event, change *bookings.Cha
 			return input.Invalid("restock", "cannot be false for a booking over several stocks, or over events that are not in one series")
 		case !v.Office.MayWriteOff(v.No, change.Booking):
 			return input.Invalid("restock", "cannot be false for a booking with numbered seats: cancel it, and block the seats")
+		case v.Office.IsRestocked(v.No, change.Booking):
+			return errRestocked(v.ID)
+		case !change.Selection.IsAll(): // planning rejects places that the booking no longer has
+			return nil
+		}
+		for _, night := range bookings.NightsOf(v, change.Booking) {
+			isRestocked := night.End != 0 && !v.Office.IsWrittenOff(night.No, night.Booking)
+			if isRestocked && slices.Contains(change.EventIDs, night.ID) {
+				return errRestocked(night.ID)
+			}
 		}
 		return nil
 	})
+}
+
+// errRestocked refers to the history, because older releases did not note a write-off with its booking.
+func errRestocked(id string) error {
+	return fmt.Errorf("%w in %s, so restock cannot be false any more. Unless the history of adjustments has the write-off, take the units off sale with a negative adjustment",
+		boxoffice.ErrBookingCancelled, id)
 }

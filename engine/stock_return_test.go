@@ -110,7 +110,7 @@ func TestWriteOffOfAChannelsUnit(t *testing.T) {
 	t.Parallel()
 	e, shop, _ := openShop(t)
 	ctx := t.Context()
-	must(e.Block(ctx, engine.BlockRequest{EventID: "shop", Areas: engine.Counts{"air.42": 3}.Areas(), Channel: "club", ChannelKey: "club-key"}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: "shop", Areas: engine.Counts{"air.42": 3}.Areas(), Channel: "club", ChannelKey: "club-key", IdempotencyKey: "club"}))(t)
 	hold := claim(t, e, engine.HoldRequest{EventID: "shop", HolderID: "ada", Counts: engine.Counts{"air.42": 2}, ChannelKey: "club-key"})
 	id := must(e.Confirm(ctx, engine.ConfirmRequest{HoldID: hold.HoldID, Reference: "order"}))(t).BookingID
 	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, Counts: engine.Counts{"air.42": 1}, WriteOff: true, IdempotencyKey: "k"}))(t)
@@ -135,7 +135,7 @@ func TestWriteOffOfPaidPlaces(t *testing.T) {
 
 	// One night's place is refunded, and the organizer keeps a fee of the rest.
 	id := s.sell(twoInPit(nights[0], nights[1])).BookingID
-	one := engine.CancelRequest{BookingID: id, Counts: engine.Counts{"pit": 1}, EventIDs: nights[1:2], WriteOff: true}
+	one := engine.CancelRequest{BookingID: id, Counts: engine.Counts{"pit": 1}, EventIDs: nights[1:2], WriteOff: true, IdempotencyKey: "one"}
 	refund := must(s.PreviewCancel(ctx, one))(t).Refund
 	if b := must(s.CancelBooking(ctx, one))(t); refund == 0 || b.Refunded.Amount != refund {
 		t.Errorf("%v is refunded, and the preview says %d", b.Refunded, refund)

@@ -74,7 +74,7 @@ func TestCancelledRoomIsTheLastNamed(t *testing.T) {
 	n := openLodge(t, "101", "102")
 	id := n.bookDoubles(0, 2, 2)
 	n.hasUnits(n.assign(id, "102", "101"), "102×3 101×3")
-	r := engine.CancelRequest{BookingID: id, EventIDs: n.ids[1:2], Areas: []engine.AreaRequest{{AreaID: "double", Quantity: 1}}}
+	r := engine.CancelRequest{BookingID: id, EventIDs: n.ids[1:2], Areas: []engine.AreaRequest{{AreaID: "double", Quantity: 1}}, IdempotencyKey: newKey()}
 	n.hasUnits(must(n.CancelBooking(t.Context(), r))(t), "102×3 101×1")
 }
 

@@ -150,7 +150,7 @@ func TestPreviewsAgreeWithTheLedger(t *testing.T) {
 		h.get(path).decode(&before)
 		h.post(path+action+"/preview", body).is(200).decode(&got)
 		h.get(path).field("revision", before.Revision())
-		h.post(path+action, body).is(200).decode(&after)
+		h.post(path+action, body, "Idempotency-Key: "+before.Revision()).is(200).decode(&after)
 		made := ledger.Preview{
 			Currency: "EUR", Due: after.Ledger.Paid - before.Ledger.Paid, Refund: after.Ledger.Refunded - before.Ledger.Refunded, Kept: after.Ledger.Kept - before.Ledger.Kept, Fees: want.Fees,
 			Covered: want.Covered,
@@ -290,7 +290,7 @@ func TestHistorySaysWhatWhoAndWhy(t *testing.T) {
 		if reason == "" {
 			return h.call(method, path, body, ann)
 		}
-		return h.call(method, path, body, ann, "Usher-Reason: "+reason)
+		return h.call(method, path, body, ann, "Usher-Reason: "+reason, "Idempotency-Key: "+reason)
 	}
 	do("PATCH", b, `{"buyer_name":"Bo"}`, "typo").is(200)
 	do("POST", b+"/move", `{"seats":{"s1":"s5"}}`, "pillar").is(200)

@@ -57,7 +57,7 @@ func TestPlacesInAreasFromHoldToDoor(t *testing.T) {
 	reply{t: t, body: append(page.body, rest.body...)}.has(first.shown("hold_id"), second.shown("hold_id"))
 
 	booking := h.pay(first.str("hold_id")).is(201).location()
-	h.post(booking+"/move", `{"areas":[{"area_id":"pit","to_area_id":"bar","quantity":2}]}`).is(200).has(`"areas":[{"area_id":"bar","quantity":2}]`)
+	h.post(booking+"/move", `{"areas":[{"area_id":"pit","to_area_id":"bar","quantity":2}]}`, "Idempotency-Key: bar").is(200).has(`"areas":[{"area_id":"bar","quantity":2}]`)
 	ticket := h.get(booking + "/tickets").is(200).at("items.0.ticket")
 	at := time.Now().UTC().Add(-time.Second).Truncate(time.Second).Format(time.RFC3339)
 	const place = `"area_id":"bar"`

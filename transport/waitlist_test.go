@@ -88,10 +88,10 @@ func TestWaitingList(t *testing.T) {
 	h.get(resale+"?consistency=leader", "Usher-Holder: sue").is(200).occurs(`"sold"`, 2).occurs(`"taken_back"`, 1)
 	h.get(resale+"?holder_id=ann").fails(404, "unknown_booking")
 
-	h.post("/v1/bookings/"+standing+"/resale", `{"areas":[{"area_id":"pit","quantity":3}]}`).is(200)
-	h.delete("/v1/bookings/"+standing+"/resale?area_id=pit").fails(409, "seats_unavailable") // ben was offered all three
+	h.post("/v1/bookings/"+standing+"/resale", `{"areas":[{"area_id":"pit","quantity":3}]}`, "Idempotency-Key: three").is(200)
+	h.delete("/v1/bookings/"+standing+"/resale?area_id=pit", "Idempotency-Key: early").fails(409, "seats_unavailable") // ben was offered all three
 	h.delete(entry(ben)+"?holder_id=ben", "Idempotency-Key: d").is(204)
-	h.delete("/v1/bookings/"+standing+"/resale?area_id=pit").is(200).occurs(`"on_sale"`, 2)
+	h.delete("/v1/bookings/"+standing+"/resale?area_id=pit", "Idempotency-Key: one").is(200).occurs(`"on_sale"`, 2)
 
 	page := h.get(list + "?limit=1").is(200)
 	h.get(fmt.Sprintf("%s?limit=1&after=%s&consistency=leader", list, page.at("next"))).is(200).has(`"holder_id":"ben"`).field("next", nil)

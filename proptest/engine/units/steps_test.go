@@ -330,7 +330,8 @@ func (h *hotel) cancel(s *stay) error {
 
 // cancelNights cancels a night, or one room of it.
 func (h *hotel) cancelNights(s *stay) error {
-	r := engine.CancelRequest{BookingID: s.id, EventIDs: []string{h.pickNight().id}}
+	h.keys++
+	r := engine.CancelRequest{BookingID: s.id, EventIDs: []string{h.pickNight().id}, IdempotencyKey: fmt.Sprint(h.keys)}
 	if property.OneIn(h, 2) {
 		r.Areas = []engine.AreaRequest{{AreaID: "double", Quantity: 1}}
 	}
@@ -341,7 +342,9 @@ func (h *hotel) cancelNights(s *stay) error {
 func (h *hotel) changeType(s *stay) error {
 	from := h.Roll(2)
 	move := engine.AreaMove{AreaID: areas[from], ToAreaID: areas[1-from], Quantity: 1}
-	_, err := h.MoveBooking(h.ctx, engine.MoveRequest{BookingID: s.id, EventIDs: []string{h.pickNight().id}, Areas: []engine.AreaMove{move}})
+	h.keys++
+	r := engine.MoveRequest{BookingID: s.id, EventIDs: []string{h.pickNight().id}, Areas: []engine.AreaMove{move}, IdempotencyKey: fmt.Sprint(h.keys)}
+	_, err := h.MoveBooking(h.ctx, r)
 	return h.changed(s, "change type", err)
 }
 

@@ -58,7 +58,13 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.DryRun {
 		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move/preview", body), printPreview)
 	}
-	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
+	move := func() error {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
+	}
+	if mayNameAreas := len(seats)+len(c.BestFor) > 0; mayNameAreas {
+		return countOnce(&c.WriteFlags, move)
+	}
+	return move()
 }
 
 func stayNights(flags []string) (nights []object) {

@@ -31,6 +31,14 @@ func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 	return client.Post(client.EventPath(s.Event)+"/seats", body), err
 }
 
+func (s *seatsAndPlaces) send(ctx context.Context, t *cli.Term, request client.Request, print func(*cli.Term, *engine.BlockResult)) error {
+	send := func() error { return showChange(ctx, t, s, s.seriesFlags, s.Event, request, print) }
+	if len(s.Area) > 0 && !s.several() {
+		return countOnce(&s.WriteFlags, send)
+	}
+	return send()
+}
+
 type eventBlockCmd struct {
 	seatsAndPlaces
 	guaranteeFlag
@@ -51,7 +59,7 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 
 	request.Path = client.Query{"shift_until": client.IfSet(c.ShiftUntil && c.several())}.On(request.Path)
-	return showChange(ctx, t, c, c.seriesFlags, c.Event, request, func(t *cli.Term, res *engine.BlockResult) {
+	return c.send(ctx, t, request, func(t *cli.Term, res *engine.BlockResult) {
 		t.Line("%d taken off general sale", res.Changed)
 		if res.Warning != "" {
 			t.Warn([]chart.Problem{{Where: "waiting_room.guarantee", Problem: res.Warning}})
@@ -69,7 +77,7 @@ func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	return showChange(ctx, t, c, c.seriesFlags, c.Event, request, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
+	return c.send(ctx, t, request, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
 }
 
 type eventBlocksCmd struct {

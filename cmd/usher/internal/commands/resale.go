@@ -26,7 +26,13 @@ func (c *resaleGiveBackCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/resale", body), resalePrinter(ctx, c.ServerFlag))
+	giveBack := func() error {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/resale", body), resalePrinter(ctx, c.ServerFlag))
+	}
+	if len(c.Area) > 0 {
+		return countOnce(&c.WriteFlags, giveBack)
+	}
+	return giveBack()
 }
 
 type resaleShowCmd struct {
@@ -50,7 +56,13 @@ type resaleTakeBackCmd struct {
 
 func (c *resaleTakeBackCmd) Run(ctx context.Context, t *cli.Term) error {
 	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket, "event_id": c.Night, "override": client.IfSet(c.Override)}
-	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
+	takeBack := func() error {
+		return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
+	}
+	if c.Area != "" {
+		return countOnce(&c.WriteFlags, takeBack)
+	}
+	return takeBack()
 }
 
 // resalePrinter reads the booking for its event's time zone.

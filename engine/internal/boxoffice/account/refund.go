@@ -1,11 +1,13 @@
 package account
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // Cancel calculates what a cancellation does with the booking's money:
@@ -15,11 +17,12 @@ import (
 //   - When the whole booking ends, all money that is left is refunded, including the fees of a package.
 //   - What the organizer keeps is taken first from the fees of all nights, and then from the tickets, night by night.
 //
-// The nights that end must be loaded. An error is an *invalid.FieldError about the amount to keep.
+// The nights that end must be loaded. An error is an *invalid.FieldError about the amount to keep, or
+// boxoffice.ErrBookingCancelled.
 func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 	var refund Refund
 	if b.Sale().Cancelled {
-		return refund, nil
+		return refund, b.refuseLateKeep(c)
 	}
 
 	balances := b.balances()
@@ -49,6 +52,20 @@ func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 	}
 	refund.keep(kept)
 	return refund, nil
+}
+
+// refuseLateKeep rejects keeping money of a cancelled booking that was refunded in full. If some was kept, c is taken for a retry.
+func (b *Booking) refuseLateKeep(c Cancellation) error {
+	keeps := c.KeepAll || c.Keep != nil && c.Keep.Amount != 0
+	if !keeps {
+		return nil
+	}
+	money := b.Statement().Ledger
+	isKept := func(entry ledger.Entry) bool { return entry.Type == ledger.Kept }
+	if money == nil || money.Refunded == 0 || slices.ContainsFunc(money.Entries, isKept) {
+		return nil
+	}
+	return fmt.Errorf("%w and refunded, so nothing can be kept any more. Collect the fee from the buyer", boxoffice.ErrBookingCancelled)
 }
 
 type Cancellation struct {

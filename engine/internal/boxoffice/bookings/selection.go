@@ -1,11 +1,13 @@
 package bookings
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -46,6 +48,26 @@ func (s *Selection) Check() error {
 		return input.Invalid("ticket_types", "must name an area, and a number of its tickets")
 	}
 	return nil
+}
+
+// PicksByCount reports whether the change takes some of an area's tickets without naming them or their new seats, so that it could
+// be made a second time. v must be from txn.WithNights.
+func (r *Change) PicksByCount(v txn.View) bool {
+	if len(r.Selection.Areas)+len(r.Selection.Types)+len(r.Areas) > 0 {
+		return true
+	}
+	isArea := func(id string) bool {
+		return slices.ContainsFunc(NightsOf(v, r.Booking), func(night Night) bool {
+			_, found := night.Chart.FindArea(id)
+			return found
+		})
+	}
+	for from, to := range r.Seats {
+		if _, toSeat := cmp.Or(r.To, v.Event).Chart.Find(to); !toSeat && isArea(from) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(r.BestFor, isArea)
 }
 
 // KeyFields returns the fields that identify the change for an idempotency key, with the codes in Selection.Places if numbered is
