@@ -43,8 +43,8 @@ type Booking struct {
 	EventID       string        `json:"event_id"`
 	SeatIDs       []string      `json:"seat_ids"` // without cancelled seats
 	Areas         []AreaRequest `json:"areas,omitempty"`
-	Counts        Counts        `json:"counts,omitempty"` // of a stock: Areas, by item. Its units have no Tickets
-	Items         []HoldItem    `json:"items,omitempty"`  // one for each event, if there are several; the four fields above are those of the first that has not ended
+	Counts        Counts        `json:"counts,omitempty"` // the units of all its stocks together, by item. They have no Tickets
+	Items         []HoldItem    `json:"items,omitempty"`  // one for each event, if there are several; EventID, SeatIDs and Areas are those of the first that has not ended
 	HolderID      string        `json:"holder_id"`
 	PaymentID     string        `json:"payment_id"`               // the provider's id
 	PaymentMethod string        `json:"payment_method,omitempty"` // as in BookRequest

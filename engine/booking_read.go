@@ -199,7 +199,7 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 			b.EventID = b.Items[i].EventID
 			b.SeatIDs = b.Items[i].SeatIDs
 			b.Areas = b.Items[i].Areas
-			b.Counts = countsOf(b.EventID, b.Areas)
+			b.Counts = totalCounts(b.Items)
 			return
 		}
 	}

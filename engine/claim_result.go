@@ -114,10 +114,12 @@ func (c *claim) addItems(res *shard.Result, granted []inventory.Granted, primary
 		} else {
 			item.SeatIDs, item.Areas = appendPlaces(ids, part.ref, got.Seats)
 		}
+		item.Counts = countsOf(item.EventID, item.Areas)
 		if part != primary {
 			addHoldWarnings(h, part.ref, res.Now, res.Expires)
 		}
 	}
+	h.Counts = totalCounts(h.Items)
 }
 
 // holdID returns the public id of a new hold. The id overwrites the holder in the claim's buffer, which the applied command no

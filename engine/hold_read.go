@@ -161,6 +161,7 @@ func addHoldParts(ctx context.Context, h *Hold, layout *records.Layout) error {
 	}
 	if len(parts) > 1 {
 		h.Items = convert(parts, holdItem)
+		h.Counts = totalCounts(h.Items)
 	}
 	if h.Status == HoldHeld {
 		for _, p := range parts[1:] {
@@ -177,6 +178,7 @@ func addHoldParts(ctx context.Context, h *Hold, layout *records.Layout) error {
 func holdItem(p records.Part) HoldItem {
 	it := HoldItem{EventID: p.Event.ID, FencingToken: p.Token, Version: p.Version}
 	it.SeatIDs, it.Areas = placesOf(p.Event, p.Seats)
+	it.Counts = countsOf(it.EventID, it.Areas)
 	return it
 }
 

@@ -155,6 +155,7 @@ type HoldItem struct {
 	EventID      string         `json:"event_id"`
 	SeatIDs      []string       `json:"seat_ids"`
 	Areas        []AreaRequest  `json:"areas,omitempty"`
+	Counts       Counts         `json:"counts,omitempty"` // of a stock: Areas, by item
 	FencingToken uint64         `json:"fencing_token"`
 	Version      uint64         `json:"version"`               // the event's version after this change
 	Substituted  []Substitution `json:"substituted,omitempty"` // only in the response to a claim
@@ -168,7 +169,7 @@ type Hold struct {
 	EventID      string        `json:"event_id"`
 	SeatIDs      []string      `json:"seat_ids"`
 	Areas        []AreaRequest `json:"areas,omitempty"`
-	Counts       Counts        `json:"counts,omitempty"` // of a stock: Areas, by item
+	Counts       Counts        `json:"counts,omitempty"` // the units of all its stocks together, by item
 	HolderID     string        `json:"holder_id"`
 	Status       HoldStatus    `json:"status"`
 	FencingToken uint64        `json:"fencing_token"` // grows with every grant of the event; below 2^53

@@ -286,3 +286,19 @@ func countsOf(eventID string, areas []AreaRequest) Counts {
 	}
 	return counts
 }
+
+// totalCounts adds up the units of all stocks. It returns nil if there are none.
+func totalCounts(items []HoldItem) (total Counts) {
+	for i := range items {
+		if items[i].Counts == nil {
+			continue
+		}
+		if total == nil {
+			total = make(Counts)
+		}
+		for item, units := range items[i].Counts {
+			total[item] += units
+		}
+	}
+	return total
+}

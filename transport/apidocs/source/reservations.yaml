@@ -812,7 +812,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
-        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Of a stock: `areas` by item. Its `price` lists no places.'}
+        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'The units of all its stocks together, by item. The `price` of a hold in one stock lists no places.'}
         holder_id: {type: string}
         status: {type: string, enum: [held, paying, booked, released, expired]}
         fencing_token: {type: integer, format: int64, description: 'Increases with every grant in the event. [Other systems](#check-a-fencing-token) can use it to detect a stale holder.'}
@@ -842,6 +842,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
+        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Of a stock: `areas` by item.'}
         fencing_token: {type: integer, format: int64}
         version: {type: integer, format: int64}
         substituted: {type: array, items: {$ref: '#/components/schemas/Substitution'}}

@@ -146,7 +146,7 @@ func (a *API) afterBook(ctx context.Context, r *bookRequest, b engine.Booking, e
 
 	// A caller that sends a fencing token for each event expects items, but the engine returns none for one event.
 	if r.FencingTokens != nil && len(b.Items) == 0 {
-		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
+		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, Counts: b.Counts, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
 	return booked{booking: response.Booking(b)}, nil
 }

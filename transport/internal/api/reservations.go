@@ -61,7 +61,7 @@ func inItems(h engine.Hold) []engine.HoldItem {
 		return h.Items
 	}
 	return []engine.HoldItem{{
-		EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, FencingToken: h.FencingToken, Version: h.Version, Substituted: h.Substituted,
+		EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, Counts: h.Counts, FencingToken: h.FencingToken, Version: h.Version, Substituted: h.Substituted,
 	}}
 }
 

@@ -102,6 +102,7 @@ func appendItems(to []byte, items []engine.HoldItem) []byte {
 		item := &items[i]
 		to = AppendString(to, `{"event_id":`, item.EventID)
 		to = appendPlaces(to, item.SeatIDs, item.Areas)
+		to = appendCounts(to, item.Counts)
 		to = AppendUint(to, `,"fencing_token":`, item.FencingToken)
 		to = AppendUint(to, `,"version":`, item.Version)
 		if len(item.Substituted) > 0 {

@@ -324,6 +324,7 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 		t.Field("dispute", cli.Joined(d.DisputeID, string(d.Status), cli.MoneyText(&d.Amount), d.Reason))
 	}
 
+	t.Field("counts", b.Counts.String())
 	printUnits(t, b)
 
 	// Through is set only for stays.

@@ -34,18 +34,10 @@ func Bookings(f Format, to io.Writer, s Selection) (Writer[engine.Booking], erro
 // ticketRows writes a row for each of a booking's tickets, limited to one event unless eventID is "". Only the first row holds the
 // booking's money, so that the columns can be added up.
 func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) error {
-	tickets := b.Tickets
+	tickets := ticketsAndUnits(b)
 	isElsewhere := func(t engine.Ticket) bool { return t.EventID != eventID }
 	if eventID != "" && slices.ContainsFunc(tickets, isElsewhere) {
 		tickets = slices.DeleteFunc(slices.Clone(tickets), isElsewhere)
-	}
-
-	// A stock's units have no tickets, but each has a row.
-	if b.Counts != nil && b.Status == engine.BookingBooked && cmp.Or(eventID, b.EventID) == b.EventID {
-		tickets = slices.Clip(tickets)
-		for _, a := range b.Areas {
-			tickets = append(tickets, slices.Repeat([]engine.Ticket{{EventID: b.EventID, AreaID: a.AreaID}}, a.Quantity)...)
-		}
 	}
 
 	// A booking without tickets still gets a row, for its money.
@@ -82,6 +74,24 @@ func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) e
 		share = nil
 	}
 	return nil
+}
+
+// ticketsAndUnits returns a booking's tickets, and a stand-in for each unit of its stocks, which has a row but no ticket.
+func ticketsAndUnits(b *engine.Booking) []engine.Ticket {
+	if b.Counts == nil || b.Status != engine.BookingBooked {
+		return b.Tickets
+	}
+	items := b.Items
+	if len(items) == 0 {
+		items = []engine.HoldItem{{EventID: b.EventID, Counts: b.Counts}}
+	}
+	tickets := slices.Clip(b.Tickets)
+	for _, item := range items {
+		for _, a := range item.Counts.Areas() {
+			tickets = append(tickets, slices.Repeat([]engine.Ticket{{EventID: item.EventID, AreaID: a.AreaID}}, a.Quantity)...)
+		}
+	}
+	return tickets
 }
 
 // nightsCell returns on how many nights a stay has tickets, by which an import knows that it has them all. It is nil for other bookings.

@@ -85,8 +85,9 @@ func (n *Names) orderRows(s *sheet, booking *engine.Booking, eventID string, fee
 
 	// A booking without tickets still gets a row, for its money.
 	hasTickets := false
-	for i := range booking.Tickets {
-		if t := &booking.Tickets[i]; t.EventID == eventID {
+	tickets := ticketsAndUnits(booking)
+	for i := range tickets {
+		if t := &tickets[i]; t.EventID == eventID {
 			hasTickets = true
 			if err := write(t, n.place(t)); err != nil {
 				return err
