@@ -23,7 +23,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// AreaCount counts an area's places: Free + Held + Booked + Blocked == Capacity.
+// AreaCount counts an area's places: Free + Held + Booked + Blocked == Capacity. Those who are not staff of a stock see each item as
+// an area that has only its free units.
 type AreaCount struct {
 	AreaID   string `json:"area_id"`
 	Capacity int    `json:"capacity"`
@@ -31,6 +32,13 @@ type AreaCount struct {
 	Held     int    `json:"held"`
 	Booked   int    `json:"booked"`
 	Blocked  int    `json:"blocked,omitempty"` // blocked, or free for a channel only
+}
+
+// hideSales leaves only the free places of each area, so that its other counts do not tell what a shop has sold.
+func hideSales(areas []AreaCount) {
+	for i, area := range areas {
+		areas[i] = AreaCount{AreaID: area.AreaID, Capacity: area.Free, Free: area.Free}
+	}
 }
 
 // SeatCounts counts an event's seats by status:
@@ -102,10 +110,10 @@ type Event struct {
 	// Warnings lists likely configuration errors, e.g. no prices at all, or a date in the past. Only CreateEvent, CopyEvent,
 	// ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
-	// Audience is a key for caches: empty for the public view of the settings, and otherwise the callers who get this view, such
+	// Audience is a key for caches: empty for the public view of the event, and otherwise the callers who get this view, such
 	// as "staff". A cached copy must go only to them.
 	Audience string `json:"-"`
-	// Uniform means that no caller gets other settings, so a cache need not tell callers apart.
+	// Uniform means that no caller gets another view, so a cache need not tell callers apart.
 	Uniform bool `json:"-"`
 }
 
@@ -149,13 +157,18 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		return Event{}, err
 	}
 
+	hidesSales := ref.Settings.IsStock() && !identityFrom(ctx).IsStaffOf(ref.ID)
+	if hidesSales {
+		hideSales(ev.Areas)
+	}
+
 	ev.Stale = e.replicas.StaleFor(ref.Group) > 0
 	if cancelled.At != 0 {
 		ev.Status = EventCancelled
 		ev.CancelledAt = localtime.Optional(cancelled.At)
 		ev.CancelReason = cancelled.Reason
 	}
-	if cancelled.Refund {
+	if cancelled.Refund && !hidesSales {
 		refunds, err := events.CountRefunds(e.ctx, e.payments, ref, cancelled.At)
 		if err != nil {
 			return Event{}, replicas.AsClosed(err)
@@ -199,7 +212,8 @@ func eventOf(v txn.View, now time.Time) Event {
 }
 
 func isUniform(ref *catalog.Event) bool {
-	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices() && len(ref.Settings.Presales) == 0
+	s := &ref.Settings
+	return !s.Unpublished && !s.HasPrivatePrices() && len(s.Presales) == 0 && !s.IsStock()
 }
 
 // pricesFor returns the price settings that a caller may see, and the Event.Audience.

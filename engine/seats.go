@@ -42,7 +42,9 @@ type SeatMap struct {
 	Packed  []byte       // ⌈Seats/4⌉ bytes: seat i is in byte i/4, from bit 2·(i mod 4); the caller may change it
 	Chart   *chart.Index // the event's chart; shared, read only
 
-	Areas []AreaCount // in chart order; empty for events created before areas were counted
+	// Areas is in chart order, and empty for events created before areas were counted. All callers share a seat map, so that of a
+	// stock has only the free units: see AreaCount.
+	Areas []AreaCount
 
 	// Stale is how long this process had not heard from the group's leader, which bounds the map's age. It is 0 if there was a leader.
 	Stale time.Duration
@@ -137,6 +139,9 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 		return nil, err
 	}
 	result.Packed = ref.InChartOrder(result.Packed)
+	if ref.Settings.IsStock() {
+		hideSales(result.Areas)
+	}
 	result.Stale = e.replicas.StaleFor(ref.Group)
 	return result, nil
 }

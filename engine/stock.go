@@ -65,6 +65,8 @@ type Levels map[string]Level
 type StockLevels struct {
 	StockID string `json:"stock_id"`
 	Items   Levels `json:"items"`
+	// FreeOnly is set in a response of the HTTP API to a caller who gets only Level.Free.
+	FreeOnly bool `json:"free_only,omitempty"`
 }
 
 // Hold claims a basket for a holder, all of it or nothing. key is the idempotency key. It is [Engine.Hold] with HoldRequest.Counts, which
@@ -73,13 +75,19 @@ func (s *Stock) Hold(ctx context.Context, key, holderID string, counts Counts) (
 	return s.eng.Hold(ctx, HoldRequest{EventID: s.id, Counts: counts, HolderID: holderID, IdempotencyKey: key})
 }
 
-// Levels returns the levels of all items. Errors: ErrUnknownEvent, read errors.
+// Levels returns the levels of all items. A caller who is not staff of the stock gets only Level.Free. Errors: ErrUnknownEvent, read errors.
 func (s *Stock) Levels(ctx context.Context) (Levels, error) {
 	ref, _, err := instanceOf(s.eng).find(ctx, catalog.EventID(s.id))
 	if err != nil {
 		return nil, err
 	}
-	return readLevels(ctx, ref, txn.Fresh)
+	levels, err := readLevels(ctx, ref, txn.Fresh)
+	if !identityFrom(ctx).IsStaffOf(ref.ID) {
+		for item, level := range levels {
+			levels[item] = Level{Free: level.Free}
+		}
+	}
+	return levels, err
 }
 
 func readLevels(ctx context.Context, ref *catalog.Event, reader txn.Reader) (levels Levels, err error) {

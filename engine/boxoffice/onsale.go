@@ -38,6 +38,13 @@ func (o *Office) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 	if err != nil {
 		return OnSale{}, err
 	}
+	if ref.Settings.IsStock() { // its seat map has only the free units
+		stock, err := e.engine.Event(ctx, eventID)
+		if err != nil {
+			return OnSale{}, err
+		}
+		seatMap.Areas = stock.Areas[:min(len(stock.Areas), len(seatMap.Areas))] // items may have been added meanwhile
+	}
 	var out OnSale
 	out.Figures, err = events.ReadFigures(ctx, ref, e.Payments.ClaimLatency)
 	if err != nil {

@@ -24,8 +24,8 @@ paths:
         A negative count takes only free units. For a stocktake, send what you counted in `set`, and the `on_hand` that you read before
         counting in `if_on_hand`.
 
-        The `Idempotency-Key` is remembered for 24 hours, and then for as long as the adjustment is [listed](#list-adjustments). A delivery that
-        is sent again after that counts twice.
+        The `Idempotency-Key` is remembered for as long as the stock exists. If another caller has recorded the same counts with the same
+        key, the response is 422 `idempotency_mismatch`.
       parameters:
       - {$ref: '#/components/parameters/StockID'}
       - {$ref: '#/components/parameters/RequiredKey'}
@@ -74,7 +74,7 @@ paths:
       x-right: see
       summary: Read the levels
       description: |
-        Returns the levels of all items. They are public, like the counts of an event's areas, unless the stock is `unpublished`.
+        Returns the levels of all items. A caller without a key for the stock's venue gets only `free`, or 404 if the stock is `unpublished`.
         An `event_id` in place of the `stock_id` gives the levels of that event's areas.
       parameters:
       - {$ref: '#/components/parameters/StockID'}
@@ -180,9 +180,11 @@ components:
       properties:
         stock_id: {type: string, description: 'Or the `event_id`, for an event''s areas.'}
         items: {type: object, description: Keyed by item., additionalProperties: {$ref: '#/components/schemas/Level'}}
+        free_only: {type: boolean, description: 'Set if the caller has no key for the stock''s venue, so that the levels have only `free`.'}
     Level:
       type: object
-      required: [free, held, sold, blocked, on_hand]
+      description: 'The fields besides `free` are absent only with `free_only`.'
+      required: [free]
       properties:
         free: {type: integer, format: int64, description: Can be held now.}
         held: {type: integer, format: int64}

@@ -15,8 +15,8 @@ import (
 
 const StockPath = "/v1/stocks/{stock_id}"
 
-// stockRoutes makes levels public, because an event shows the same numbers for its areas. An adjustment needs access.Make: it
-// changes a capacity, and can create the stock, its items and their prices.
+// stockRoutes shows everybody what is free, as a seat map does. An adjustment needs access.Make: it changes a capacity, and can
+// create the stock, its items and their prices.
 func (a *API) stockRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/stocks", access.Read, scope.None, readStockFilter, a.stocks, dispatch.OK).Costly(),
@@ -77,10 +77,15 @@ func (a *API) wantLevels(c *Request) *response.Wanted {
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprint("stock ", level, " ", stockID), level)
 	want.Long = true // for up to 2,048 items
-	want.Now = func(ctx context.Context) (response.State, error) { return a.eventState(ctx, stockID, level) }
+	stateFor := func(ctx context.Context, level engine.Consistency) (response.State, error) {
+		state, err := a.eventState(ctx, stockID, level)
+		state.Private = engine.CallerFrom(ctx).Identity.IsStaffOf(stockID)
+		return state, err
+	}
+	want.Now = func(ctx context.Context) (response.State, error) { return stateFor(ctx, level) }
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
 		// The state is read first, so that the levels are never older than their ETag.
-		state, err := a.eventState(ctx, stockID, engine.Stale)
+		state, err := stateFor(ctx, engine.Stale)
 		if err != nil {
 			return nil, state, err
 		}
@@ -88,15 +93,41 @@ func (a *API) wantLevels(c *Request) *response.Wanted {
 		if err != nil {
 			return nil, state, err
 		}
-		body, err := response.Marshal(engine.StockLevels{StockID: stockID, Items: levels})
+		var shown any = engine.StockLevels{StockID: stockID, Items: levels}
+		if !state.Private {
+			shown = freeLevelsOf(stockID, levels)
+		}
+		body, err := response.Marshal(shown)
 		return body, state, err
 	}
 	want.Head = func(h http.Header, state response.State) {
-		stale := ""
-		if state.Stale > 0 {
-			stale = ".stale"
+		form := ".free"
+		if state.Private {
+			form = ".stock"
 		}
-		h.Set("ETag", `"`+state.Name+"."+response.Itoa(state.Version)+".stock"+stale+`"`)
+		if state.Stale > 0 {
+			form += ".stale"
+		}
+		h.Set("ETag", `"`+state.Name+"."+response.Itoa(state.Version)+form+`"`)
 	}
 	return want
+}
+
+// freeLevels is engine.StockLevels without the counts that only staff get. As zeros, they would be false.
+type freeLevels struct {
+	StockID  string               `json:"stock_id"`
+	Items    map[string]freeLevel `json:"items"`
+	FreeOnly bool                 `json:"free_only"`
+}
+
+type freeLevel struct {
+	Free int `json:"free"`
+}
+
+func freeLevelsOf(stockID string, levels engine.Levels) freeLevels {
+	items := make(map[string]freeLevel, len(levels))
+	for item, level := range levels {
+		items[item] = freeLevel{level.Free}
+	}
+	return freeLevels{StockID: stockID, Items: items, FreeOnly: true}
 }

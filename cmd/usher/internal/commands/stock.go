@@ -53,12 +53,25 @@ func (c *stockShowCmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 func printLevels(t *cli.Term, stock *engine.StockLevels) {
+	if stock.FreeOnly {
+		printFree(t, stock)
+		return
+	}
 	table := cli.Table{Empty: "No items.", Header: "ITEM\tFREE\tHELD\tBLOCKED\tON HAND\tSOLD"}
 	for _, item := range slices.Sorted(maps.Keys(stock.Items)) {
 		level := stock.Items[item]
 		table.Add(item, level.Free, level.Held, level.Blocked, level.OnHand, level.Sold)
 	}
 	table.Print(t)
+}
+
+func printFree(t *cli.Term, stock *engine.StockLevels) {
+	table := cli.Table{Empty: "No items.", Header: "ITEM\tFREE"}
+	for _, item := range slices.Sorted(maps.Keys(stock.Items)) {
+		table.Add(item, stock.Items[item].Free)
+	}
+	table.Print(t)
+	t.Notef("note: the other counts need a key for %s", stock.StockID)
 }
 
 type stockHistoryCmd struct {

@@ -41,6 +41,9 @@ func (c *stockImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil && !hasCode(err, "unknown_event") { // the first import creates the stock
 		return err
 	}
+	if stock.FreeOnly {
+		return fmt.Errorf("the server does not show what %s has on hand: give a key for its venue", c.Stock)
+	}
 	a, err := c.read(ctx, t, stock.Items)
 	if err != nil {
 		return err

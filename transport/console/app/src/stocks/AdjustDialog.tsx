@@ -5,6 +5,8 @@ import type { Api } from '../api/types';
 import { t } from '../text/t';
 import { Dialog, Form, NumberField, SelectField, TextField, toast } from '../ui';
 
+export type Levels = Record<string, Required<Api['Level']>>;
+
 type Kind = 'delivery' | 'write-off' | 'stocktake';
 
 /** The most units that an item can have on hand. */
@@ -13,7 +15,7 @@ const MAX_UNITS = 1_000_000;
 interface Props {
   stock_id: string;
   /** As they were when the dialog was opened. */
-  levels: Api['StockLevels']['items'];
+  levels: Levels;
   /** The names in `levels`, in the order in which to offer them. */
   items: string[];
   onAdjusted: () => void;

@@ -12,13 +12,15 @@ import { formatDateTime, formatNumber } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Card, Empty, Loaded, Page, PagedTable, SearchField, Table } from '../ui';
 import { venueName } from '../venues/known';
-import { AdjustDialog } from './AdjustDialog';
+import { AdjustDialog, type Levels } from './AdjustDialog';
 
-type Levels = Api['StockLevels']['items'];
 type Change = Api['AdjustmentPage']['items'][number];
 
 /** How many items of one adjustment the history names. A delivery may have thousands. */
 const NAMED_ITEMS = 5;
+
+/** Only a stock's staff get this page, and their levels have all fields. */
+const fullLevels = (stock: Api['StockLevels']) => stock.items as Levels;
 
 const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 
@@ -55,14 +57,14 @@ function StockPage({ stock_id }: { stock_id: string }) {
   const history = usePages((after, signal) => call('GET', '/v1/stocks/{stock_id}/adjustments', { path, query: { after }, signal }), [stock_id]);
   // The dialog keeps the levels that it was opened with, because a stocktake must notice what has been sold since.
   const [adjusting, setAdjusting] = useState<Levels>();
-  const items = levels.value?.items;
+  const items = levels.value && fullLevels(levels.value);
   function adjusted() {
     levels.reload();
     history.reload();
   }
   return (
     <Page title={stock_id} actions={may('make') && items && Object.keys(items).length > 0 && <Button kind="primary" icon={Diff} onClick={() => setAdjusting(items)}>{t('Adjust…')}</Button>}>
-      <Card title={t('Levels')}><Loaded load={levels}>{(stock) => <LevelTable levels={stock.items} />}</Loaded></Card>
+      <Card title={t('Levels')}><Loaded load={levels}>{(stock) => <LevelTable levels={fullLevels(stock)} />}</Loaded></Card>
       <Card title={t('Adjustments')}><History pages={history} /></Card>
       {adjusting && <AdjustDialog stock_id={stock_id} levels={adjusting} items={Object.keys(adjusting).sort(byName)} onAdjusted={adjusted} onClose={() => setAdjusting(undefined)} />}
     </Page>
