@@ -43,12 +43,12 @@ const (
 
 var layout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
-		colItem: {Name: "item", Weak: "product, name, id, code, barcode, EAN, area, room type, Produkt, produit, producto",
+		colItem: {Name: "item", Twice: spreadsheet.Agree, Weak: "product, name, id, code, barcode, EAN, area, room type, Produkt, produit, producto",
 			Words: "SKU, variant SKU, item id, item code, item number, item no, product code, article, article number, Artikel, Artikelnummer, Art Nr, référence, artículo, referencia"},
 		colSuffix: {Name: "item_suffix", Twice: spreadsheet.Join},
-		colCount: {Name: "count", Weak: "on hand, stock, in stock, amount, Bestand, existencias",
+		colCount: {Name: "count", Twice: spreadsheet.Agree, Weak: "on hand, stock, in stock, amount, Bestand, existencias",
 			Words: "counted, quantity, qty, units, received, delivered, delta, Anzahl, Menge, Stück, gezählt, Istbestand, quantité, compté, cantidad, unidades, contado"},
-		colExpected: {Name: "expected", Words: "if_on_hand, expected count, expected quantity, book stock, Soll, Sollbestand, attendu, stock théorique, esperado"},
+		colExpected: {Name: "expected", Twice: spreadsheet.Agree, Words: "if_on_hand, expected count, expected quantity, book stock, Soll, Sollbestand, attendu, stock théorique, esperado"},
 	},
 	IsHeader: func(has []bool, _ int) bool { return has[colItem] && has[colCount] },
 	Keys:     []int{colItem},
@@ -65,6 +65,14 @@ var layout = &spreadsheet.Layout{
 			Header:  regexp.MustCompile(`\b(warehouse|location|store|shop|date|night|lager|filiale|datum|entrepot|almacen)\b`),
 			Matters: spreadsheet.Varies, Could: "say which stock or night a line is for",
 		},
+		{
+			Header:  regexp.MustCompile(`\b(damaged|broken|defective|rejected|missing|short|back ?order(ed)?|defekt|bruch|beschadigt|fehlmenge|reliquat|manquants?|danados?)\b`),
+			Matters: isNotZero, Could: "say that some units are not for sale",
+		},
+		{
+			Header:  regexp.MustCompile(`\b(status|condition|zustand|statut|etat|estado)\b`),
+			Matters: spreadsheet.Varies, Could: "say that some units are not for sale",
+		},
 	},
 	Harmless: "unit price, unit cost, price per unit, cost per unit",
 }
@@ -76,6 +84,10 @@ var singleUnit = regexp.MustCompile(`^(1|ea|each|pcs?|pce|pieces?|units?|pairs?|
 func mayBeAPack(cell, first string) bool {
 	return spreadsheet.Varies(cell, first) || !singleUnit.MatchString(spreadsheet.Phrase(cell))
 }
+
+var zeroOrNo = regexp.MustCompile(`^([0 ]*|no|nein|non|false|none)$`)
+
+func isNotZero(cell, _ string) bool { return !zeroOrNo.MatchString(spreadsheet.Phrase(cell)) }
 
 // Read reads CSV, XLSX or ODS. If the file's content is the reason for an error, that is an *unclear.Error with all that is wrong.
 func Read(ctx context.Context, file []byte, o Options) (*List, error) {
@@ -91,7 +103,9 @@ func Read(ctx context.Context, file []byte, o Options) (*List, error) {
 		r.list.Expected = map[string]int{}
 	}
 
+	isLine := map[int]bool{}
 	for row := range sheet.Lines() {
+		isLine[row.Number] = true
 		if err := r.add(row); err != nil {
 			sheet.Refuse(row.Number, err)
 		}
@@ -99,6 +113,9 @@ func Read(ctx context.Context, file []byte, o Options) (*List, error) {
 			sheet.Refuse(row.Number, fmt.Errorf("a stock can have at most %d items: divide them among several stocks", chart.MaxAreas))
 			break
 		}
+	}
+	if sheet.Err() == nil {
+		r.refuseSkippedItems(isLine)
 	}
 	if len(r.list.Counts) == 0 && sheet.Err() == nil {
 		sheet.Refuse(sheet.Header.Number, errors.New("the list has no items"))
@@ -127,6 +144,9 @@ func open(ctx context.Context, file []byte, o Options) (*spreadsheet.Sheet, erro
 	}
 	for _, other := range sheet.Others {
 		sheet.AskWhichSheet(other)
+	}
+	if sheet.Hidden > 0 {
+		sheet.Refuse(sheet.Header.Number, errors.New("the sheet has hidden rows: show them if they count, and delete them if not"))
 	}
 	return sheet, nil
 }
@@ -159,6 +179,17 @@ func (r *reader) add(row spreadsheet.Row) error {
 		r.list.Expected[item], err = r.number(row, colExpected)
 	}
 	return err
+}
+
+// refuseSkippedItems keeps an item with a name such as Total from being left out as the list's sum.
+func (r *reader) refuseSkippedItems(isLine map[int]bool) {
+	for row := range r.Below() {
+		name := r.Text(row, colItem)
+		isItem := func(item string) bool { return strings.EqualFold(item, name) }
+		if !isLine[row.Number] && slices.ContainsFunc(r.known, isItem) {
+			r.Refuse(row.Number, fmt.Errorf("%s is an item of the stock, but the line looks like a total: delete it, and adjust this item on its own", spreadsheet.Quote(name)))
+		}
+	}
 }
 
 func (r *reader) itemOf(row spreadsheet.Row) (string, error) {

@@ -125,7 +125,7 @@ func (g *grid) finish() error {
 }
 
 func (g *grid) table(name string) *Table {
-	t := &Table{Sheet: name, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
+	t := &Table{Sheet: name, Hidden: g.hidden, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
 		for _, r := range g.runs {
 			for i := range r.rows {
 				if !yield(Row{Number: r.number + i, Cells: r.cells, typed: r.typed}) {
