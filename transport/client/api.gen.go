@@ -4089,7 +4089,7 @@ type Hold struct {
 	// BookingID Set once the hold is booked.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// Counts Of a stock: `areas` by item. Its `price` lists no places.
+	// Counts The units of all its stocks together, by item. The `price` of a hold in one stock lists no places.
 	Counts map[string]int64 `json:"counts,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
@@ -4196,6 +4196,9 @@ type HoldChange struct {
 // HoldItem One event's part of a multi-event hold or booking.
 type HoldItem struct {
 	Areas []AreaRequest `json:"areas,omitzero"`
+
+	// Counts Of a stock: `areas` by item.
+	Counts map[string]int64 `json:"counts,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID      EventID  `json:"event_id"`
@@ -4789,20 +4792,20 @@ type LedgerRefunds struct {
 	Succeeded *int64 `json:"succeeded,omitempty"`
 }
 
-// Level defines model for Level.
+// Level The fields besides `free` are absent only with `free_only`.
 type Level struct {
 	// Blocked Blocked, or kept for a channel.
-	Blocked int64 `json:"blocked"`
+	Blocked *int64 `json:"blocked,omitempty"`
 
 	// Free Can be held now.
-	Free int64 `json:"free"`
-	Held int64 `json:"held"`
+	Free int64  `json:"free"`
+	Held *int64 `json:"held,omitempty"`
 
 	// OnHand `free` + `held` + `blocked`. Units that are sold but not yet shipped are not in it.
-	OnHand int64 `json:"on_hand"`
+	OnHand *int64 `json:"on_hand,omitempty"`
 
 	// Sold All units ever sold, less those returned.
-	Sold int64 `json:"sold"`
+	Sold *int64 `json:"sold,omitempty"`
 }
 
 // Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
@@ -7367,6 +7370,9 @@ type StockItemType string
 
 // StockLevels defines model for StockLevels.
 type StockLevels struct {
+	// FreeOnly Set if the caller has no key for the stock's venue, so that the levels have only `free`.
+	FreeOnly bool `json:"free_only,omitzero"`
+
 	// Items Keyed by item.
 	Items map[string]Level `json:"items"`
 

@@ -1081,6 +1081,8 @@ func (v *Fence) decode(d *wire.Decoder) {
 func (v *StockLevels) decode(d *wire.Decoder) {
 	for name := range d.Fields() {
 		switch name {
+		case "free_only":
+			wire.ReadBool(&v.FreeOnly, d)
 		case "items":
 			wire.ReadMap(&v.Items, d, (*Level).decode)
 		case "stock_id":
@@ -1283,6 +1285,8 @@ func (v *HoldItem) decode(d *wire.Decoder) {
 		switch name {
 		case "areas":
 			wire.ReadList(&v.Areas, d, (*AreaRequest).decode)
+		case "counts":
+			wire.ReadMap(&v.Counts, d, wire.ReadInt)
 		case "event_id":
 			wire.ReadString(&v.EventID, d)
 		case "fencing_token":
@@ -1524,15 +1528,15 @@ func (v *Level) decode(d *wire.Decoder) {
 	for name := range d.Fields() {
 		switch name {
 		case "blocked":
-			wire.ReadInt(&v.Blocked, d)
+			wire.ReadPointer(&v.Blocked, d, wire.ReadInt)
 		case "free":
 			wire.ReadInt(&v.Free, d)
 		case "held":
-			wire.ReadInt(&v.Held, d)
+			wire.ReadPointer(&v.Held, d, wire.ReadInt)
 		case "on_hand":
-			wire.ReadInt(&v.OnHand, d)
+			wire.ReadPointer(&v.OnHand, d, wire.ReadInt)
 		case "sold":
-			wire.ReadInt(&v.Sold, d)
+			wire.ReadPointer(&v.Sold, d, wire.ReadInt)
 		default:
 			d.Unknown(name)
 		}

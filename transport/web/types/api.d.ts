@@ -4274,17 +4274,20 @@ export interface components {
             items: {
                 [key: string]: components["schemas"]["Level"];
             };
+            /** Set if the caller has no key for the stock's venue, so that the levels have only `free`. */
+            free_only?: boolean;
         };
+        /** The fields besides `free` are absent only with `free_only`. */
         Level: {
             /** Can be held now. */
             free: number;
-            held: number;
+            held?: number;
             /** All units ever sold, less those returned. */
-            sold: number;
+            sold?: number;
             /** Blocked, or kept for a channel. */
-            blocked: number;
+            blocked?: number;
             /** `free` + `held` + `blocked`. Units that are sold but not yet shipped are not in it. */
-            on_hand: number;
+            on_hand?: number;
         };
         AdjustmentPage: {
             items: components["schemas"]["AdjustmentRecord"][];
@@ -4594,7 +4597,7 @@ export interface components {
             seat_ids: string[];
             /** Places in standing areas, if any. */
             areas?: components["schemas"]["AreaRequest"][];
-            /** Of a stock: `areas` by item. Its `price` lists no places. */
+            /** The units of all its stocks together, by item. The `price` of a hold in one stock lists no places. */
             counts?: {
                 [key: string]: number;
             };
@@ -4646,6 +4649,10 @@ export interface components {
             event_id: components["schemas"]["EventID"];
             seat_ids: string[];
             areas?: components["schemas"]["AreaRequest"][];
+            /** Of a stock: `areas` by item. */
+            counts?: {
+                [key: string]: number;
+            };
             fencing_token: number;
             version: number;
             substituted?: components["schemas"]["Substitution"][];
